@@ -25,23 +25,23 @@ const withoutDevices = {
 const withoutAttesting = {
   name: 'without-attesting',
   load(id) {
-    if (id.endsWith('/client/attestation.ts')) return 'export class Attesters {}'
-    return id.endsWith('/client/measure-program.ts') ? 'export const measureProgram = undefined' : undefined
+    if (id.endsWith('/client/measuring/attestation.ts')) return 'export class Attesters {}'
+    return id.endsWith('/client/measuring/measure-program.ts') ? 'export const measureProgram = undefined' : undefined
   },
 }
 /** Nor do they open channels, which only submit transactions. */
 const withoutChannels = {
   name: 'without-channels',
   load: (id) =>
-    id.endsWith('/client/failover.ts') ? 'export const dialersOf = undefined, inTurn = undefined' : undefined,
+    id.endsWith('/client/transport/failover.ts') ? 'export const dialersOf = undefined, inTurn = undefined' : undefined,
 }
 /** The pages read from one replica, so they never compare the answers of several. */
 const withoutQuorums = {
   name: 'without-quorums',
   load(id) {
-    if (id.endsWith('/client/quorum-read.ts')) return 'export class QuorumReads {}'
-    if (id.endsWith('/client/absence.ts')) return 'export const searchExpired = undefined, timeOf = undefined'
-    const isConfirming = id.endsWith('/client/confirmed-query.ts')
+    if (id.endsWith('/client/reads/quorum-read.ts')) return 'export class QuorumReads {}'
+    if (id.endsWith('/client/calls/absence.ts')) return 'export const searchExpired = undefined, timeOf = undefined'
+    const isConfirming = id.endsWith('/client/reads/confirmed-query.ts')
     return isConfirming ? 'export const confirmFresh = undefined, confirmQuery = undefined' : undefined
   },
 }
@@ -58,7 +58,7 @@ const withoutSubmitting = {
   enforce: 'pre',
   transform(code, id) {
     const without = (names) => code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
-    if (id.endsWith('/client/submissions.ts')) return without('async |#send|#mayBeKept')
+    if (id.endsWith('/client/calls/submissions.ts')) return without('async |#send|#mayBeKept')
     return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome|measure)|contract<') : undefined
   },
 }

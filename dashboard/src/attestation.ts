@@ -1,4 +1,4 @@
-import type { VerifiedReceipt } from '../../src/client/verified-receipt.js'
+import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
 import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'

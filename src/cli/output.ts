@@ -1,7 +1,7 @@
 import { EtalonError, usage } from '../base/errors.js'
 import { refusalText, timeText } from '../base/time-text.js'
 import { DAY_MS } from '../base/units.js'
-import { OutcomeUnknownError } from '../client/outcome-unknown.js'
+import { OutcomeUnknownError } from '../client/calls/outcome-unknown.js'
 import { escaped } from './table.js'
 
 /** Exit statuses that scripts rely on. */

@@ -4,41 +4,41 @@ import { validityMs } from '../protocol/codec/genesis.js'
 import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import { decodeTransaction, isRefused } from '../protocol/codec/transaction.js'
 import type { Digest, Genesis, Height } from '../protocol/types/index.js'
-import { queryWith } from './ask.js'
-import { Attesters } from './attestation.js'
-import { BlockStream, type BlocksOptions } from './block-stream.js'
-import { Blocks } from './blocks.js'
 import {
   type CallOptions,
   checkCallOptions,
   mergeOptions,
   type QueryOptions,
   type WaitOptions,
-} from './call-options.js'
-import { cancellableCall, cancellableOutcome } from './cancellable-call.js'
-import type { Channel, WebSocketLike } from './channel.js'
-import { type ConfirmedQuery, confirmFresh, confirmQuery } from './confirmed-query.js'
-import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
-import type { Environment } from './environment.js'
-import { dialersOf, inTurn } from './failover.js'
+} from './calls/call-options.js'
+import { cancellableCall, cancellableOutcome } from './calls/cancellable-call.js'
+import { type ContractCalls, type ContractHandle, handleOf } from './calls/contract-handle.js'
+import { Submissions } from './calls/submissions.js'
+import { cancellable } from './calls/time-limit.js'
+import { type Call, type EncodedTransaction, encodeCall, type Identity } from './calls/transaction.js'
+import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './calls/typed.js'
+import type { VerifiedReceipt } from './calls/verified-receipt.js'
 import type { ReportedStatus } from './generated/status.js'
 import { LightClient } from './light-client.js'
+import { Attesters } from './measuring/attestation.js'
 import {
   type AttestedMeasurement,
   type MeasureOptions,
   measureProgram,
   type ProgramMeasurement,
-} from './measure-program.js'
-import { QuorumReads, type QuorumState } from './quorum-read.js'
-import { abandonedRead, fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads.js'
-import { Requests, readJson } from './requests.js'
-import type { VerifiedState } from './state-answer.js'
-import { Submissions } from './submissions.js'
-import { cancellable } from './time-limit.js'
-import { type Call, type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
-import { readContent, type TransactionContent } from './transaction-content.js'
-import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
-import type { VerifiedReceipt } from './verified-receipt.js'
+} from './measuring/measure-program.js'
+import { BlockStream, type BlocksOptions } from './reads/block-stream.js'
+import { Blocks } from './reads/blocks.js'
+import { type ConfirmedQuery, confirmFresh, confirmQuery } from './reads/confirmed-query.js'
+import { QuorumReads, type QuorumState } from './reads/quorum-read.js'
+import { abandonedRead, fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads/reads.js'
+import type { VerifiedState } from './reads/state-answer.js'
+import { readContent, type TransactionContent } from './reads/transaction-content.js'
+import { queryWith } from './transport/ask.js'
+import type { Channel, WebSocketLike } from './transport/channel.js'
+import type { Environment } from './transport/environment.js'
+import { dialersOf, inTurn } from './transport/failover.js'
+import { Requests, readJson } from './transport/requests.js'
 
 /** Options for {@link EtalonClient}. */
 export interface ClientOptions extends Environment {

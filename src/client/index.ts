@@ -65,25 +65,38 @@ export type {
   ViewId,
   ViewLink,
 } from '../protocol/types/index.js'
-export {
-  type AnchoringReceipt,
-  type CurrentVerdict,
-  currentVerdict,
-  type JudgedRecord,
-  judgeAnchored,
-  judgedRecords,
-} from './anchored-key.js'
-export type { ReplicaAttestation } from './attestation-answers.js'
-export {
-  type BatchRecordFile,
-  type BatchRecordVerdict,
-  readBatchRecord,
-} from './batch-record.js'
-export type { BlocksOptions } from './block-stream.js'
-export type { CallerOptions, CallOptions, QueryOptions, WaitOptions } from './call-options.js'
-export type { ChannelTiming } from './channel.js'
-export { Channel, type Submitted, type WebSocketLike } from './channel.js'
+export type { CallerOptions, CallOptions, QueryOptions, WaitOptions } from './calls/call-options.js'
+export type { ContractCalls, ContractHandle } from './calls/contract-handle.js'
+export { OutcomeUnknownError } from './calls/outcome-unknown.js'
+export { type Call, type EncodedTransaction, encodeCall, type Identity } from './calls/transaction.js'
+export type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './calls/typed.js'
+export type { ReceiptContent, ReceiptFacts, VerifiedReceipt } from './calls/verified-receipt.js'
 export { type ClientOptions, EtalonClient } from './client.js'
+export {
+  commitArguments,
+  commitReading,
+  declarationStatement,
+  type FuelReading,
+  measuredVolume,
+  type RefuelOpening,
+  revealArguments,
+  type TankLevels,
+} from './fuel.js'
+export type { ReportedStatus } from './generated/status.js'
+export { type ClientSigner, ed25519Signer, type MemberKey, p256Signer, readMemberKey } from './keys.js'
+export { LightClient, type ProvenRecovery } from './light-client.js'
+export {
+  exportLog,
+  type LogChain,
+  type LogExport,
+  type LogFilter,
+  listLog,
+  logChain,
+  readLogExport,
+} from './logbook.js'
+export type { ReplicaAttestation } from './measuring/attestation-answers.js'
+export type { AttestedMeasurement, MeasureOptions, ProgramMeasurement } from './measuring/measure-program.js'
+export { measuringLog } from './measuring/measuring.js'
 export {
   type Disclosure,
   type DocumentPlace,
@@ -96,10 +109,10 @@ export {
   type SaltedField,
   sealDocument,
   verifyDisclosure,
-} from './confidential.js'
-export type { ConfirmedQuery } from './confirmed-query.js'
-export type { ContractCalls, ContractHandle } from './contract-handle.js'
-export type { ClientClock, Environment } from './environment.js'
+} from './privacy/confidential.js'
+export { encryptReading, openProduct, paillierPublicPart } from './privacy/paillier.js'
+export type { BlocksOptions } from './reads/block-stream.js'
+export type { ConfirmedQuery } from './reads/confirmed-query.js'
 export {
   type ChainEnd,
   type ChainedEvent,
@@ -108,42 +121,40 @@ export {
   type EventPlace,
   endOfChain,
   eventsOfChain,
-} from './event-chain.js'
-export { anchoredRootStateKey, type FleetBatch, type FleetEntry, fleetBatchOf, fleetLeaf } from './fleet-batch.js'
+} from './reads/event-chain.js'
+export type { QuorumState } from './reads/quorum-read.js'
+export type { ReadOptions } from './reads/reads.js'
+export type { VerifiedState } from './reads/state-answer.js'
+export { type ProvenState, readStateFile, type StateFile } from './reads/state-file.js'
+export type { TransactionContent } from './reads/transaction-content.js'
+export {
+  type AnchoringReceipt,
+  type CurrentVerdict,
+  currentVerdict,
+  type JudgedRecord,
+  judgeAnchored,
+  judgedRecords,
+} from './records/anchored-key.js'
+export {
+  type BatchRecordFile,
+  type BatchRecordVerdict,
+  readBatchRecord,
+} from './records/batch-record.js'
+export {
+  anchoredRootStateKey,
+  type FleetBatch,
+  type FleetEntry,
+  fleetBatchOf,
+  fleetLeaf,
+} from './records/fleet-batch.js'
 export {
   type FleetProofs,
   type FleetRecordFile,
   type FleetRecordVerdict,
   fleetRecordFile,
   readFleetRecord,
-} from './fleet-record.js'
-export {
-  commitArguments,
-  commitReading,
-  declarationStatement,
-  type FuelReading,
-  measuredVolume,
-  type RefuelOpening,
-  revealArguments,
-  type TankLevels,
-} from './fuel.js'
-export type { ReportedStatus } from './generated/status.js'
-export { keyReasonText } from './key-reason.js'
-export { type ClientSigner, ed25519Signer, type MemberKey, p256Signer, readMemberKey } from './keys.js'
-export { LightClient, type ProvenRecovery } from './light-client.js'
-export {
-  exportLog,
-  type LogChain,
-  type LogExport,
-  type LogFilter,
-  listLog,
-  logChain,
-  readLogExport,
-} from './logbook.js'
-export type { AttestedMeasurement, MeasureOptions, ProgramMeasurement } from './measure-program.js'
-export { measuringLog } from './measuring.js'
-export { OutcomeUnknownError } from './outcome-unknown.js'
-export { encryptReading, openProduct, paillierPublicPart } from './paillier.js'
+} from './records/fleet-record.js'
+export { keyReasonText } from './records/key-reason.js'
 export {
   batchOf,
   type Entitlement,
@@ -151,10 +162,9 @@ export {
   instrumentStateKey,
   isInBatch,
   type RecordBatch,
-} from './pki.js'
-export type { QuorumState } from './quorum-read.js'
-export type { ReadOptions } from './reads.js'
-export { anchoredRecords, type RecordFilter } from './records.js'
+} from './records/pki.js'
+export { anchoredRecords, type RecordFilter } from './records/records.js'
+export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './records/signed-time.js'
 export type { BillVerdict } from './series/bill.js'
 export type { SeriesSegment } from './series/counters.js'
 export type { SeriesCharge, SeriesEnergy } from './series/energy.js'
@@ -164,10 +174,6 @@ export type { BillLine } from './series/sources.js'
 export { type SeriesSum, sumSeries } from './series/sum.js'
 export { readSeries, type SeriesOptions, type SeriesVerdict } from './series/verdict.js'
 export { signWith } from './sign-with.js'
-export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
-export type { VerifiedState } from './state-answer.js'
-export { type ProvenState, readStateFile, type StateFile } from './state-file.js'
-export { type Call, type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
-export type { TransactionContent } from './transaction-content.js'
-export type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
-export type { ReceiptContent, ReceiptFacts, VerifiedReceipt } from './verified-receipt.js'
+export type { ChannelTiming } from './transport/channel.js'
+export { Channel, type Submitted, type WebSocketLike } from './transport/channel.js'
+export type { ClientClock, Environment } from './transport/environment.js'

@@ -35,8 +35,8 @@ import type {
   ViewId,
   ViewLink,
 } from '../protocol/types/index.js'
-import { linksIn } from './file-links.js'
 import { format2CertificateProblem } from './format-2.js'
+import { linksIn } from './views/file-links.js'
 
 /**
  * Number of cached header hashes with a verified certificate. Clients often ask for the same block many times in a row.

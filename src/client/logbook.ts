@@ -4,7 +4,9 @@ import { newerText } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
 import { integer, list, oneOf, record, type Shape, text } from '../base/shape.js'
 import type { Height } from '../protocol/types/index.js'
+import { verifiedReceipt } from './calls/verified-receipt.js'
 import type { EtalonClient } from './client.js'
+import type { LightClient } from './light-client.js'
 import {
   type ChainEnd,
   type ChainedEvent,
@@ -12,10 +14,8 @@ import {
   type EventChain,
   eventsOfChain,
   readChainEnd,
-} from './event-chain.js'
-import type { LightClient } from './light-client.js'
-import { readStateFile, type StateFile } from './state-file.js'
-import { verifiedReceipt } from './verified-receipt.js'
+} from './reads/event-chain.js'
+import { readStateFile, type StateFile } from './reads/state-file.js'
 
 /** Listings and exports of the logbook (docs/explanation/contracts/logbook.md): chains of entries, read backwards with proofs. */
 

@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
+import type { VerifiedReceipt } from '../client/calls/verified-receipt.js'
 import type { EtalonClient } from '../client/index.js'
-import type { VerifiedReceipt } from '../client/verified-receipt.js'
 import { uploadCalls } from '../contracts/code/store.js'
 import { type Change, GOVERNANCE } from '../contracts/governance/records.js'
 import type { ContractFile } from '../contracts/initial-state-check.js'

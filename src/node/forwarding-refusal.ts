@@ -1,5 +1,11 @@
-import { confirmedRefusal, errorOf, type FailedAttempt, mayHaveArrived, wasAnswered } from '../client/attempts.js'
-import { busyMs } from '../client/busy-retry.js'
+import {
+  confirmedRefusal,
+  errorOf,
+  type FailedAttempt,
+  mayHaveArrived,
+  wasAnswered,
+} from '../client/transport/attempts.js'
+import { busyMs } from '../client/transport/busy-retry.js'
 import type { Refusal } from '../replica/index.js'
 
 /** Shortest pause before a forwarded transaction is tried again, ms. */

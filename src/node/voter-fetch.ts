@@ -1,5 +1,5 @@
-import { fetchReplica } from '../client/connections.js'
-import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../client/response-text.js'
+import { fetchReplica } from '../client/transport/connections.js'
+import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../client/transport/response-text.js'
 import { isTooDenseForLinks } from '../protocol/codec/view-links-density.js'
 
 /**

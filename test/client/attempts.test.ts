@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { errorOf, type FailedAttempt, mayHaveArrived } from '../../src/client/attempts.js'
+import { errorOf, type FailedAttempt, mayHaveArrived } from '../../src/client/transport/attempts.js'
 
 const attempt = (code: string, { cause, elsewhere = true }: { cause?: unknown; elsewhere?: boolean } = {}) => {
   const error = EtalonError.reported(code, `detail of ${code}`)

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { AttestationRound, PATIENCE_MS } from '../../src/client/attestation-round.js'
-import { machineClock } from '../../src/client/environment.js'
+import { AttestationRound, PATIENCE_MS } from '../../src/client/measuring/attestation-round.js'
+import { machineClock } from '../../src/client/transport/environment.js'
 
 /** What a voter does: sign after so many seconds, or fail with this code. A list has one entry per request. */
 type Behaviour = number | string | (number | string)[]

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { NetworkClock } from '../../src/client/network-clock.js'
+import { NetworkClock } from '../../src/client/transport/network-clock.js'
 
 const BEHIND_MS = 60_000
 let server: Server

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { LightClient } from '../../src/client/light-client.js'
-import { ViewDiscovery } from '../../src/client/view-discovery.js'
+import { ViewDiscovery } from '../../src/client/views/view-discovery.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
 import { GENESIS, LINKS } from '../support/recorded.js'
 

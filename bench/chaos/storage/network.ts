@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
-import { encodeCall } from '../../../src/client/transaction.js'
+import { encodeCall } from '../../../src/client/calls/transaction.js'
 import { type NodeConfig, readConfig } from '../../../src/node/config/config.js'
 import {
   createDevelopmentNetwork,

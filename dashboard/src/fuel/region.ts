@@ -1,4 +1,4 @@
-import type { QueryResult } from '../../../src/client/typed.js'
+import type { QueryResult } from '../../../src/client/calls/typed.js'
 import type {
   AnalysisRecord,
   DispenserFinding,

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
 import { deviationOf } from '../../../src/apps/verify/fuel/figures.js'
-import type { QueryResult } from '../../../src/client/typed.js'
+import type { QueryResult } from '../../../src/client/calls/typed.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
 import { filtered, setFilters, useAddress } from '../address.js'

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { entitlementOf, instrumentStateKey } from '../../../src/client/pki.js'
+import { entitlementOf, instrumentStateKey } from '../../../src/client/records/pki.js'
 import {
   type HistoryEntry,
   type InstrumentRecord,

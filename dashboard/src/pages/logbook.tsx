@@ -1,5 +1,5 @@
+import type { QueryResult } from '../../../src/client/calls/typed.js'
 import { listLog } from '../../../src/client/logbook.js'
-import type { QueryResult } from '../../../src/client/typed.js'
 import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/records.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'

@@ -1,5 +1,5 @@
-import { type ChainedEvent, eventsOfChain } from '../../../src/client/event-chain.js'
-import { measuringLog } from '../../../src/client/measuring.js'
+import { measuringLog } from '../../../src/client/measuring/measuring.js'
+import { type ChainedEvent, eventsOfChain } from '../../../src/client/reads/event-chain.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'
 import { filtered, useAddress } from '../address.js'

@@ -1,6 +1,6 @@
 import { fuelEvidenceOf } from '../../../src/apps/verify/fuel/evidence.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { readStateFile } from '../../../src/client/state-file.js'
+import { readStateFile } from '../../../src/client/reads/state-file.js'
 import { ProvenFuel } from '../fuel/proven.js'
 import { useData } from '../live.js'
 import { originOf } from '../origin.js'

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { EtalonClient } from '../../../src/client/client.js'
-import type { ChainedEvent } from '../../../src/client/event-chain.js'
+import type { ChainedEvent } from '../../../src/client/reads/event-chain.js'
 import { formatNumber } from '../format.js'
 import { verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'

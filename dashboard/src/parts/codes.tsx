@@ -1,6 +1,6 @@
 import { encodeQR } from 'qr'
 import { fromHex } from '../../../src/base/bytes.js'
-import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
+import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import { formatReceiptCode } from '../../../src/protocol/codec/receipt-code.js'
 import { useData } from '../live.js'
 import { t } from '../texts.js'

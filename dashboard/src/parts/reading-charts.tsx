@@ -1,5 +1,5 @@
-import type { JudgedRecord } from '../../../src/client/anchored-key.js'
-import { isDated, signedTimeOfReceipt } from '../../../src/client/signed-time.js'
+import type { JudgedRecord } from '../../../src/client/records/anchored-key.js'
+import { isDated, signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { onChosenClock } from '../format.js'

@@ -1,5 +1,5 @@
-import { type JudgedRecord, judgedRecords } from '../../../src/client/anchored-key.js'
-import { canBeWithin, isDated, signedTimeOfReceipt } from '../../../src/client/signed-time.js'
+import { type JudgedRecord, judgedRecords } from '../../../src/client/records/anchored-key.js'
+import { canBeWithin, isDated, signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
 import { useAddress } from '../address.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, timeOnDay } from '../format.js'

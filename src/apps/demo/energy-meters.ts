@@ -1,4 +1,4 @@
-import { anchoredRecords } from '../../client/records.js'
+import { anchoredRecords } from '../../client/records/records.js'
 import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
 import { enrollMeter, type Meter, signText } from './meter.js'
 import type { Stage } from './stage.js'

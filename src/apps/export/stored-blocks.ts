@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
-import { blockProblem } from '../../client/block-document.js'
 import { LightClient } from '../../client/index.js'
+import { blockProblem } from '../../client/reads/block-document.js'
 import { corrupt } from '../../ledger/corrupt.js'
 import { openLedgerCopy } from '../../ledger/index.js'
 import { reading } from '../../ledger/level/storage.js'

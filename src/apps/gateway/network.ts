@@ -1,7 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import type { EtalonClient } from '../../client/index.js'
-import { NetworkClock } from '../../client/network-clock.js'
-import { ViewDiscovery } from '../../client/view-discovery.js'
+import { NetworkClock } from '../../client/transport/network-clock.js'
+import { ViewDiscovery } from '../../client/views/view-discovery.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
 /** The network as a gateway reaches it. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
-import type { NetworkClock } from '../../client/network-clock.js'
+import type { NetworkClock } from '../../client/transport/network-clock.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'

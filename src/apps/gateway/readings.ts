@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { readCorrectedRecord } from '../../client/corrected-record.js'
+import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import type { Period } from '../../client/series/findings.js'
 import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'

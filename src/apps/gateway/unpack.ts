@@ -1,4 +1,4 @@
-import { readCorrectedRecord } from '../../client/corrected-record.js'
+import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
 import { isUnsignedOcpp } from '../../metrology/formats/containers/text.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import { readCorrectedRecord } from '../../client/corrected-record.js'
+import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import { readContainer } from '../../metrology/formats/containers/container.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'

@@ -1,4 +1,4 @@
-import { askReplica } from '../../client/ask.js'
+import { askReplica } from '../../client/transport/ask.js'
 import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
 import type { Height } from '../../protocol/types/index.js'
 

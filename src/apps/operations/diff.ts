@@ -1,5 +1,5 @@
 import { usage } from '../../base/errors.js'
-import type { Ask } from '../../client/ask.js'
+import type { Ask } from '../../client/transport/ask.js'
 import type { BlockSummary } from '../../node/api/responses.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import type { Height } from '../../protocol/types/index.js'

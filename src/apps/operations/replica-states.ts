@@ -1,5 +1,5 @@
 import type { EtalonError } from '../../base/errors.js'
-import { askReplica } from '../../client/ask.js'
+import { askReplica } from '../../client/transport/ask.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
 import type { Releases } from '../../replica/status/status-types.js'

@@ -1,4 +1,4 @@
-import { shownAddress } from '../../client/connections.js'
+import { shownAddress } from '../../client/transport/connections.js'
 import { type Height, LIMITS, type OperatedReplica, type ReplicaId } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import { STATUS_MS_MAX } from '../../replica/status/peer-statuses.js'

@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
-import { readCorrectedRecord } from '../../client/corrected-record.js'
+import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import type { ChargeDetail } from '../../metrology/formats/containers/charge-detail.js'
 import { type ContainedRecord, readContainer } from '../../metrology/formats/containers/container.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'

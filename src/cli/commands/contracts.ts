@@ -1,7 +1,7 @@
 import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { askFirst, askReplica } from '../../client/ask.js'
+import { askFirst, askReplica } from '../../client/transport/ask.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
 import { newestVersions } from '../../contracts/engine/next-version.js'
 import {

@@ -1,5 +1,5 @@
-import { askFirst, queryWith } from '../../client/ask.js'
-import { withMinHeight } from '../../client/reads.js'
+import { withMinHeight } from '../../client/reads/reads.js'
+import { askFirst, queryWith } from '../../client/transport/ask.js'
 import type { QueryResult } from '../../node/api/responses.js'
 import { reading } from '../command.js'
 import { askingAs } from '../connect/read-access.js'

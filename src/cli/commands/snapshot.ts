@@ -1,6 +1,6 @@
 import { installSnapshot, writeSnapshot } from '../../apps/operations/snapshot-file.js'
 import { timeText } from '../../base/time-text.js'
-import { askReplica } from '../../client/ask.js'
+import { askReplica } from '../../client/transport/ask.js'
 import type { Snapshots } from '../../node/api/responses.js'
 import { readConfig } from '../../node/config/config.js'
 import { refuseExisting } from '../../node/files/new-file.js'

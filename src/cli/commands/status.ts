@@ -14,7 +14,7 @@ import {
 import { MISSING_REMEDY, missingWarnings, pendingTexts, sandboxWarnings } from '../../apps/operations/versions.js'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
-import { shownAddress } from '../../client/connections.js'
+import { shownAddress } from '../../client/transport/connections.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
 import { reading } from '../command.js'
 import { urlsOf } from '../network.js'

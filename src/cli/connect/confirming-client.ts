@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
+import type { QueryArgs, QueryResult } from '../../client/calls/typed.js'
 import { EtalonClient, type ReadOptions } from '../../client/index.js'
-import type { QueryArgs, QueryResult } from '../../client/typed.js'
 import { say } from '../output.js'
 
 /** The client of commands that read. f + 1 replicas confirm each query, or else the user is told. */

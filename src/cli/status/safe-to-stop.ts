@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { areHealthy, type Row, rowDocument, statusOf } from '../../apps/operations/replica-states.js'
 import { StopCheck, type StopVerdict } from '../../apps/operations/stop-check.js'
-import { shownAddress } from '../../client/connections.js'
+import { shownAddress } from '../../client/transport/connections.js'
 import { failUnless, printResult, WaitText } from '../output.js'
 
 const POLL_MS = 500

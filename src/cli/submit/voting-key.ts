@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { EtalonError } from '../../base/errors.js'
-import { type Ask, askFirst, askReplica, queryWith } from '../../client/ask.js'
+import { type Ask, askFirst, askReplica, queryWith } from '../../client/transport/ask.js'
 import type { NodeStatus, QueryResult } from '../../node/api/responses.js'
 import type { ReplicaKeys } from '../../node/keys/keystore.js'
 import type { View } from '../../protocol/types/index.js'

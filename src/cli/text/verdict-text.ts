@@ -1,6 +1,6 @@
 import { timeText } from '../../base/time-text.js'
-import { keyReason, keyReasonText } from '../../client/key-reason.js'
-import type { SignedTime } from '../../client/signed-time.js'
+import { keyReason, keyReasonText } from '../../client/records/key-reason.js'
+import type { SignedTime } from '../../client/records/signed-time.js'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
 

@@ -5,7 +5,7 @@ import { withoutMark } from '../../base/file-text.js'
 import { integer, list, optional, record, type Shape, text } from '../../base/shape.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
-import { entryProblem } from '../fleet-batch.js'
+import { entryProblem } from '../records/fleet-batch.js'
 
 /** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */
 

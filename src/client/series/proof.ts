@@ -3,10 +3,10 @@ import { EMPTY_HASH, verifyStateProof } from '../../base/crypto/sparse-merkle.js
 import { type ClosingRecord, closingDigest, NO_DIGEST } from '../../metrology/rules/pki/archive.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import { newestState, type ProvenKeys } from '../batch-record.js'
-import { fleetLeaf } from '../fleet-batch.js'
 import type { LightClient } from '../light-client.js'
-import { readStateFile } from '../state-file.js'
+import { readStateFile } from '../reads/state-file.js'
+import { newestState, type ProvenKeys } from '../records/batch-record.js'
+import { fleetLeaf } from '../records/fleet-batch.js'
 import { chainValue, entryHash, hashBytes, nextLink } from './chain.js'
 import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './file.js'
 

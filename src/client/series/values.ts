@@ -15,7 +15,7 @@ import { withSignedReason } from '../../metrology/formats/user.js'
 import { isBegin, isEnd } from '../../metrology/rules/pki/findings/transaction.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import { readCorrectedRecord } from '../corrected-record.js'
+import { readCorrectedRecord } from '../records/corrected-record.js'
 
 /** The values of energy in a signed record. */
 

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { fromUtf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import { receiptContent } from '../../client/verified-receipt.js'
+import { receiptContent } from '../../client/calls/verified-receipt.js'
 import type { Runtime } from '../../contracts/index.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'

@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { Identity } from '../../client/transaction.js'
+import type { Identity } from '../../client/calls/transaction.js'
 import { readCodeFile } from '../../contracts/code/code-file.js'
 import { hashText } from '../../contracts/engine/text.js'
 import { governance24, changes as governanceChanges } from '../../contracts/governance/v2-4/contract.js'

@@ -1,8 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
-import { backoffMs, isBusy, retry } from '../../client/busy-retry.js'
-import { badOption, checkWaitOptions, type QueryOptions } from '../../client/call-options.js'
-import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/time-limit.js'
-import { jsonOf } from '../../client/transaction.js'
+import { badOption, checkWaitOptions, type QueryOptions } from '../../client/calls/call-options.js'
+import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/calls/time-limit.js'
+import { jsonOf } from '../../client/calls/transaction.js'
+import { backoffMs, isBusy, retry } from '../../client/transport/busy-retry.js'
 import type { Answer } from '../../contracts/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
 

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
-import { type CallOptions, mergeOptions, type QueryOptions } from '../../client/call-options.js'
-import { type ContractCalls, handleOf, needDefinition } from '../../client/contract-handle.js'
+import { type CallOptions, mergeOptions, type QueryOptions } from '../../client/calls/call-options.js'
+import { type ContractCalls, handleOf, needDefinition } from '../../client/calls/contract-handle.js'
 import type { Node } from '../interface.js'
 import { followBlocks } from './blocks.js'
 import { submitCall } from './calls.js'

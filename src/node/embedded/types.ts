@@ -1,5 +1,5 @@
-import type { ContractCalls } from '../../client/contract-handle.js'
-import type { ReceiptContent } from '../../client/verified-receipt.js'
+import type { ContractCalls } from '../../client/calls/contract-handle.js'
+import type { ReceiptContent } from '../../client/calls/verified-receipt.js'
 import type { Method } from '../../contracts/engine/contract.js'
 import type { Digest, Height, TimeMs } from '../../protocol/types/index.js'
 

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { fetchReplica } from '../../client/connections.js'
+import { fetchReplica } from '../../client/transport/connections.js'
 import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'

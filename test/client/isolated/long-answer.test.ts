@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { fetchReplica } from '../../../src/client/connections.js'
+import { fetchReplica } from '../../../src/client/transport/connections.js'
 
 it("an attestation can take longer than the default timeout of Node's fetch", async () => {
   void Response.name

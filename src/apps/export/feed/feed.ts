@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../../base/errors.js'
-import type { Tip } from '../../../client/blocks.js'
+import type { Tip } from '../../../client/reads/blocks.js'
 import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
 import type { Logger } from '../../../protocol/ports.js'
 import type { Height } from '../../../protocol/types/index.js'

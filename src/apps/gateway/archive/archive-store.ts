@@ -1,4 +1,4 @@
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
+import { readCorrectedRecord } from '../../../client/records/corrected-record.js'
 import type { Period } from '../../../client/series/findings.js'
 import { isPlausible, statedTimeOf } from '../../../client/series/uncertain-time.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../../base/errors.js'
-import type { QueryArgs, QueryResult } from '../../../client/typed.js'
+import type { QueryArgs, QueryResult } from '../../../client/calls/typed.js'
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'

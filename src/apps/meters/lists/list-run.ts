@@ -1,6 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
 import { refusalText, timeText } from '../../../base/time-text.js'
-import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/sender.js'
+import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/calls/sender.js'
 import { remedyOf } from '../../../contracts/remedies.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Row } from '../../readers/table/records.js'

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
-import { isPassing, waitToRetry } from '../../../client/busy-retry.js'
 import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
 import type { Refusal } from './action.js'

@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../../base/crypto/suite.js'
-import { blockTimeOf, type ProvenState } from '../../../client/state-file.js'
+import { blockTimeOf, type ProvenState } from '../../../client/reads/state-file.js'
 import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.js'
 import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
 import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'

@@ -13,7 +13,7 @@ import {
 } from '../../../apps/verify/fuel/station-report.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import type { QueryResult } from '../../../client/typed.js'
+import type { QueryResult } from '../../../client/calls/typed.js'
 import type { JudgedStation } from '../../../contracts/index.js'
 import type { Entries } from '../../../node/api/responses.js'
 import { type OptionsOf, reading } from '../../command.js'

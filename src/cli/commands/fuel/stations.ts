@@ -1,6 +1,6 @@
 import { readDate } from '../../../apps/readers/table/dates.js'
 import { defined } from '../../../base/defined.js'
-import type { MethodResult } from '../../../client/typed.js'
+import type { MethodResult } from '../../../client/calls/typed.js'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
 import { submitting } from '../../command.js'
 import { usage } from '../../output.js'

@@ -6,7 +6,6 @@ import { toBase64 } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
-import { outcomeOf, parseRecordFile } from '../../../client/batch-record.js'
 import {
   type BatchRecordFile,
   type BatchRecordVerdict,
@@ -17,6 +16,7 @@ import {
   readFleetRecord,
   signedTimeOfRecord,
 } from '../../../client/index.js'
+import { outcomeOf, parseRecordFile } from '../../../client/records/batch-record.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import { batchStatement } from '../../../metrology/rules/pki/statements.js'

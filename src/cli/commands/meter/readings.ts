@@ -7,7 +7,7 @@ import {
   type SignedTime,
   signedTimeOfReceipt,
 } from '../../../client/index.js'
-import { canBeWithin, isDated } from '../../../client/signed-time.js'
+import { canBeWithin, isDated } from '../../../client/records/signed-time.js'
 import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'

@@ -3,8 +3,6 @@ import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import type { CryptoSuite } from '../../../../src/base/crypto/suite.js'
 import { parseExactJson } from '../../../../src/base/exact-json.js'
 import { withoutMark } from '../../../../src/base/file-text.js'
-import { outcomeOf } from '../../../../src/client/batch-record.js'
-import { blockProblem } from '../../../../src/client/block-document.js'
 import {
   LightClient,
   parseGenesis,
@@ -12,6 +10,8 @@ import {
   readFleetRecord,
   readStateFile,
 } from '../../../../src/client/index.js'
+import { blockProblem } from '../../../../src/client/reads/block-document.js'
+import { outcomeOf } from '../../../../src/client/records/batch-record.js'
 import type { ViewLinkDocument } from '../../../../src/protocol/codec/view-links.js'
 
 /** The form of test/vectors/proofs/files.json, and the verdicts of this implementation. */

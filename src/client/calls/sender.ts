@@ -1,0 +1,213 @@
+import { EtalonError } from '../../base/errors.js'
+import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
+import type { Height } from '../../protocol/types/index.js'
+import { isBusy, waitToRetry } from '../transport/busy-retry.js'
+import type { Channel, Submitted } from '../transport/channel.js'
+import { type ClientClock, machineClock } from '../transport/environment.js'
+import { inTurn } from '../transport/failover.js'
+import type { EncodedTransaction } from './transaction.js'
+
+/** Sends many calls over one channel, at the speed that the replica accepts. */
+
+/**
+ * Transactions in flight from one list.
+ * @limit transactions: Further rows wait.
+ */
+export const IN_FLIGHT_MAX = 1_024
+/**
+ * Time for which a list waits for a replica that finalizes none of its rows.
+ * @limit ms: It continues with the next replica.
+ */
+const NO_PROGRESS_MS_MAX = 15_000
+const PAUSES = { pauseMsMin: 250, pauseMsMax: 5_000 }
+
+export type Delivery =
+  /** The code is empty if the call was accepted. */
+  | { readonly kind: 'final'; readonly code: string; readonly detail: string; readonly height: Height }
+  /** The replica did not order the call. */
+  | { readonly kind: 'rejected'; readonly code: string; readonly detail: string }
+  /** The answer in a dry run. The code is empty if the call would be accepted. */
+  | { readonly kind: 'rehearsed'; readonly code: string; readonly detail: string }
+  /** The run stopped without an answer to this transaction. */
+  | { readonly kind: 'unknown'; readonly transaction: EncodedTransaction }
+  | { readonly kind: 'unsent' }
+
+export interface SenderModules {
+  encode(args: object): Promise<EncodedTransaction>
+  /** Opens a channel to one replica each, in order of preference. */
+  readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'>>)[]
+  /** Submits a transaction that one replica has rejected to the others, like `EtalonClient.submitEncoded`. */
+  confirm(transaction: EncodedTransaction): Promise<{ readonly proven: ProvenReceipt }>
+  readonly clock?: ClientClock
+  /** Aborted to stop sending new calls. */
+  readonly stopping: AbortSignal
+  /** Aborted to stop waiting for responses as well. Implies `stopping`. */
+  readonly abandoned: AbortSignal
+}
+
+type OpenChannel = Awaited<ReturnType<SenderModules['replicas'][number]>>
+
+/**
+ * Permanent rejections, which are caused by the call or its submitter. All others are temporary, or specific to one
+ * replica.
+ */
+const LASTING =
+  /^(?:runtime\/|identity\/|api\/unauthorized$|transaction\/(?:malformed|too-large|bad-signature|over-cost))/
+
+const isLasting = (answer: Submitted | undefined): boolean => answer?.kind === 'refused' && LASTING.test(answer.code)
+
+/**
+ * Sends calls in bulk, with congestion control and failover.
+ *
+ * Only use it for calls that the contract refuses when repeated, because it signs an expired transaction again without
+ * proof that the first one did not execute.
+ */
+export class Sender {
+  readonly #modules: SenderModules
+  readonly #waiting: (() => void)[] = []
+  /**
+   * The number of calls allowed in flight. It starts at 1, so that an unauthorized submitter only wastes one
+   * transaction.
+   */
+  #window = 1
+  /** The window doubles with each round trip up to this size, and then grows slowly. */
+  #threshold = IN_FLIGHT_MAX
+  #inFlight = 0
+  #finals = 0
+  /** How often the window has been reduced. Used to reduce it only once for all the refusals from one burst. */
+  #round = 0
+  readonly #openNext: () => Promise<OpenChannel>
+  #channel: Promise<OpenChannel | undefined> | undefined
+  #cancelWatch: (() => void) | undefined
+  /** The latest reason why a transaction was not accepted. Cleared when one becomes final. */
+  obstacle: string | undefined
+
+  constructor(modules: SenderModules) {
+    this.#modules = modules
+    this.#openNext = inTurn(modules.replicas, modules.stopping)
+    modules.abandoned.addEventListener('abort', () => this.close())
+  }
+
+  /** @param onDelivery called before the next call is sent, so it can stop the run in time */
+  async deliver(args: object, onDelivery: (delivery: Delivery) => void = () => undefined): Promise<Delivery> {
+    await new Promise<void>((resolve) => {
+      this.#waiting.push(resolve)
+      this.#admit()
+    })
+    try {
+      const delivery = await this.#deliver(args)
+      onDelivery(delivery)
+      return delivery
+    } finally {
+      this.#inFlight -= 1
+      if (this.#inFlight === 0) this.#stopWatching()
+      this.#admit()
+    }
+  }
+
+  close(): void {
+    this.#stopWatching()
+    void this.#channel?.then((channel) => channel?.close())
+  }
+
+  #admit(): void {
+    while (this.#waiting.length > 0 && this.#inFlight < Math.floor(this.#window)) {
+      this.#inFlight += 1
+      this.#waiting.shift()?.()
+    }
+  }
+
+  async #deliver(args: object): Promise<Delivery> {
+    const { encode, stopping } = this.#modules
+    let transaction: EncodedTransaction | undefined
+    /** A transaction of this call that a replica may have taken. */
+    let open: EncodedTransaction | undefined
+    while (!stopping.aborted) {
+      transaction ??= await encode(args)
+      const connecting = this.#connect()
+      const channel = await connecting
+      if (stopping.aborted) break
+      const round = this.#round
+      this.#watch(connecting)
+      let answer = await channel?.submit(transaction)
+      if (isLasting(answer) && this.#modules.replicas.length > 1) {
+        answer = await this.#secondOpinion(transaction)
+        if (!isLasting(answer)) this.#leave(connecting)
+      }
+      if (answer?.kind === 'final') return this.#final(answer)
+      if (answer?.kind === 'refused' && isLasting(answer) && open === undefined) {
+        return { kind: 'rejected', code: answer.code, detail: answer.detail }
+      }
+      const refusal = answer?.kind === 'refused' ? answer : undefined
+      if (refusal !== undefined) this.obstacle = `${refusal.code}: ${refusal.detail}`
+      const askedMs = refusal !== undefined && isBusy(refusal) ? refusal.retryAfterMs : undefined
+      if (askedMs !== undefined) this.#slowDown(round)
+      else if (refusal?.code === 'transaction/expired') transaction = undefined
+      else {
+        if (answer !== undefined) open = transaction
+        this.#leave(connecting)
+      }
+      await waitToRetry(askedMs ?? 0, PAUSES)
+    }
+    return open === undefined ? { kind: 'unsent' } : { kind: 'unknown', transaction: open }
+  }
+
+  /** One replica's rejection may be a lie, so it counts only if f + 1 replicas give it. */
+  async #secondOpinion(transaction: EncodedTransaction): Promise<Submitted> {
+    try {
+      return { kind: 'final', proven: (await this.#modules.confirm(transaction)).proven }
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      return { kind: 'refused', code: error.code, detail: error.message, retryAfterMs: 0 }
+    }
+  }
+
+  /** Fails over if a replica makes no progress, because it stays silent or always claims to be busy. */
+  #watch(channel: Promise<OpenChannel | undefined>): void {
+    const { clock = machineClock, replicas } = this.#modules
+    if (replicas.length === 1 || channel !== this.#channel || this.#cancelWatch !== undefined) return
+    const finalsBefore = this.#finals
+    this.#cancelWatch = clock.after(NO_PROGRESS_MS_MAX, () => {
+      this.#cancelWatch = undefined
+      if (this.#finals === finalsBefore) this.#leave(channel)
+      else this.#watch(channel)
+    })
+  }
+
+  #stopWatching(): void {
+    this.#cancelWatch?.()
+    this.#cancelWatch = undefined
+  }
+
+  #final({ proven: { receipt, sealed } }: Extract<Submitted, { kind: 'final' }>): Delivery {
+    const step = this.#window < this.#threshold ? 1 : 8 / this.#window
+    this.#window = Math.min(this.#window + Math.min(step, 1), IN_FLIGHT_MAX)
+    this.obstacle = undefined
+    this.#finals += 1
+    return { kind: 'final', code: receipt.code, detail: receipt.detail, height: sealed.header.height }
+  }
+
+  #slowDown(round: number): void {
+    if (round !== this.#round) return
+    this.#round += 1
+    this.#window = Math.max(1, this.#window / 2)
+    this.#threshold = this.#window
+  }
+
+  /** Resolves to nothing if no replica opens a channel. */
+  #connect(): Promise<OpenChannel | undefined> {
+    this.#channel ??= this.#openNext().catch((error: unknown) => {
+      if (!(error instanceof EtalonError)) throw error
+      this.obstacle = error.message
+      return undefined
+    })
+    return this.#channel
+  }
+
+  /** Moves on to the next replica, unless another call has done so. Calls in flight are lost, and sent again. */
+  #leave(failed: Promise<OpenChannel | undefined>): void {
+    if (this.#channel !== failed) return
+    this.close()
+    this.#channel = undefined
+  }
+}

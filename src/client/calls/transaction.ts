@@ -1,0 +1,108 @@
+import { utf8 } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { EtalonError } from '../../base/errors.js'
+import { NodeBuffer } from '../../base/node-buffer.js'
+import { keyedNonce, NONCE_BYTES, withSortedKeys } from '../../protocol/codec/idempotency.js'
+import { argumentsText } from '../../protocol/codec/nesting.js'
+import { digestBytes, transactionDigest, transactionStatement } from '../../protocol/codec/statements.js'
+import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/transaction.js'
+import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
+import type { ClientSigner } from '../keys.js'
+import { signWith } from '../sign-with.js'
+
+/** A client's identity: a member with its own key, or a client that its organization's replica vouches for. */
+export type Identity =
+  | { readonly organization: string; readonly signer: ClientSigner }
+  | { readonly organization: string; readonly client: string }
+
+/** A method call. */
+export interface Call {
+  readonly contract: string
+  readonly method: string
+  /** JSON that matches the method's schema. */
+  readonly args: unknown
+  /** The latest block time at which the transaction can be executed. */
+  readonly validUntilMs: TimeMs
+  /** Makes the encoding deterministic: equal calls get the same id, whatever the order of their arguments' keys. */
+  readonly idempotencyKey?: string | undefined
+}
+
+/** An encoded transaction and its id, which is used to look up its receipt. */
+export interface EncodedTransaction {
+  readonly id: Digest
+  readonly bytes: Uint8Array
+  /** The latest block time at which the transaction can be executed. */
+  readonly validUntilMs: TimeMs
+}
+
+const NO_SIGNATURE = new Uint8Array(0)
+
+/** A call for random bytes costs far more than the bytes themselves, so nonces are taken from a buffer. */
+const supply = new Uint8Array(NONCE_BYTES * 256)
+let used = supply.length
+
+function nextNonce(): Uint8Array {
+  if (used === supply.length) {
+    globalThis.crypto.getRandomValues(supply)
+    used = 0
+  }
+  used += NONCE_BYTES
+  return supply.slice(used - NONCE_BYTES, used)
+}
+
+/**
+ * Returns the arguments as JSON.
+ * @throws EtalonError `client/bad-arguments`
+ */
+export function jsonOf(args: unknown): string {
+  const text = argumentsText(args)
+  // `JSON.stringify` turns NaN and infinities into `null`, so the full check is only needed if `null` appears.
+  if (text?.includes('null') !== false && !isFiniteValue(args)) {
+    throw new EtalonError('client/bad-arguments', 'the arguments contain a number that is not finite, or are undefined')
+  }
+  return text
+}
+
+function isFiniteValue(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value)
+  if (typeof value !== 'object' || value === null) return value !== undefined
+  return Object.values(value).every((it) => it === undefined || isFiniteValue(it))
+}
+
+/**
+ * Encodes a call and signs it for a member. The same bytes may be submitted to any replica, any number of times.
+ * @example
+ * const call = { contract: 'logbook', method: 'append', args, validUntilMs: Date.now() + 45_000 }
+ * const { id, bytes } = await encodeCall({ networkId, sha256 }, identity, call)
+ */
+export function encodeCall(
+  network: { readonly networkId: Uint8Array; readonly sha256: CryptoSuite['sha256'] },
+  identity: Identity,
+  call: Call,
+): EncodedTransaction | Promise<EncodedTransaction> {
+  const authentication: Authentication =
+    'signer' in identity
+      ? { mode: 'signed', keyType: identity.signer.keyType, publicKey: identity.signer.publicKey }
+      : { mode: 'vouched', client: identity.client }
+  const { idempotencyKey: key } = call
+  const json = key === undefined ? jsonOf(call.args) : withSortedKeys(jsonOf(call.args))
+  const body = encodeTransactionBody(network.networkId, {
+    organization: identity.organization,
+    authentication,
+    contract: call.contract,
+    method: call.method,
+    args: NodeBuffer?.from(json, 'utf8') ?? utf8(json),
+    validUntilMs: call.validUntilMs,
+    nonce:
+      key === undefined ? nextNonce() : keyedNonce(network.sha256, 'signer' in identity ? '' : identity.client, key),
+  })
+  const id = transactionDigest(network.sha256, network.networkId, body)
+  const sealed = (signature: Uint8Array): EncodedTransaction => ({
+    id,
+    bytes: encodeTransaction(body, signature),
+    validUntilMs: call.validUntilMs,
+  })
+  if (!('signer' in identity)) return sealed(NO_SIGNATURE)
+  const signature = signWith(identity.signer, transactionStatement(digestBytes(id)))
+  return signature instanceof Promise ? signature.then(sealed) : sealed(signature)
+}

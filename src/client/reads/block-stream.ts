@@ -1,0 +1,191 @@
+import { EtalonError } from '../../base/errors.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import type { FailedAttempt } from '../transport/attempts.js'
+import { isPassing, waitToRetry } from '../transport/busy-retry.js'
+import type { Requests } from '../transport/requests.js'
+import type { BlockAnswer, Blocks } from './blocks.js'
+
+/** Options for `EtalonClient.blocks`. */
+export interface BlocksOptions {
+  /** Height of the first block. Defaults to the next block. */
+  readonly from?: Height | undefined
+  /** Height of the last block. If omitted, the iterator keeps waiting for new blocks. */
+  readonly to?: Height | undefined
+  /** Number of blocks to request concurrently, from 1 to 64. Default: 8. */
+  readonly ahead?: number | undefined
+  /** Ends the iteration without an error, even before `to` is reached. */
+  readonly signal?: AbortSignal | undefined
+  /**
+   * Hash of the block before `from`, saved from an earlier read. Used to detect that a recovery abandoned that block.
+   */
+  readonly previousHash?: Digest | undefined
+  /** Waits indefinitely instead of throwing, as long as a replica may still deliver the next block. */
+  readonly wait?: boolean | undefined
+  /**
+   * With `wait`, called with the error when an outage begins, and with `undefined` when it ends. A stale replica counts
+   * as an outage.
+   */
+  readonly onOutage?: ((error: EtalonError | undefined) => void) | undefined
+}
+
+const AHEAD = 8
+/**
+ * Blocks that `client.blocks` requests concurrently.
+ * @limit blocks: `client/bad-arguments`
+ */
+const AHEAD_MAX = 64
+/**
+ * Time a block reader waits for the rate limit to admit a request.
+ * @limit ms: `api/too-many-requests`
+ */
+export const LIMITED_MS_MAX = 30_000
+/** Time between attempts, ms. */
+export const RETRY_MS = 1_000
+/** How often the iterator checks whether it has fallen behind and can prefetch, in blocks. */
+const LOOK_EVERY = 64
+
+// Whether a failure may be temporary. That includes a proxy's 502 while its replica is down.
+const mayPass = ({ error, elsewhere }: FailedAttempt): boolean =>
+  isPassing(error) || error.code === 'replica/halted' || (elsewhere && error.code === 'client/unexpected-answer')
+
+/** One pass over consecutive blocks. */
+export class BlockStream {
+  readonly #blocks: Blocks
+  readonly #requests: Requests
+  readonly #options: BlocksOptions
+  readonly #isPositional: boolean
+  /** One for each open request, because Node warns of a signal with more than ten listeners. */
+  readonly #aborts = new Set<AbortController>()
+  #isInOutage = false
+
+  /**
+   * @param isPositional keeps the original behaviour of `client.blocks(from)`. That form continues across a recovery.
+   * It also has no way to report an outage, so it throws if all other replicas have pruned a block, instead of waiting
+   * for one that is offline.
+   */
+  constructor(blocks: Blocks, requests: Requests, options: BlocksOptions, isPositional = false) {
+    this.#blocks = blocks
+    this.#requests = requests
+    this.#options = options
+    this.#isPositional = isPositional
+  }
+
+  async *read(): AsyncGenerator<ProvenBlockDocument> {
+    const { to, ahead = AHEAD, signal } = this.#options
+    if (!this.#isPositional) checkRange(this.#options)
+    const abortAll = (): void => {
+      for (const it of this.#aborts) it.abort()
+    }
+    signal?.addEventListener('abort', abortAll)
+    try {
+      const from = this.#options.from ?? (await this.#persist(() => this.#next()))
+      const early = new Map<Height, Promise<BlockAnswer | undefined>>()
+      let { previousHash } = this.#options
+      let signerFailure: { readonly error: unknown } | undefined
+      // Only prefetch up to this height, because a request for a future block ties up a replica.
+      let final = to ?? 0
+      for (let height = from ?? 0; height <= (to ?? height) && !signal?.aborted; height++) {
+        if (ahead > 1 && height > final && height % LOOK_EVERY === 0) final = await this.#newest()
+        for (let next = height + early.size; next < height + ahead && next <= final; next++) {
+          early.set(
+            next,
+            this.#ask(next).catch((error: unknown) => {
+              if (this.#requests.readSigner.hasThrown(error)) signerFailure = { error }
+              return undefined
+            }),
+          )
+        }
+        const answer = await early.get(height)
+        early.delete(height)
+        if (answer === undefined && signerFailure !== undefined) throw signerFailure.error
+        // If the prefetch failed, ask again. The problem may have cleared by now.
+        const block = answer && 'value' in answer ? answer.value : await this.#persist(() => this.#ask(height))
+        if (block === undefined || signal?.aborted) return
+        if (previousHash !== undefined && this.#blocks.previousHashOf(block) !== previousHash)
+          throw new EtalonError('block/left-behind', `block ${height} does not build on the block ${previousHash}`)
+        if (!this.#isPositional) previousHash = block.hash
+        yield block
+      }
+    } finally {
+      signal?.removeEventListener('abort', abortAll)
+      abortAll()
+    }
+  }
+
+  async #next(): Promise<BlockAnswer<Height>> {
+    const answer = await this.#blocks.askNewest()
+    return 'value' in answer ? { value: (answer.value.block?.height ?? 0) + 1 } : answer
+  }
+
+  async #newest(): Promise<Height> {
+    const answer = await this.#blocks.askNewest(() => true)
+    return ('value' in answer && answer.value.block?.height) || 0
+  }
+
+  #ask(height: Height): Promise<BlockAnswer> {
+    const request = new AbortController()
+    if (this.#options.signal?.aborted) request.abort()
+    this.#aborts.add(request)
+    return this.#blocks.ask(height, request.signal).finally(() => this.#aborts.delete(request))
+  }
+
+  /** Repeats a request for as long as the options allow. Returns nothing if the signal aborts. */
+  async #persist<T>(ask: () => Promise<BlockAnswer<T>>): Promise<T | undefined> {
+    const { to, wait = false, signal } = this.#options
+    const { clock, views } = this.#requests
+    for (let limitedMs = 0; !signal?.aborted; ) {
+      const answer = await ask()
+      if (signal?.aborted) break
+      if ('value' in answer) {
+        this.#report(undefined)
+        return answer.value
+      }
+      const { attempts } = answer
+      const count = (code: string): number => attempts.filter(({ error }) => error.code === code).length
+      const behind = count('read/behind')
+      const pruned = attempts.filter(({ error, observer }) => error.code === 'block/pruned' && !observer).length
+      if (pruned >= this.#requests.witnesses) await views.refresh()
+      const { confirmations, witnesses } = this.#requests
+      if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
+        throw this.#requests.errorOf(attempts)
+      limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0
+      // Of f + 1 replicas that have pruned the block, one is correct, so the block is not a future one.
+      const isFuture = pruned < Math.min(behind, witnesses)
+      // A replica that is behind or cut off cannot tell whether the network is idle.
+      const isIdle = attempts.some(({ error, stale }) => error.code === 'read/behind' && stale === undefined)
+      const isQuiet = isIdle && isFuture && (wait || to === undefined)
+      if (isQuiet) this.#report(undefined)
+      else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
+      // If enough replicas said `read/behind`, a correct one has already long-polled, so no pause is needed.
+      if (behind < confirmations) await waitToRetry(RETRY_MS, { clock, signal })
+    }
+    return undefined
+  }
+
+  /**
+   * Throws, or reports an outage. Errors other than `block/pruned` take precedence, because those replicas may still
+   * have the block.
+   */
+  #fail(attempts: readonly FailedAttempt[]): void {
+    const passing = attempts.filter(mayPass)
+    const others = attempts.filter(({ error }) => error.code !== 'block/pruned')
+    const error = this.#requests.errorOf([passing, others].find((some) => some.length > 0) ?? attempts)
+    if (others.length > 0 && others.length < attempts.length) error.message += '; other replicas have pruned the block'
+    if (this.#options.wait !== true || passing.length === 0) throw error
+    this.#report(error)
+  }
+
+  #report(error: EtalonError | undefined): void {
+    if (this.#isInOutage === (error !== undefined)) return
+    this.#isInOutage = !this.#isInOutage
+    this.#options.onOutage?.(error)
+  }
+}
+
+function checkRange({ from = 1, to = 0, ahead = AHEAD }: BlocksOptions): void {
+  if ([from, to, ahead].every(Number.isSafeInteger) && from >= 1 && ahead >= 1 && ahead <= AHEAD_MAX) return
+  throw new EtalonError('client/bad-arguments', '`from`, `to` or `ahead` is out of range', {
+    remedy: `Pass whole numbers: \`from\` at least 1, and \`ahead\` from 1 to ${AHEAD_MAX}.`,
+  })
+}

@@ -1,0 +1,160 @@
+import { fromBase64 } from '../../base/bytes.js'
+import type { EtalonError } from '../../base/errors.js'
+import { decodeHeader } from '../../protocol/codec/block.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import type { LightClient } from '../light-client.js'
+import type { FailedAttempt, Round } from '../transport/attempts.js'
+import { pause } from '../transport/environment.js'
+import { gather } from '../transport/gather.js'
+import { type Requests, readJson } from '../transport/requests.js'
+import { isLoneVoter, staleError, staleIn } from '../transport/stale.js'
+import { readBlockAnswer } from './block-document.js'
+import { unproven } from './state-answer.js'
+
+/** A result, or what went wrong at each replica. */
+export type BlockAnswer<T = ProvenBlockDocument> = Round<T>
+
+/** The newest block that the replicas prove. */
+export interface Tip {
+  /** Absent before the first block. */
+  readonly block: ProvenBlockDocument | undefined
+  /** Set if every replica that answered is behind or cut off, so that the network may have newer blocks. */
+  readonly stale?: EtalonError | undefined
+  /**
+   * Whether one of the stale replicas is a voter whose only problem is too few peers, such as one restored for an
+   * audit.
+   */
+  readonly isAlone?: boolean | undefined
+}
+
+/**
+ * Time a client waits for a current replica when it needs the newest block.
+ *
+ * A replica that has just started needs a moment to hear from its peers.
+ * @limit ms: `read/behind`
+ */
+export const STALE_WAIT_MS_MAX = 3_000
+const STALE_RETRY_MS = 500
+
+const pathOf = (height: Height): string => `/v1/blocks/${height}/receipts?minHeight=${height}`
+
+/** Reads final blocks, and verifies each with all its receipts. */
+export class Blocks {
+  readonly #requests: Requests
+  readonly #light: LightClient
+  readonly #sha256: Sha256
+
+  constructor(requests: Requests, light: LightClient, sha256: Sha256) {
+    this.#requests = requests
+    this.#light = light
+    this.#sha256 = sha256
+  }
+
+  #reader(height: Height): (text: string) => ProvenBlockDocument {
+    return (text) => readBlockAnswer(this.#light, this.#sha256, height, readJson(text))
+  }
+
+  /** Returns a block from any replica. @throws EtalonError `read/behind`, `block/pruned` */
+  at(height: Height): Promise<ProvenBlockDocument> {
+    return this.#requests.ask(pathOf(height), {}, this.#reader(height))
+  }
+
+  /** Like `at`, but returns the failures instead of throwing. */
+  ask(height: Height, signal: AbortSignal): Promise<BlockAnswer> {
+    return this.#requests.askAll(pathOf(height), { signal }, this.#reader(height))
+  }
+
+  previousHashOf({ proof }: ProvenBlockDocument): Digest | undefined {
+    return decodeHeader(this.#sha256, fromBase64(proof.header) ?? new Uint8Array())?.header.previous
+  }
+
+  /**
+   * Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none.
+   * @param onStatus receives the replica's status
+   */
+  async edgeOf(
+    url: string,
+    edge: 'oldest' | 'finalized',
+    signal: AbortSignal,
+    onStatus?: (status: Readonly<Record<string, unknown>>) => void,
+  ): Promise<ProvenBlockDocument | undefined> {
+    const status = await this.#requests.valueOf(url, '/v1/status', { signal }, readJson)
+    onStatus?.(status)
+    const height = status[edge] as Height
+    if (!Number.isSafeInteger(height)) throw unproven(`${url} names no height`)
+    if (height === 0) return undefined
+    const answer = await this.#requests.askOne(url, pathOf(height), { signal }, this.#reader(height))
+    if ('value' in answer) return answer.value
+    if (!answer.isTooLong) throw answer.error
+    return this.#requests.ask(pathOf(height), { signal }, this.#reader(height))
+  }
+
+  /**
+   * Returns the newest block that any replica proves, or `undefined` if there are no blocks. Waits until a quorum of
+   * voters has responded, or all requests have ended.
+   * @param suffices returns true to stop waiting early
+   * @throws EtalonError if no replica answers
+   */
+  async newest(suffices?: (tip: ProvenBlockDocument) => boolean): Promise<ProvenBlockDocument | undefined> {
+    const answer = await this.askNewest(suffices)
+    if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
+    return answer.value.block
+  }
+
+  /**
+   * Like `newest`, but retries briefly while all replicas are stale, and reports if they still are. Use it when the
+   * result must be the network's latest block.
+   */
+  async tip(): Promise<Tip> {
+    const { clock } = this.#requests
+    const endMs = clock.monotonicMs() + STALE_WAIT_MS_MAX
+    for (;;) {
+      const answer = await this.askNewest()
+      if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
+      if (answer.value.stale === undefined || clock.monotonicMs() >= endMs) return answer.value
+      await pause(clock, STALE_RETRY_MS)
+    }
+  }
+
+  /** Like `newest`, but returns the failures instead of throwing. */
+  async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<Tip>> {
+    const { urls, views } = this.#requests
+    const failed: FailedAttempt[] = []
+    let refreshed: Promise<void> | undefined
+    const votes = (): number => quorumOf(this.#light.view.replicas.length).votes
+    const ask = async (url: string, signal: AbortSignal): Promise<Tip & { readonly counts: boolean }> => {
+      let status: Readonly<Record<string, unknown>> = {}
+      const block = await this.edgeOf(url, 'finalized', signal, (it) => {
+        status = it
+      }).catch((error: EtalonError) => {
+        failed.push({ url, error, elsewhere: error.code === 'client/unexpected-answer' })
+        throw error
+      })
+      const reason = staleIn(status)
+      if (reason !== undefined)
+        return { block, stale: staleError(url, reason), isAlone: isLoneVoter(status), counts: false }
+      if (status.observer || (block !== undefined && suffices(block))) return { block, counts: false }
+      // With no more addresses than a quorum, the client waits for all of them anyway.
+      if (urls.length > votes()) refreshed ??= views.refresh()
+      await refreshed
+      return { block, counts: true }
+    }
+    const tips = await gather(
+      urls,
+      ask,
+      (all) =>
+        all.filter(({ counts }) => counts).length >= votes() ||
+        all.some(({ block }) => block !== undefined && suffices(block)),
+    )
+    const ofSigner = failed.find(({ error }) => this.#requests.readSigner.hasThrown(error))
+    if (tips.length === 0 && ofSigner !== undefined) throw ofSigner.error
+    if (tips.length === 0) return { attempts: failed }
+    const best = tips.reduce((best, tip) => ((tip.block?.height ?? 0) > (best.block?.height ?? 0) ? tip : best))
+    // One current replica is enough. Otherwise a faulty one could stop every reader by calling itself stale.
+    if (tips.some(({ stale }) => stale === undefined)) return { value: { block: best.block } }
+    return { value: { block: best.block, stale: best.stale, isAlone: tips.some(({ isAlone }) => isAlone) } }
+  }
+}

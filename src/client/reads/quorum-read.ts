@@ -1,0 +1,109 @@
+import { toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { viewHash } from '../../protocol/codec/block.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { Height, ReplicaId, View } from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import type { LightClient } from '../light-client.js'
+import type { FailedAttempt } from '../transport/attempts.js'
+import { gather } from '../transport/gather.js'
+import { type Answer, type Requests, readJson } from '../transport/requests.js'
+import { sharedRounds } from '../transport/shared-rounds.js'
+import { atLeast, readStateAnswer, type StateAnswer, UnknownView, type VerifiedState } from './state-answer.js'
+
+/** The newest answer from a quorum of replicas. */
+export interface QuorumState extends VerifiedState {
+  /** The replicas that answered, in ascending order. */
+  readonly replicas: readonly ReplicaId[]
+}
+
+interface Shortfall {
+  readonly attempts: readonly FailedAttempt[]
+  readonly mayPass: boolean
+  readonly shortfall: string
+}
+
+/** A fresh read asks for this key to get a certified header. Its value is of no interest. */
+export const HEIGHT_KEY = 'etalon/height'
+
+/**
+ * Reads that reflect every write acknowledged before they began. The newest answer from a quorum has that property:
+ *
+ * - Writes in the current view: an acknowledged write has a certificate, so a quorum accepted its block. Any two
+ *   quorums share a correct replica, and that replica only answers a `settled` read once every block that it accepted
+ *   is final.
+ * - Writes in earlier views: answers from before the current view are not counted.
+ * - Writes in later views: there are none. Otherwise the answers would include this view's last header, which names its
+ *   successor.
+ *
+ * The client also asks for newer views explicitly, because an old view may have more than f faulty members by now, or
+ * one liar may pose as its only member.
+ */
+export class QuorumReads {
+  readonly #requests: Requests
+  readonly #light: LightClient
+  readonly #sha256: Sha256
+
+  /** Returns a certified height that covers every write acknowledged before this call. */
+  readonly height: () => Promise<Height> = sharedRounds(async () => (await this.state(HEIGHT_KEY)).height)
+
+  constructor(requests: Requests, light: LightClient, sha256: Sha256) {
+    this.#requests = requests
+    this.#light = light
+    this.#sha256 = sha256
+  }
+
+  /** @throws EtalonError `client/no-quorum`, or `api/unauthorized` if a replica does not know the reader */
+  async state(key: string): Promise<QuorumState> {
+    const round = await this.#requests.whileBusy(() => this.#round(key))
+    if ('value' in round) return round.value
+    const errors = round.attempts.map(({ error }) => error)
+    const refusal = errors.find(({ code }) => code === 'api/unauthorized')
+    throw refusal ?? new EtalonError('client/no-quorum', round.shortfall, { cause: errors.at(-1) })
+  }
+
+  async #round(key: string): Promise<{ readonly value: QuorumState } | Shortfall> {
+    const light = this.#light
+    const { view, viewStart } = light
+    let isViewOver = false
+    const read = (text: string): StateAnswer => {
+      const document = readJson(text)
+      // Height 0 claims nothing, so it needs no proof unless its value is used.
+      if (key === HEIGHT_KEY && viewStart === 1 && document.certificate === null)
+        return { height: 0, value: undefined, replica: document.replica as ReplicaId }
+      const answer = atLeast(viewStart - 1, readStateAnswer(light, this.#sha256, key, document))
+      if (answer.height < light.viewStart || answer.nextView === toHex(viewHash(this.#sha256, light.view)))
+        return answer
+      isViewOver = true
+      // Makes the client fetch the link from this replica. Without it, the answer does not count.
+      throw new UnknownView()
+    }
+    const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
+    const { votes } = quorumOf(view.replicas.length)
+    // Refresh the view in parallel with the read, to save a round trip. The answers only count if the view turns out to
+    // be current.
+    const refreshed = this.#requests.views.refresh()
+    const answers = await gather(
+      this.#requests.urls,
+      (url, signal) => this.#requests.askOne(url, path, { signal }, read),
+      (all) => light.view !== view || newestOf(view, all).replicas.length >= votes,
+      this.#requests.clock,
+    )
+    await refreshed
+    // The answers so far may be from before the new view, or from blocks that a recovery has left behind.
+    if (light.view !== view) return this.#round(key)
+    const newest = newestOf(view, answers)
+    if (newest.replicas.length >= votes) return { value: newest }
+    const shortfall = `${newest.replicas.length} replicas answered with a proof, ${votes} are needed`
+    // A replica writes the last block of a view a moment before it serves the link.
+    return { attempts: answers.flatMap((answer) => ('value' in answer ? [] : answer)), mayPass: isViewOver, shortfall }
+  }
+}
+
+/** Returns the newest answer of a view's members, and who they are. Two addresses of one replica count once. */
+export function newestOf(view: View, answers: readonly Answer<StateAnswer>[]): QuorumState {
+  const isMember = ({ replica }: StateAnswer): boolean => view.replicas.some(({ id }) => id === replica)
+  const given = answers.flatMap((answer) => ('value' in answer ? answer.value : [])).filter(isMember)
+  const { height = 0, value } = given.sort((a, b) => b.height - a.height)[0] ?? {}
+  return { height, value, replicas: [...new Set(given.map(({ replica }) => replica))].sort((a, b) => a - b) }
+}

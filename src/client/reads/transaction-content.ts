@@ -1,0 +1,47 @@
+import { fromBase64, fromUtf8 } from '../../base/bytes.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { type CodecContext, decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
+import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
+import { unproven } from './state-answer.js'
+
+/** A transaction as its client submitted it. */
+export interface TransactionContent {
+  readonly id: Digest
+  readonly organization: string
+  /** The key that signed it, or the client that its organization vouched for. */
+  readonly authentication: Authentication
+  /** The caller's name within its organization. For a signed call it is unproven, and absent if the replica gives none. */
+  readonly member?: string
+  readonly contract: string
+  /** The contract's version at the call's height. It is unproven, and absent if the replica gives none. */
+  readonly version?: string
+  readonly method: string
+  readonly args: unknown
+  readonly validUntilMs: TimeMs
+}
+
+/**
+ * Reads the answer to GET /v1/transactions/ID/content. The id is a hash of the content, so a replica cannot change it.
+ * @throws EtalonError `client/unproven` if the content does not belong to the id
+ */
+export function readContent(context: CodecContext, id: Digest, answer: unknown): TransactionContent {
+  const { transaction: text, member: reported, version } = (answer ?? {}) as Readonly<Record<string, unknown>>
+  const bytes = typeof text === 'string' ? fromBase64(text) : undefined
+  const read = bytes === undefined ? undefined : decodeTransaction(context, bytes)
+  if (read === undefined || isRefused(read) || read.id !== id) {
+    throw unproven(`the content does not belong to transaction ${id}`)
+  }
+  const { organization, authentication, contract, method, args, validUntilMs } = read
+  const member = authentication.mode === 'vouched' ? authentication.client : reported
+  return {
+    id,
+    organization,
+    authentication,
+    ...(typeof member === 'string' && { member }),
+    contract,
+    ...(typeof version === 'string' && { version }),
+    method,
+    args: parseExactJson(fromUtf8(args) ?? ''),
+    validUntilMs,
+  }
+}

@@ -1,0 +1,78 @@
+import { EtalonError } from '../../base/errors.js'
+import { argumentsText } from '../../protocol/codec/nesting.js'
+import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
+import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.js'
+import { staleError } from './stale.js'
+
+const TIMEOUT_MS = 8_000
+/**
+ * Routes whose responses grow with the data. All other routes get a lower size limit, because commands call them on
+ * every replica, including any faulty one.
+ */
+const MAY_BE_LONG = /^\/v1\/(blocks\/.*\/|contracts|entries|evidence|transactions)/
+
+/**
+ * Sends a request to one replica. The answer has no proof.
+ * @param onStale called if the replica says that it is behind or cut off
+ * @returns parsed JSON
+ * @throws EtalonError `client/unreachable`, `client/unexpected-answer`, or the error of the replica
+ */
+export async function askReplica(
+  url: string,
+  path: string,
+  init: RequestInit = {},
+  onStale?: (warning: EtalonError) => void,
+): Promise<unknown> {
+  const { ok, status, text, stale } = await answerOf(url, path, init)
+  if (stale !== null) onStale?.(staleError(url, stale))
+  let document: unknown
+  try {
+    document = JSON.parse(text)
+  } catch {
+    throw unexpected(`${url} did not answer with JSON (HTTP status ${status})`)
+  }
+  if (ok) return document
+  const { code, detail, remedy } = (document ?? {}) as Readonly<Record<string, unknown>>
+  if (typeof code !== 'string' || typeof detail !== 'string') throw unexpected(`${url} answered HTTP status ${status}`)
+  throw EtalonError.reported(code, detail, typeof remedy === 'string' ? remedy : 'See docs/reference/errors.md.')
+}
+
+/** Tries the addresses in turn until a replica can be reached. */
+export async function askFirst<T>(urls: readonly string[], ask: (url: string) => Promise<T>) {
+  let last: unknown
+  for (const url of await resolvedFirst(urls)) {
+    try {
+      return { url, answer: await ask(url) }
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'client/unreachable')) throw error
+      last = error
+    }
+  }
+  throw last
+}
+
+async function answerOf(url: string, path: string, init: RequestInit) {
+  try {
+    const response = await fetchReplica(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
+    const { ok, status, headers } = response
+    const text = await responseText(response, MAY_BE_LONG.test(path) ? LONG_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX)
+    return { ok, status, text, stale: headers.get(STALE_HEADER) }
+  } catch (cause) {
+    if (cause instanceof ResponseTooLong) throw unexpected(`${url}: ${cause.message}`)
+    throw new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
+  }
+}
+
+function unexpected(message: string): EtalonError {
+  return new EtalonError('client/unexpected-answer', message)
+}
+
+/** Returns the request for a query with these arguments. */
+export const queryWith = (args: unknown): RequestInit => ({
+  method: 'POST',
+  headers: { 'content-type': 'application/json' },
+  body: argumentsText(args),
+})
+
+export type Ask = typeof askReplica

@@ -1,0 +1,103 @@
+import { EtalonError } from '../../base/errors.js'
+import { shownAddress } from './connections.js'
+
+/** A replica that returned no usable answer. */
+export interface FailedAttempt {
+  readonly url: string
+  readonly error: EtalonError
+  /** Whether another replica may succeed. */
+  readonly elsewhere: boolean
+  /** An observer's refusal is never counted. */
+  readonly observer?: boolean
+  /** Why the replica may lack final blocks, if it says so. */
+  readonly stale?: string | undefined
+  /** Time after which a busy replica may accept the same request, ms. */
+  readonly retryAfterMs?: number
+  /** Whether the response was not read because of its size. */
+  readonly isTooLong?: boolean
+}
+
+/**
+ * The result of asking the replicas once. `mayPass` means that the failure may be temporary, even though no replica was
+ * busy.
+ */
+export type Round<T> =
+  | { readonly value: T }
+  | { readonly attempts: readonly FailedAttempt[]; readonly mayPass?: boolean }
+
+/**
+ * Returns a refusal that at least `needed` voters gave with the same code. Failures that another replica might not
+ * share are ignored.
+ */
+export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {
+  const refusals = attempts.flatMap(({ error, elsewhere, observer }) => (elsewhere || observer ? [] : error))
+  return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
+}
+
+/** Errors of the network that occur before a request has left this machine. */
+const NEVER_SENT = new Set([
+  'EAI_AGAIN',
+  'ECONNREFUSED',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'UND_ERR_CONNECT_TIMEOUT',
+])
+
+/** Errors with which a replica may answer although it has already forwarded the transaction. */
+const AFTER_INTAKE = new Set([
+  'api/internal',
+  'client/unproven',
+  'replica/halted',
+  'replica/stopping',
+  'transaction/outcome-unknown',
+])
+
+/** Returns whether a replica may have taken the transaction of a failed attempt, so that it may still be executed. */
+export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {
+  // An unexpected response with `elsewhere` comes from a proxy whose replica did not respond, and may have got through.
+  // Otherwise the server is not a replica at all.
+  if (error.code === 'client/unexpected-answer') return elsewhere
+  if (error.code !== 'client/unreachable') return AFTER_INTAKE.has(error.code)
+  const { cause } = (error.cause ?? {}) as { readonly cause?: { readonly code?: string } }
+  // A timeout has no `cause`. If `fetch` refused to send the request, there is a `cause` without a `code`.
+  return cause === undefined || (cause.code !== undefined && !NEVER_SENT.has(cause.code))
+}
+
+/**
+ * Returns whether a server responded to the failed attempt. This matters because a faulty replica can refuse a
+ * transaction and still order it.
+ */
+export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !== 'client/unreachable'
+
+/**
+ * Returns the replicas whose oversized responses are worth downloading after all. Returns none if they are outnumbered
+ * by replicas that suggest no such data exists. Otherwise a faulty replica could send hundreds of megabytes for any
+ * missing block.
+ */
+export function plausiblyLong(attempts: readonly FailedAttempt[]): readonly string[] {
+  const long = attempts.filter(({ isTooLong }) => isTooLong)
+  const contrary = attempts.filter((it) => !it.isTooLong && !NO_OPINION.has(it.error.code))
+  return long.length >= contrary.length ? long.map(({ url }) => url) : []
+}
+
+/** Errors that tell nothing about whether an answer exists. */
+const NO_OPINION: ReadonlySet<string> = new Set([
+  'api/unauthorized',
+  'block/pruned',
+  'client/unexpected-answer',
+  'client/unreachable',
+  'transaction/not-held',
+])
+
+/** Combines the errors of all attempts. The answer of a replica is more useful than a failed connection. */
+export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
+  const answered = attempts.findLast(wasAnswered)
+  if (answered !== undefined) return answered.error
+  const urls = attempts.map(({ url }) => shownAddress(url))
+  if (urls.length === 0) {
+    return new EtalonError('client/unreachable', 'no address was given', { remedy: 'Specify at least one replica.' })
+  }
+  const text = urls.length === 1 ? `${urls[0]} does not answer` : `none of these replicas answered: ${urls.join(', ')}`
+  return new EtalonError('client/unreachable', text, { cause: attempts.at(-1)?.error.cause })
+}

@@ -1,0 +1,121 @@
+import type { TimeMs } from '../../protocol/types/index.js'
+import { type ClientClock, type Environment, fetchText, machineClock } from './environment.js'
+import { gather } from './gather.js'
+
+const TIMEOUT_MS = 2_000
+/** Clock offsets smaller than this are ignored, in ms. */
+const TOLERANCE_MS = 1_000
+/** How often the clock offset is measured, in ms. */
+export const CLOCK_AGE_MS_MAX = 300_000
+/** How soon to measure again if the replicas did not agree, in ms. */
+const RETRY_MS = 5_000
+
+/** How far this machine is ahead of one replica. */
+interface Reading {
+  readonly ms: number
+  readonly observer: object | undefined
+}
+
+/**
+ * Estimates the network's time, which is used to set a transaction's expiry. The local clock may be wrong, so it asks
+ * the replicas on first use, after the local clock jumps, and every few minutes.
+ *
+ * Until enough replicas agree, it uses the earliest time that it has seen. That is the safe direction: a transaction
+ * that expires too soon is settled immediately, whereas one that is valid next week stays undecided until then.
+ */
+export class NetworkClock {
+  readonly #urls: readonly string[]
+  readonly #environment: Environment
+  readonly #clock: ClientClock
+  readonly #needed: () => number
+  readonly #refreshView: () => Promise<void>
+  #aheadMs = 0
+  #isAgreed = false
+  /**
+   * The latest measurement, shared by all callers. `localMs` is wall-clock time minus monotonic time when it began, and
+   * is used to detect clock jumps.
+   */
+  #latest: { readonly done: Promise<void>; readonly localMs: number } | undefined
+  /** Monotonic time of the next measurement. */
+  #dueMs = 0
+
+  /**
+   * @param urls API addresses of replicas
+   * @param needed returns how many replicas must agree
+   * @param refreshView brings `needed` up to date
+   */
+  constructor(
+    urls: readonly string[],
+    environment: Environment = {},
+    needed: () => number = () => 1,
+    refreshView: () => Promise<void> = () => Promise.resolve(),
+  ) {
+    this.#urls = urls
+    this.#environment = environment
+    this.#clock = environment.clock ?? machineClock
+    this.#needed = needed
+    this.#refreshView = refreshView
+  }
+
+  /** How far the clock of this machine is ahead of the network, ms; 0 while unknown. */
+  get aheadMs(): number {
+    return this.#aheadMs
+  }
+
+  async nowMs(): Promise<TimeMs> {
+    const monotonicMs = this.#clock.monotonicMs()
+    const localMs = this.#clock.nowMs() - monotonicMs
+    if (this.#latest !== undefined && Math.abs(localMs - this.#latest.localMs) > TOLERANCE_MS) {
+      // The clock was set, or the machine slept.
+      this.#aheadMs = Math.max(0, Math.round(this.#aheadMs + localMs - this.#latest.localMs))
+      this.#isAgreed = false
+      this.doubt()
+    }
+    if (this.#latest === undefined || monotonicMs >= this.#dueMs) {
+      this.#dueMs = monotonicMs + CLOCK_AGE_MS_MAX
+      this.#latest = { done: this.#measure(), localMs }
+    }
+    await this.#latest.done
+    return this.#clock.nowMs() - this.#aheadMs
+  }
+
+  /** Makes the next caller measure again. */
+  doubt(): void {
+    this.#dueMs = Number.NEGATIVE_INFINITY
+  }
+
+  async #measure(): Promise<void> {
+    const ask = async (base: string, signal: AbortSignal): Promise<Reading> => {
+      const { text } = await fetchText(this.#environment, `${base}/v1/status`, { signal }, TIMEOUT_MS)
+      const { timeMs, observer } = JSON.parse(text) as { readonly timeMs: number; readonly observer?: object }
+      if (!Number.isSafeInteger(timeMs)) throw new Error('no time')
+      return { ms: this.#clock.nowMs() - timeMs, observer }
+    }
+    const askAll = (): Promise<readonly Reading[]> => gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
+    let answers = await askAll()
+    // Only refresh the view if the offset would change. Keeping the current offset trusts nobody, so most clients never
+    // wait here.
+    const changeMs = (this.#agreed(answers) ?? this.#aheadMs) - this.#aheadMs
+    if (this.#urls.length > 1 && Math.abs(changeMs) >= TOLERANCE_MS) {
+      await this.#refreshView()
+      if (this.#agreed(answers) === undefined) answers = await askAll()
+    }
+    const agreedMs = this.#agreed(answers)
+    if (agreedMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
+    else this.#isAgreed = true
+    const aheadMs = agreedMs ?? Math.max(this.#aheadMs, ...(this.#isAgreed ? [] : answers.map(({ ms }) => ms)))
+    this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
+  }
+
+  /**
+   * Returns an offset that enough voters agree on, allowing for network latency. Observers do not count. A client with
+   * too few voter URLs has to trust the ones it has, and falls back to observers only if it has none.
+   */
+  #agreed(answers: readonly Reading[]): number | undefined {
+    const voters = answers.filter(({ observer }) => !observer)
+    const needed = Math.min(this.#needed(), this.#urls.length - answers.length + voters.length)
+    return (needed === 0 ? answers : voters).find(
+      (one) => voters.filter((other) => Math.abs(one.ms - other.ms) <= TIMEOUT_MS).length >= needed,
+    )?.ms
+  }
+}

@@ -1,0 +1,322 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { EtalonError } from '../../base/errors.js'
+import { ALL_BLOCKS } from '../../protocol/codec/signed-read.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import type { Identity } from '../calls/transaction.js'
+import type { LightClient } from '../light-client.js'
+import { UnknownView, unproven } from '../reads/state-answer.js'
+import { ViewDiscovery } from '../views/view-discovery.js'
+import { confirmedRefusal, errorOf, type FailedAttempt, plausiblyLong, type Round, wasAnswered } from './attempts.js'
+import { busyMs, retry } from './busy-retry.js'
+import { resolvedFirst, shownAddress } from './connections.js'
+import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
+import { NetworkClock } from './network-clock.js'
+import { problemError } from './problem-error.js'
+import { ReadSigner } from './read-signer.js'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong } from './response-text.js'
+import { staleAttempt, staleError } from './stale.js'
+
+/** Time for which an address that failed is tried after the others, ms. */
+const AVOIDED_MS = 60_000
+const BLOCK_PATH = /^\/v1\/blocks\/\d+\/receipts/
+
+export interface RequestOptions extends Environment {
+  /** API addresses, in order of preference. */
+  readonly urls: readonly string[]
+  readonly identity?: Identity | undefined
+  readonly token?: string | undefined
+  readonly tokenUrls?: readonly string[] | undefined
+  /** Timeout per replica, ms. */
+  readonly timeoutMs?: number
+  readonly onStale?: ((warning: EtalonError) => void) | undefined
+}
+
+/** A request that may go to several replicas. */
+export interface Question extends RequestInit {
+  /**
+   * How to authenticate. With `token`, only the replica that knows the token can answer, so its refusal is final. With
+   * `member`, credentials are sent immediately. By default, they are only sent to replicas that require them.
+   */
+  readonly as?: 'token' | 'member' | 'nobody'
+  /** Replaces the client's timeout, ms. */
+  readonly timeoutMs?: number
+  /** Lifts the usual limit on the size of the response. That is the default for a client with one address. */
+  readonly mayBeLong?: boolean
+}
+
+export type Answer<T> = { readonly value: T; readonly stale?: string | undefined } | FailedAttempt
+
+const distinct = (urls: readonly string[]): readonly string[] => [
+  ...new Set(urls.map((url) => url.replace(/\/+$/, ''))),
+]
+
+/** Sends requests to replicas, and follows the view links that their answers need. */
+export class Requests {
+  readonly clock: ClientClock
+  readonly networkClock: NetworkClock
+  readonly timeoutMs: number
+  readonly readSigner: ReadSigner
+  readonly views: ViewDiscovery
+  readonly #options: RequestOptions
+  readonly #urls: readonly string[]
+  readonly #tokenUrls: readonly string[] | undefined
+  readonly #light: LightClient
+  /** Monotonic time until which an address is tried last. */
+  readonly #avoided = new Map<string, number>()
+  /** Addresses that serve members only. */
+  readonly #restricted = new Set<string>()
+  /**
+   * URLs that need a separate signature for each block, as releases up to 0.5.0 do. Each entry expires at the given
+   * monotonic time.
+   */
+  readonly #perBlock = new Map<string, number>()
+
+  constructor(options: RequestOptions, light: LightClient, sha256: CryptoSuite['sha256']) {
+    this.#options = options
+    this.#urls = distinct(options.urls)
+    this.#tokenUrls = options.tokenUrls && distinct(options.tokenUrls)
+    this.#light = light
+    this.readSigner = new ReadSigner(light.networkId)
+    this.clock = options.clock ?? machineClock
+    this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
+    this.views = new ViewDiscovery({ ...options, urls: this.#urls }, light, sha256)
+    this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations, this.views.refresh)
+  }
+
+  /** The URLs in order of preference. Those that failed recently come last. */
+  get urls(): readonly string[] {
+    const nowMs = this.clock.monotonicMs()
+    const rank = (url: string): number => Math.max(nowMs, this.#avoided.get(url) ?? 0)
+    return [...this.#urls].sort((a, b) => rank(a) - rank(b))
+  }
+
+  /**
+   * Like `urls`, but also moves unresolvable host names to the end. This is skipped for a custom `fetch`, which may
+   * resolve names differently.
+   */
+  async ordered(): Promise<readonly string[]> {
+    return this.#options.fetch === undefined ? resolvedFirst(this.urls) : this.urls
+  }
+
+  /** The addresses that may see the token with a submission. Their order never changes. */
+  get tokenUrls(): readonly string[] {
+    return this.#tokenUrls ?? this.#urls
+  }
+
+  /** f + 1, the number of replicas that must include a correct one. Await `views.refresh()` before relying on it. */
+  get witnesses(): number {
+    return quorumOf(this.#light.view.replicas.length).join
+  }
+
+  /** How many matching refusals end a request: f + 1, or the number of URLs if that is smaller. */
+  get confirmations(): number {
+    return Math.min(this.witnesses, this.#urls.length)
+  }
+
+  /** Headers that identify this client by its token. */
+  authorization(url: string): Record<string, string> {
+    const { token } = this.#options
+    return token === undefined || !this.tokenUrls.includes(url) ? {} : { authorization: `Bearer ${token}` }
+  }
+
+  /** Tries the replicas in turn, until one answers or enough of them give the same refusal. */
+  async ask<T>(path: string, question: Question, read: (text: string) => T): Promise<T> {
+    const answer = await this.askAll(path, question, read)
+    if ('attempts' in answer) throw this.errorOf(answer.attempts)
+    return answer.value
+  }
+
+  /**
+   * Returns the error to throw for failed attempts. A refusal from fewer than f + 1 replicas is marked as unconfirmed.
+   */
+  errorOf(attempts: readonly FailedAttempt[]): EtalonError {
+    const confirmed = confirmedRefusal(attempts, this.witnesses)
+    if (confirmed !== undefined) return confirmed
+    const error = errorOf(attempts)
+    return error.code.startsWith('client/') ? error : Object.assign(error, { unconfirmed: true })
+  }
+
+  /**
+   * Like `ask`, but returns the failures instead of throwing. A stale replica's answer is only used as a last resort.
+   */
+  async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
+    const urls = question.as === 'token' ? this.tokenUrls : await this.ordered()
+    const round = await this.#askInTurn(urls, path, question, read)
+    const long = 'attempts' in round ? plausiblyLong(round.attempts) : []
+    if ('value' in round || long.length === 0) return round
+    const again = await this.#askInTurn(long, path, { ...question, mayBeLong: true }, read)
+    // Only the first attempts count, so that no address counts twice.
+    return 'value' in again ? again : round
+  }
+
+  async #askInTurn<T>(
+    urls: readonly string[],
+    path: string,
+    question: Question,
+    read: (text: string) => T,
+  ): Promise<Round<T>> {
+    const attempts: FailedAttempt[] = []
+    let fallback: { readonly value: T; readonly attempt: FailedAttempt } | undefined
+    for (const url of urls) {
+      const answer = await this.askOne(url, path, question, read)
+      if (!('value' in answer)) {
+        attempts.push(answer)
+        if (confirmedRefusal(attempts, this.witnesses) !== undefined) await this.views.refresh()
+        if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) return { attempts }
+      } else if (answer.stale === undefined) {
+        this.prefer(url, attempts)
+        return answer
+      } else {
+        const attempt = staleAttempt(url, answer.stale)
+        attempts.push(attempt)
+        fallback ??= { value: answer.value, attempt }
+      }
+    }
+    this.reportStale(fallback === undefined ? attempts.filter(wasAnswered) : [fallback.attempt])
+    return fallback ?? { attempts }
+  }
+
+  /**
+   * Retries a read until the timeout, as long as a replica is busy or the failure may be temporary. Returns the last
+   * round.
+   */
+  whileBusy<R extends Round<unknown>>(ask: () => Promise<R>): Promise<R> {
+    const { clock, timeoutMs } = this
+    return retry({ clock, endMs: clock.monotonicMs() + timeoutMs }, ask, (round) => {
+      if ('value' in round) return undefined
+      return round.mayPass ? 0 : busyMs(round.attempts, this.witnesses)
+    })
+  }
+
+  /** Calls `onStale` if every answer behind a result came from a stale replica. */
+  reportStale(answers: readonly Pick<FailedAttempt, 'url' | 'stale'>[]): void {
+    const [first] = answers
+    if (first?.stale !== undefined && answers.every(({ stale }) => stale !== undefined))
+      this.#options.onStale?.(staleError(first.url, first.stale))
+  }
+
+  /** Records that `url` succeeded after the given attempts failed. The failed URLs are tried last for a while. */
+  prefer(url: string, attempts: readonly FailedAttempt[]): void {
+    const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
+    for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
+    this.#avoided.delete(url)
+  }
+
+  /** Asks one replica. @throws EtalonError */
+  async valueOf<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<T> {
+    const answer = await this.askOne(base, path, question, read)
+    if ('value' in answer) return answer.value
+    throw answer.error
+  }
+
+  /** Asks one replica, and identifies the reader if the replica demands it. */
+  async askOne<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
+    const send = (identity: Record<string, string>): Promise<Answer<T>> =>
+      this.#send(base, path, { ...question, headers: { ...question.headers, ...identity } }, read)
+    if (question.as === 'member') return send(await this.#reader(base, path))
+    if (question.as !== undefined) return send(question.as === 'token' ? this.authorization(base) : {})
+    const isKnown = this.#restricted.has(base)
+    const answer = await (isKnown ? this.#sendAsReader(base, path, send) : send({}))
+    if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
+    // Another replica may know this reader.
+    if (isKnown || (this.#options.identity ?? this.#options.token) === undefined) return { ...answer, elsewhere: true }
+    this.#restricted.add(base)
+    return this.askOne(base, path, question, read)
+  }
+
+  /** Sends an authenticated read. Block reads share one signature, unless the replica requires one per path. */
+  async #sendAsReader<T>(
+    base: string,
+    path: string,
+    send: (identity: Record<string, string>) => Promise<Answer<T>>,
+  ): Promise<Answer<T>> {
+    const signs = 'signer' in (this.#options.identity ?? {})
+    const isPerBlock = this.clock.monotonicMs() < (this.#perBlock.get(base) ?? Number.NEGATIVE_INFINITY)
+    if (signs && !isPerBlock && BLOCK_PATH.test(path)) {
+      const answer = await send(await this.#reader(base, ALL_BLOCKS))
+      if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
+      this.#perBlock.set(base, this.clock.monotonicMs() + AVOIDED_MS)
+    }
+    return send(await this.#reader(base, path))
+  }
+
+  /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
+  async #reader(base: string, path: string): Promise<Record<string, string>> {
+    const { identity } = this.#options
+    if (identity === undefined || !('signer' in identity)) {
+      // Only send the token to trusted URLs. Any replica can ask for it, and could then impersonate this client.
+      return this.#tokenUrls !== undefined || base === this.#urls[0] ? this.authorization(base) : {}
+    }
+    return { authorization: await this.readSigner.header(identity.signer, path, await this.networkClock.nowMs()) }
+  }
+
+  async #send<T>(url: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
+    const { timeoutMs = this.timeoutMs, mayBeLong = this.#urls.length === 1, ...init } = question
+    const bytesMax = mayBeLong ? LONG_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX
+    const answer = await fetchText(this.#options, `${url}${path}`, init, timeoutMs, bytesMax).catch((cause: unknown) =>
+      failedFetch(url, cause),
+    )
+    if ('error' in answer) return answer
+    const { status, text, stale } = answer
+    if (status < 200 || status > 299) {
+      const problem = problemError(text, status)
+      return { url, ...problem, stale, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
+    }
+    try {
+      return { value: await this.#readFollowing(url, text, read, init), stale }
+    } catch (thrown) {
+      const error = thrown instanceof EtalonError ? thrown : unproven(`${url} returned a malformed response`)
+      return { url, error, elsewhere: true }
+    }
+  }
+
+  /** If an answer belongs to a newer view, fetches the links to it first. */
+  async #readFollowing<T>(
+    base: string,
+    text: string,
+    read: (text: string) => T,
+    { method, signal = null }: RequestInit,
+  ): Promise<T> {
+    try {
+      return read(text)
+    } catch (error) {
+      if (!(error instanceof UnknownView)) throw error
+    }
+    await this.views.follow(base, signal).catch((error: unknown) => {
+      // Wrap the error, so that a refusal to serve the links is not mistaken for a refusal of the original request.
+      // Rate limits on reads pass through, because block readers wait and retry.
+      if (!(error instanceof EtalonError) || (error.code === 'api/too-many-requests' && method === undefined))
+        throw error
+      throw unproven(error.message)
+    })
+    return read(text)
+  }
+}
+
+function failedFetch(url: string, cause: unknown): FailedAttempt {
+  if (cause instanceof ResponseTooLong)
+    return { url, error: unproven(`${url}: ${cause.message}`), elsewhere: true, isTooLong: true }
+  const error = new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
+  return { url, error, elsewhere: true }
+}
+
+/** Errors after which another replica may succeed: this one failed, is slow or busy, or has pruned the block. */
+export const isElsewhere = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status)
+
+/** Refusals that any number of correct replicas may give while another one has the answer. */
+const NOT_HERE: ReadonlySet<string> = new Set(['transaction/not-held', 'transaction/unknown', 'block/unknown'])
+
+/** Refusals that do not suggest a problem with the replica, so it keeps its place in the order. */
+const PASSING: ReadonlySet<string> = new Set([
+  ...NOT_HERE,
+  'block/pruned',
+  'replica/busy',
+  'api/unauthorized',
+  'client/no-quorum',
+])
+
+export function readJson(text: string): Record<string, unknown> {
+  const document: unknown = JSON.parse(text)
+  if (typeof document !== 'object' || document === null) throw unproven('the answer is not a document')
+  return document as Record<string, unknown>
+}

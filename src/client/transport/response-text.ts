@@ -1,0 +1,60 @@
+import { MIB } from '../../base/units.js'
+
+/**
+ * A replica's response to a client that has several addresses.
+ *
+ * Parsing it must not exhaust the client's memory, whatever a faulty replica puts in it.
+ * @limit bytes: It tries the next replica, and reads up to 500 MiB only if the others suggest that the answer is that long.
+ */
+export const RESPONSE_BYTES_MAX = 8 * MIB
+/** Just below the longest string that V8 supports. */
+export const LONG_RESPONSE_BYTES_MAX = 500 * MIB
+
+/** Any query result fits into this many characters, however many values it has. */
+const SHORT_LENGTH_MAX = 1_100_000
+/**
+ * JSON values in such a response, if it has more than 1.1 million characters.
+ *
+ * Parsing takes time per value, so millions of empty objects would cost seconds.
+ * @limit values: It counts as too long.
+ */
+const VALUES_MAX = 262_144
+
+export class ResponseTooLong extends Error {
+  override readonly name = 'ResponseTooLong'
+}
+
+/** Reads a response's body, unless it would be too expensive to parse. @throws ResponseTooLong */
+export async function responseText(response: Response, bytesMax: number): Promise<string> {
+  const text = await boundedText(response, bytesMax)
+  if (bytesMax <= RESPONSE_BYTES_MAX && text.length > SHORT_LENGTH_MAX && hasTooManyValues(text))
+    throw new ResponseTooLong(`its response has more than ${VALUES_MAX} values`)
+  return text
+}
+
+/** Counts the characters that can precede a value, even inside strings. */
+function hasTooManyValues(text: string): boolean {
+  const separator = /[,[{]/g
+  let count = 0
+  while (count <= VALUES_MAX && separator.test(text)) count += 1
+  return count > VALUES_MAX
+}
+
+/** Reads the body as text, and cancels the download as soon as it exceeds the limit. */
+async function boundedText(response: Response, bytesMax: number): Promise<string> {
+  // A replacement for `fetch` may return neither headers nor a web stream.
+  const declared = Number(response.headers?.get('content-length') ?? Number.NaN)
+  const isBounded = declared <= bytesMax && !response.headers.get('content-encoding')
+  const reader = isBounded ? undefined : response.body?.getReader?.()
+  if (reader === undefined) return response.text()
+  const decoder = new TextDecoder()
+  let text = ''
+  for (let bytes = 0; !(declared > bytesMax) && bytes <= bytesMax; ) {
+    const { done, value } = await reader.read()
+    if (done) return text + decoder.decode()
+    bytes += value.length
+    text += decoder.decode(value, { stream: true })
+  }
+  reader.cancel().catch(() => undefined)
+  throw new ResponseTooLong(`its response has more than ${bytesMax} bytes`)
+}

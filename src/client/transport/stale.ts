@@ -1,0 +1,33 @@
+import { EtalonError } from '../../base/errors.js'
+import type { FailedAttempt } from './attempts.js'
+
+/** A replica that is behind or cut off says so, and clients pass that on. A faulty one can conceal it. */
+
+/** The lag at which an observer of release 0.6.0 is unhealthy, ms. */
+const OLD_LAG_MS_MAX = 5_000
+
+/** Returns why a replica may lack final blocks, according to its status. */
+export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>): string | undefined {
+  if (typeof stale === 'string') return stale
+  if (typeof observer !== 'object' || observer === null) return undefined
+  // Release 0.6.0 reports only an observer's lag.
+  const { lagMs } = observer as { readonly lagMs?: number }
+  if (lagMs === undefined) return 'it hears too few voters'
+  return lagMs > OLD_LAG_MS_MAX ? 'it is catching up' : undefined
+}
+
+/** Returns whether a status is that of a voter whose only problem is that it hears too few others. */
+export const isLoneVoter = ({ stale, observer }: Readonly<Record<string, unknown>>): boolean =>
+  !observer && typeof stale === 'string' && /^it is cut off from \d+ of \d+ voters, or they are down$/.test(stale)
+
+export function staleError(url: string, reason: string): EtalonError {
+  const remedy = 'Add the address of another replica, or wait until this one has caught up. `etalon status` shows why.'
+  return new EtalonError('read/behind', `${url} may be behind the network: ${reason}`, { remedy })
+}
+
+export const staleAttempt = (url: string, stale: string): FailedAttempt => ({
+  url,
+  error: staleError(url, stale),
+  elsewhere: true,
+  stale,
+})

@@ -1,0 +1,25 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { withoutMark } from '../../base/file-text.js'
+import { readViewLinks, type ViewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { ViewLink } from '../../protocol/types/index.js'
+
+/** The fields that hold view links in a receipt, a state file or a line of an export. */
+interface WithLinks {
+  readonly proof?: { readonly views?: readonly ViewLinkDocument[] }
+  readonly views?: readonly ViewLinkDocument[]
+  readonly link?: ViewLinkDocument
+}
+
+/**
+ * Extracts the view links from a file, without verifying them. Returns none for a damaged file, and leaves it to that
+ * file's reader to report the problem.
+ * @param file its text, or its parsed JSON
+ */
+export function linksIn(sha256: CryptoSuite['sha256'], file: unknown): readonly ViewLink[] {
+  try {
+    const { proof, views, link } = (typeof file === 'string' ? JSON.parse(withoutMark(file)) : file) as WithLinks
+    return readViewLinks(sha256, proof?.views ?? views ?? (link ? [link] : [])).links
+  } catch {
+    return []
+  }
+}

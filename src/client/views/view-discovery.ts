@@ -1,0 +1,118 @@
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { ViewId } from '../../protocol/types/index.js'
+import type { LightClient } from '../light-client.js'
+import { unproven } from '../reads/state-answer.js'
+import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, machineClock } from '../transport/environment.js'
+import { gather } from '../transport/gather.js'
+import { sharedRounds } from '../transport/shared-rounds.js'
+import { fetchViewsPage } from './views-page.js'
+
+/** No view follows this one, so a replica responds with only the id of its current view. */
+const LAST_VIEW_ID = 999_999_999
+/** Time that one replica has to deliver the links before the next is asked as well, ms. */
+const HEAD_START_MS = 1_000
+/** A download's deadline is extended by one timeout for every this many links. A full page has more. */
+const LINKS_PER_TIMEOUT = 32
+/**
+ * Time a client waits for the view of an address that timed out within the last minute.
+ * @limit ms: It relies on the other addresses.
+ */
+const SILENT_WAIT_MS_MAX = 500
+const SILENT_FOR_MS = 60_000
+
+/**
+ * Returns how many URLs a client waits for. It does not wait for all, because just under a third may be faulty and never
+ * respond.
+ */
+export const addressesAwaited = (addresses: number): number => addresses - Math.floor((addresses - 1) / 3)
+
+export interface DiscoveryOptions extends Environment {
+  readonly urls: readonly string[]
+  readonly timeoutMs?: number
+}
+
+/**
+ * Brings a light client up to the network's current view. This must be done before counting replicas' answers: if the
+ * network has grown, a single liar may be f + 1 in an old view. View links are self-verifying, so one correct response
+ * is enough.
+ */
+export class ViewDiscovery {
+  readonly #options: DiscoveryOptions
+  readonly #light: LightClient
+  readonly #sha256: Sha256
+  readonly #clock: ClientClock
+  readonly #timeoutMs: number
+  /** Monotonic time until which an address gets only a short wait. */
+  readonly #silentUntilMs = new Map<string, number>()
+
+  /** Asks all addresses, and resolves when enough have answered, or the rest have failed. Never rejects. */
+  readonly refresh: () => Promise<void> = sharedRounds(() => this.#round())
+
+  constructor(options: DiscoveryOptions, light: LightClient, sha256: Sha256) {
+    this.#options = options
+    this.#light = light
+    this.#sha256 = sha256
+    this.#clock = options.clock ?? machineClock
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
+  }
+
+  /**
+   * Follows one replica's links for as long as they prove newer views.
+   * @param upTo the view at which to stop
+   * @throws if the replica is too slow, or sends a bad link. The links before it are kept.
+   */
+  async follow(url: string, signal: AbortSignal | null, upTo: ViewId = LAST_VIEW_ID): Promise<void> {
+    const light = this.#light
+    // Without an overall deadline, a replica could stall for one timeout per view.
+    let endMs = this.#clock.monotonicMs() + this.#timeoutMs
+    for (let after = -1; after < light.newestView && light.newestView < upTo; ) {
+      after = light.newestView
+      if (this.#clock.monotonicMs() > endMs) throw unproven(`${url} sends its view links too slowly`)
+      const page = await fetchViewsPage(this.#options, this.#sha256, { url, after, signal, timeoutMs: this.#timeoutMs })
+      const receivedMs = this.#clock.monotonicMs()
+      const problem = light.follow(page.links.filter(({ view }) => view.id > light.newestView)) ?? page.problem
+      if (problem !== undefined) throw unproven(problem)
+      const verifyingMs = this.#clock.monotonicMs() - receivedMs
+      endMs += verifyingMs + (this.#timeoutMs * (light.newestView - after)) / LINKS_PER_TIMEOUT
+    }
+  }
+
+  async #round(): Promise<void> {
+    const { urls } = this.#options
+    // Stagger the downloads. Fetching the same links from dozens of replicas at once would make them all time out on a
+    // slow connection.
+    let turn = Promise.resolve()
+    const isCurrent = async (url: string, signal: AbortSignal): Promise<boolean> => {
+      const { view, isStale } = await this.#claimOf(url, signal)
+      if (view > this.#light.newestView) {
+        const download = turn.then(() => this.follow(url, signal, view))
+        turn = turn.then(() => this.#headStart(download))
+        await download
+      }
+      return !isStale && view <= this.#light.newestView
+    }
+    const suffice = (answers: readonly boolean[]): boolean =>
+      answers.filter(Boolean).length >= addressesAwaited(urls.length)
+    await gather(urls, isCurrent, suffice, this.#clock)
+  }
+
+  async #claimOf(url: string, signal: AbortSignal): Promise<{ readonly view: ViewId; readonly isStale: boolean }> {
+    const startMs = this.#clock.monotonicMs()
+    const wasSilent = startMs < (this.#silentUntilMs.get(url) ?? Number.NEGATIVE_INFINITY)
+    const timeoutMs = wasSilent ? Math.min(SILENT_WAIT_MS_MAX, this.#timeoutMs) : this.#timeoutMs
+    const cancel = this.#clock.after(this.#timeoutMs, () =>
+      this.#silentUntilMs.set(url, this.#clock.monotonicMs() + SILENT_FOR_MS),
+    )
+    const request = { url, after: LAST_VIEW_ID, signal, timeoutMs }
+    const page = await fetchViewsPage(this.#options, this.#sha256, request).finally(cancel)
+    this.#silentUntilMs.delete(url)
+    return page
+  }
+
+  #headStart(download: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.#clock.after(HEAD_START_MS, resolve)
+      download.finally(cancel).then(resolve, () => resolve())
+    })
+  }
+}

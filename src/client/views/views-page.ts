@@ -1,0 +1,38 @@
+import { MIB } from '../../base/units.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import { type LinkList, PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
+import type { ViewId } from '../../protocol/types/index.js'
+import { type Environment, fetchText } from '../transport/environment.js'
+import { problemError } from '../transport/problem-error.js'
+
+/** Enough for a full page of the largest views, which releases before 0.7.0 did not cut short. */
+const PAGE_BYTES_MAX = 4 * MIB
+
+/** A response to `GET /v1/views`. Nothing in it is verified yet. */
+export interface ViewsPage extends LinkList {
+  /** The view that the replica claims to be in. */
+  readonly view: ViewId
+  readonly isObserver: boolean
+  readonly isStale: boolean
+}
+
+export interface PageRequest {
+  readonly url: string
+  readonly after: ViewId
+  readonly timeoutMs: number
+  readonly signal: AbortSignal | null
+}
+
+/** Rejects if the replica does not respond with a JSON object. */
+export async function fetchViewsPage(
+  environment: Environment,
+  sha256: Sha256,
+  { url, after, timeoutMs, signal }: PageRequest,
+): Promise<ViewsPage> {
+  const address = `${url}/v1/views?after=${after}`
+  const { status, text, stale } = await fetchText(environment, address, { signal }, timeoutMs, PAGE_BYTES_MAX)
+  if (status !== 200) throw problemError(text, status).error
+  const { view, links, observer } = JSON.parse(text) as Readonly<Record<string, unknown>>
+  const list = readViewLinks(sha256, links, PAGE_LINKS_MAX)
+  return { ...list, view: Number(view), isObserver: observer === true, isStale: stale !== undefined }
+}
