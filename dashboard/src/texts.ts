@@ -44,10 +44,14 @@ const column = LANGUAGES.indexOf(currentLanguage())
 
 type Translate<Key> = (key: Key, values?: Readonly<Record<string, unknown>>) => string
 
-/** Returns a function that looks up these texts in the current language. */
+/** Returns a function that looks up these texts in the current language. `{count|one|many}` selects a plural form. */
 export function translator<Key extends string>(texts: Readonly<Record<Key, Translations>>): Translate<Key> {
   return (key, values = {}) =>
-    (texts[key][column] ?? key).replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
+    (texts[key][column] ?? key)
+      .replaceAll(/\{(\w+)\|(.*?)\|(.*?)\}/g, (_, name: string, one: string, many: string) =>
+        values[name] === 1 ? one : many,
+      )
+      .replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
 }
 
 /** Returns a text in the current language. */

@@ -104,7 +104,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
     [t('validUntil'), t('verdictUntil', { time: formatTime(holdsUntilMs(judged, timeMs)) })] as const,
   ]
   return (
-    <Card title={`${t('station')} ${station}`} note={t('surveyNote')}>
+    <Card title={`${t('station')} ${station}`} note={`${t('reasonToTest')} ${t('surveyNote')}`}>
       <Fields
         of={[
           [t('stationName'), name],

@@ -105,7 +105,11 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
   const first = lastFlagged < 0 ? FIRST_ROWS : Math.min(lastFlagged + 1, FIRST_ROWS)
   return (
     <>
-      {stations.length === 0 ? null : <p>{t('flaggedStations', { count: stations.filter(needsAttention).length })}</p>}
+      {stations.length === 0 ? null : (
+        <p>
+          {t('flaggedStations', { count: stations.filter(needsAttention).length })} <strong>{t('reasonToTest')}</strong>
+        </p>
+      )}
       <Table
         first={first}
         label={t('stationRanking')}

@@ -45,9 +45,9 @@ export const FUEL = {
   ],
   evidenceOdds: ['Evidence against it', 'Belege dagegen', 'Provas contra'],
   readingsBy: [
-    '{readings} from {vehicles} vehicles of {organizations} organizations',
-    '{readings} von {vehicles} Fahrzeugen, {organizations} Organisationen',
-    '{readings} de {vehicles} veículos, {organizations} organizações',
+    '{readings} from {vehicles} {vehicles|vehicle|vehicles} of {organizations} {organizations|organization|organizations}',
+    '{readings} von {vehicles} {vehicles|Fahrzeug|Fahrzeugen}, {organizations} {organizations|Organisation|Organisationen}',
+    '{readings} de {vehicles} {vehicles|veículo|veículos}, {organizations} {organizations|organização|organizações}',
   ],
   dispenserOrStation: ['Dispenser or station', 'Zapfsäule oder Tankstelle', 'Bomba ou posto'],
   outlook: [

@@ -123,7 +123,7 @@ describe('the evidence on a station', () => {
     expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets report about 9\.0 % less/)
     expect(text).toMatch(/holds until \d{4}-\d\d-01.* as of \d{4}-.*Z, the time of block \d+/)
     expect(text).toMatch(/nmi diesel level \S+ to \S+ -10\.0 % \+\/- 1\.0 % over 1,000,000 to 1 10 30 yes utility/)
-    expect(text).toContain('A survey shows where to inspect; it does not prove fraud.')
+    expect(text).toContain('A lead or suspect is a reason to test the pump, and no evidence of fraud.')
   })
 
   it.each([

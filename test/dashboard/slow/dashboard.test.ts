@@ -108,7 +108,7 @@ test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async ()
   await link(fuel).click()
   const top = page.getByRole('region', { name: 'Which stations to inspect first' }).locator('tbody tr').first()
   expect(await top.locator('[data-label=Verdict]').textContent()).toBe(verdict)
-  expect(await top.textContent()).toContain('organizations: 3')
+  expect(await top.textContent()).toContain('3 organizations, ')
 
   const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
   await link(measuring).click()

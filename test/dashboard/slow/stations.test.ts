@@ -45,12 +45,14 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(await first.locator('svg.interval').count()).toBe(2)
     expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Which stations to inspect first')
     const rows = rankingOf(page).locator('tbody tr')
-    await page.getByText('Stations in this ranking that need attention: 3.').waitFor()
+    await page
+      .getByText('3 stations need attention in this ranking. A lead or suspect is a reason to test the pump')
+      .waitFor()
     expect(await rows.count()).toBe(3)
     await page.getByRole('button', { name: 'Show more (2 remaining)' }).click()
     await rows.nth(4).waitFor()
     expect((await rows.allInnerTexts()).map(oneLine)).toEqual([
-      expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .*organizations: 2/),
+      expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .* 2 organizations, /),
       expect.stringMatching(/^2 Posto hilly .* lead /),
       expect.stringMatching(/^3 .* lead Only nmi reports a shortage/),
       expect.stringMatching(/^4 Posto visited .* inconclusive Earlier: suspect.*admin \(utility\), passed/),
@@ -107,7 +109,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
       Buffer.from(await network.client(0).stateFile('fuel/station-evidence/sp/short')),
     ].map((buffer, i) => ({ name: `${i}.json`, mimeType: 'application/json', buffer }))
     await page.locator('input[type=file]').first().setInputFiles(files)
-    expect(await shownIn(cardOf(page, 'Station sp/short'))).toMatch(/does not prove fraud.* Verdict suspect /)
+    expect(await shownIn(cardOf(page, 'Station sp/short'))).toMatch(/no evidence of fraud.* Verdict suspect /)
     expect(await page.getByRole('heading', { level: 1 }).textContent()).toMatch(/^Valid: /)
   })
 })

@@ -108,7 +108,7 @@ const STANDINGS = {
 const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odds', 'vehicles', 'refuels', 'counts']
 
 const NOT_PROVEN = [
-  'That anyone is cheating. A survey shows where to inspect; it does not prove fraud.',
+  'That anyone is cheating. A lead or suspect is a reason to test the pump, and no evidence of fraud.',
   "That the fleets' figures are right. Drivers who charge more than they put in the tank, poor fuel or hilly routes can look like a shortage.",
   'How likely a shortage is. The odds only say how much better it explains the results than correct delivery does.',
   'That the station is honest, if it is inconclusive. Fraud at only one of several dispensers, or only on some days, is easily missed.',

@@ -81,7 +81,7 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
   }
   if (!complete) lines.push('NOT COMPLETE: more urgent stations may be missing; narrow it with --place or --limit')
   else if (stations.length === limit) lines.push(`Showing the first ${limit}; use --limit to change that.`)
-  lines.push('A survey shows where to inspect; it does not prove fraud.')
+  lines.push('A lead or suspect is a reason to test the pump, and no evidence of fraud.')
   return lines.join('\n')
 }
 
