@@ -113,7 +113,7 @@ const DRIVVO: App = {
     price: 'price l, price gal, price gallon, preco l, precio l, precio gal',
     product: 'fuel, combustivel, combustible',
     fill: 'filled tank completely, full tank, completou o tanque, tanque cheio, tanque lleno',
-    station: 'gas station, posto de combustivel, gasolinera',
+    station: 'gas station, petrol station, posto de combustivel, gasolinera',
     ...POSITION,
   },
   // The app abbreviates gasoline, as in "Gas Premium".
