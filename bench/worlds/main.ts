@@ -5,6 +5,7 @@ import { printJson, say, sayError } from '../../src/cli/output.js'
 import { columns } from '../../src/cli/table.js'
 import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/search/worker-pool.js'
+import { runBalances } from './balances.js'
 import { runCalculations, runTowns } from './calculations.js'
 import { runClubs } from './clubs.js'
 import { reportOf, type WorldReport } from './report.js'
@@ -170,8 +171,12 @@ worldsCommand('towns', 100)
   )
 
 worldsCommand('calculations', 1)
-  .description('the worlds of `surveys` under calculations 1 and 3')
+  .description('the worlds of `surveys` under calculations 3 and 4')
   .action(printing(runCalculations))
+
+worldsCommand('balances', 40)
+  .description('towns where refuelling habits mimic a shortage, under calculations 3 and 4')
+  .action(printing(runBalances))
 
 worldsCommand('years', 3)
   .description('three years of monthly reports with inspections and sales, under fuel 1.1.0 and 1.2.0')

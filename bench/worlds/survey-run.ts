@@ -13,7 +13,7 @@ import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
 import { resultsOf } from '../../src/apps/surveys/results.js'
-import { CALCULATIONS, surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { groupBy } from '../../src/base/group-by.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
@@ -69,7 +69,7 @@ export async function runOwnSurveys(world: SurveyWorld, seed: number) {
 }
 
 export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: boolean): Promise<SurveyOutcome> {
-  return judgeCity(world, await inventCity(world, seed), monthly, CALCULATIONS.adjusted)
+  return judgeCity(world, await inventCity(world, seed), monthly, CURRENT_CALCULATION)
 }
 
 interface City {
@@ -158,11 +158,14 @@ export async function statementOf(
   fleet: InventedFleet & Pick<SurveyWorld, 'hasDepot'>,
   town?: Town,
 ): Promise<readonly Refuel[]> {
+  if (fleet.hasDepot) return readTexts(depotFiles(random, stations, fleet))
+  return readTexts([town ? townStatement(random, town, fleet) : [...statementLines(random, stations, fleet)].join('')])
+}
+
+/** Reads CSV strings as the files of one statement. */
+export async function readTexts(texts: readonly string[]): Promise<readonly Refuel[]> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
   try {
-    const texts = fleet.hasDepot
-      ? depotFiles(random, stations, fleet)
-      : [town ? townStatement(random, town, fleet) : [...statementLines(random, stations, fleet)].join('')]
     const files = new Map(texts.map((text, i) => [join(folder, `${i}.csv`), text]))
     for (const [path, text] of files) writeFileSync(path, text)
     return (await readStatement([...files.keys()])).refuels
@@ -176,7 +179,7 @@ export function reportedOf(
   refuels: readonly Refuel[],
   period: Period,
   since?: readonly [string, string][],
-  calculation: number = CALCULATIONS.adjusted,
+  calculation: number = CURRENT_CALCULATION,
 ): readonly ReportedResult[] {
   const places = [...new Set(refuels.flatMap(({ place }) => place ?? []))]
   const matches = places.map((place) => [placeKey(place), `${REGION}/${place.id}`] as const)

@@ -62,6 +62,13 @@ export const CARD = {
 }
 export const COUNTERS = { ...WHO, 'Total fuel used': (it) => it.counter.toFixed(1) }
 export const LEVELS = { ...WHO, 'Level before': (it) => it.before, 'Level after': () => 90 }
+const offsetOf = ({ timeMs }) => ((timeMs / 1_000) % 31) / 10
+/** The same rises with varying final levels, so that a survey gives no credit for a sensor at its stop. */
+export const UNSATURATED_LEVELS = {
+  ...WHO,
+  'Level before': (it) => (it.before + offsetOf(it)).toFixed(2),
+  'Level after': (it) => (90 + offsetOf(it)).toFixed(2),
+}
 /** Looks like a bill. */
 export const SENSOR = {
   ...WHO,

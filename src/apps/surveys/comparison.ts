@@ -32,6 +32,8 @@ export interface Comparison {
   readonly variance: number
   readonly refuels: number
   readonly vehicles: number
+  /** The contribution of each series. */
+  readonly sources: readonly (Difference & { readonly series: Series })[]
 }
 
 /** The refuels of one vehicle at one station. */
@@ -45,9 +47,8 @@ interface Visits {
 }
 
 interface Vehicle {
-  readonly name: string
+  readonly series: Series
   readonly member: string | undefined
-  readonly unmatched: Series['unmatched']
   readonly visits: Visits[]
   baseline: number
   weight: number
@@ -65,7 +66,7 @@ const FLEET_NOISE_REFUELS = 8
 const REWEIGHTINGS = 4
 const ITERATIONS = 10
 
-type Valuation = (observation: Observation) => number
+export type Valuation = (observation: Observation) => number
 
 /** @param habit standard deviation of what one vehicle gets wrong at one station, however often it comes */
 export function compareStations(series: readonly Series[], corrected: Valuation, habit: number): Comparison[] {
@@ -83,14 +84,11 @@ export function compareStations(series: readonly Series[], corrected: Valuation,
   return [...stations].flatMap(([place, station]) => compared(place, station, isPool) ?? [])
 }
 
-function vehicleOf(
-  { vehicle: name, observations, unmatched }: Series,
-  corrected: Valuation,
-  stations: Map<Place, Station>,
-): Vehicle {
+function vehicleOf(series: Series, corrected: Valuation, stations: Map<Place, Station>): Vehicle {
+  const { observations } = series
   const member = observations[0]?.refuel.member
   const baseline = median(observations.map(corrected))
-  const vehicle: Vehicle = { name, member, unmatched, visits: [], baseline, weight: 0 }
+  const vehicle: Vehicle = { series, member, visits: [], baseline, weight: 0 }
   for (const observation of observations) {
     const { place } = observation
     const value = corrected(observation)
@@ -157,17 +155,17 @@ function fitBaseline(vehicle: Vehicle): void {
 
 /** Averages over the vehicles how their refuels at a station differ from those elsewhere. */
 function compared(place: Place, { visits, deviation: fitted }: Station, isPool: boolean): Comparison | undefined {
-  const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.name).values()].map((own) =>
+  const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.series.vehicle).values()].map((own) =>
     sumOf(own, ({ values }) => values.length),
   )
   if (isPool && counts.length < RESULT_MEMBERS_MIN) return undefined
-  const all = visits.map(({ vehicle, mean, weight }): Difference => {
+  const all = visits.map(({ vehicle, mean, weight }) => {
     const otherWeight = vehicle.weight - weight
     const elsewhere = (vehicle.baseline * vehicle.weight - (mean - fitted) * weight) / otherWeight
-    const variance = 1 / weight + 1 / otherWeight + (vehicle.unmatched?.get(place) ?? 0)
-    return { member: vehicle.member, value: mean - elsewhere, variance }
+    const variance = 1 / weight + 1 / otherWeight + (vehicle.series.unmatched?.get(place) ?? 0)
+    return { series: vehicle.series, member: vehicle.member, value: mean - elsewhere, variance }
   })
-  const differences = isPool ? trimmedByMember(all) : all
+  const differences: readonly Difference[] = isPool ? trimmedByMember(all) : all
   let deviation = median(differences.map(({ value }) => value))
   const weightOf = ({ value, variance }: Difference): number => huberWeight(value - deviation, variance) / variance
   for (let i = 0; i < ITERATIONS; i++) {
@@ -182,5 +180,6 @@ function compared(place: Place, { visits, deviation: fitted }: Station, isPool: 
     variance: inflation / sumOf(differences, weightOf),
     refuels: sumOf(counts, (count) => (isPool ? Math.min(count, MEMBER_REFUELS_MAX) : count)),
     vehicles: counts.length,
+    sources: all,
   }
 }

@@ -42,8 +42,14 @@ const CORRECTED_REFUELS_MIN = 30
  * Returns the strongest contrast of each station that has one beyond chance.
  * @param series of one product and method
  * @param habit standard deviation of what one vehicle gets wrong at one station
+ * @param creditOf the part of a shortage that fuller tanks could explain
  */
-export function contrastsOf(series: readonly Series[], habit: number, marginPpm: number): Map<Place, Contrast> {
+export function contrastsOf(
+  series: readonly Series[],
+  habit: number,
+  marginPpm: number,
+  creditOf: (place: Place) => number,
+): Map<Place, Contrast> {
   const found = new Map<Place, Contrast>()
   for (const [place, points] of groupBy(pointsOf(series), (it) => it.place)) {
     const months = [...new Set(points.map(({ month }) => month))].sort((a, b) => a - b).slice(1)
@@ -52,7 +58,7 @@ export function contrastsOf(series: readonly Series[], habit: number, marginPpm:
       if (short === undefined || other === undefined) return
       // A station that is generous at some times, or only seems so, is not short at the others.
       if (short.deviation > (short.deviation - other.deviation) / 3) return
-      const deviationPpm = toPpm(short.deviation - other.deviation)
+      const deviationPpm = toPpm(short.deviation - other.deviation + creditOf(place))
       const uncertaintyPpm = toPpm(Math.sqrt(short.variance + other.variance + habit ** 2))
       const evidenceMilli = evidenceOf({ deviationPpm, uncertaintyPpm }, marginPpm) - lnMilli(looks)
       if (evidenceMilli < (found.get(place)?.evidenceMilli ?? lnMilli(SURVEY_RULES.odds))) return

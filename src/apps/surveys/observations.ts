@@ -87,7 +87,7 @@ const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
   !(Math.abs(b.odometer - a.odometer) > 1)
 
 /** Drivers type 0, 1 or 999999 to get past the terminal. */
-const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))
+export const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))
 
 /** Returns how far odometer or counter rose from one full tank to the next, or why that is not known. */
 function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer' | 'counter'): number | string {

@@ -2,8 +2,18 @@ import { fileName, type StatementFile } from '../readers/fuel/refuel.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'
-import { contrastTexts, fileRows, headline, notProven, placeText, resultRows, summaryRows } from './summary.js'
-import type { StationResult, Survey } from './survey.js'
+import type { StationResult } from './station-result.js'
+import {
+  balanceTexts,
+  contrastTexts,
+  fileRows,
+  headline,
+  notProven,
+  placeText,
+  resultRows,
+  summaryRows,
+} from './summary.js'
+import type { Survey } from './survey.js'
 
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
 
@@ -56,6 +66,7 @@ function plot(results: readonly StationResult[]): string {
 export function surveyPage(survey: Survey, period: Period, files: readonly StatementFile[]): string {
   const { results } = survey
   const contrasts = contrastTexts(results)
+  const balances = balanceTexts(results.slice(0, PAGE_RESULTS_MAX))
   const tone = results.some(({ verdict }) => verdict === 'lead') ? 'bad' : 'open'
   const shown = (count: number): string =>
     results.length > count ? ` These are the first ${count} of ${results.length} results.` : ''
@@ -66,6 +77,7 @@ export function surveyPage(survey: Survey, period: Period, files: readonly State
     `<section>${fields(summaryRows(survey, period))}</section>`,
     ...(results.length === 0 ? [] : [section('Stations', plot(results.slice(0, PLOTTED_MAX)) + legend)]),
     ...(contrasts.length === 0 ? [] : [section('Stations compared with themselves', list(contrasts))]),
+    ...(balances.length === 0 ? [] : [section('Fuel balance', list(balances))]),
     section('What is not proven', list(notProven(survey))),
     ...(results.length === 0 ? [] : [section('Numbers', numbers)]),
     ...files.map((file) => section(html(fileName(file)), fields(fileRows(file)))),

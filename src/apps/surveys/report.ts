@@ -34,7 +34,8 @@ import { Matcher } from './matching.js'
 import { monthOf, type PeriodOptions, periodOf } from './period.js'
 import { type ReportFile, surveyIdOf } from './report-file.js'
 import { resultsOf } from './results.js'
-import { CALCULATIONS, calculationsFor, type StationResult } from './survey.js'
+import type { StationResult } from './station-result.js'
+import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.js'
 
 /** From a statement to the results on the ledger, and the inspector's way to repeat that. */
 
@@ -138,7 +139,7 @@ export async function prepareReport(client: EtalonClient, given: readonly string
     region,
     from,
     to,
-    calculation: CALCULATIONS.adjusted,
+    calculation: CURRENT_CALCULATION,
     ...(await inputsOf(paths, options, statement)),
     matches: matches.pairs,
     ...(isDated && { since: since.filter(([, month]) => month >= from && month < to) }),

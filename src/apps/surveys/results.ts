@@ -4,8 +4,9 @@ import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
+import type { StationResult } from './station-result.js'
 import { toPpm } from './statistics.js'
-import { type StationResult, type Survey, surveyRefuels } from './survey.js'
+import { type Survey, surveyRefuels } from './survey.js'
 
 /** From the refuels of a fleet to the results that it publishes. */
 
@@ -46,9 +47,11 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
   const last = surveyRefuels(refuels, lastMonths, { calculation: whole.calculation, leaveOut: () => undefined })
   const byPlace = groupBy(last.results, ({ place }) => place)
-  return ({ place, product, method }: StationResult): ReportedResult['recent'] => {
+  return ({ place, product, method, balance }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
     if (found === undefined) return undefined
+    // Three months may be too few to reveal what made the comparison unreliable over the whole period.
+    if (balance?.isRequired && !found.balance?.isRequired && found.balance?.verdict !== 'confirmed') return undefined
     const unseen = Math.max(0, (whole.scatterPpm[method] ?? 0) ** 2 - (last.scatterPpm[method] ?? 0) ** 2)
     const uncertaintyPpm = toPpm(Math.sqrt(found.uncertaintyPpm ** 2 + unseen) / 1e6)
     return { deviationPpm: found.deviationPpm, uncertaintyPpm }

@@ -4,7 +4,8 @@ import { droppedFields } from '../readers/table/dropped.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import type { Period } from './period.js'
-import type { StationResult, Survey } from './survey.js'
+import type { BalanceCheck, StationResult } from './station-result.js'
+import type { Survey } from './survey.js'
 
 /** A survey as JSON and in words. The terminal and the page say the same. */
 
@@ -44,6 +45,20 @@ export function headline({ results, isPool }: Survey): string {
   return `${leads} of ${counted(stations, 'station')} ${leads === 1 ? 'shows' : 'show'} a shortage beyond chance.`
 }
 
+/** Smaller credits are not worth a sentence. */
+const NOTABLE_CREDIT_PPM = 5_000
+
+/** Explains why results are less sensitive than their number of refuels suggests. */
+function limitRows({ results }: Survey): Row[] {
+  const credited = results.filter(({ creditPpm = 0 }) => creditPpm >= NOTABLE_CREDIT_PPM).length
+  const balanced = results.filter(({ balance }) => balance?.isRequired).length
+  const rows: Row[] = []
+  if (credited > 0) rows.push(['saturated sensors', `hide small shortages in ${counted(credited, 'result')}`])
+  if (balanced > 0)
+    rows.push(['fuel balance required', `for ${counted(balanced, 'result')}, because fill levels may differ`])
+  return rows
+}
+
 export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
   const { bestPpm, medianPpm } = sensitivityOf(survey)
   const scatters = Object.entries(survey.scatterPpm).map(([method, ppm]) => `${percent(ppm)} (${method} method)`)
@@ -63,6 +78,7 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
     ...unjudged,
     ['smallest detectable shortage', `${percent(bestPpm)} at best, ${percent(medianPpm)} at a typical station`],
     ['spread between stations', `${scatters.join(', ')}, among honest stations`],
+    ...limitRows(survey),
   ]
 }
 
@@ -94,6 +110,25 @@ export const contrastTexts = (results: readonly StationResult[]): string[] =>
     return `Lead ${when}: ${result.product} at ${placeText(result)} is ${figures}.`
   })
 
+function balanceText({ verdict, estimate }: BalanceCheck): string {
+  if (estimate === undefined) {
+    return 'no fuel balance confirms it. A balance needs fuel counters or odometers, and vehicles that return to the station at varying intervals.'
+  }
+  const finding = verdict === 'confirmed' ? 'confirms' : 'does not confirm'
+  return `the fuel balance ${finding} it, with ${deviationText(estimate)} by ${estimate.method}.`
+}
+
+/** Says for each lead whether a balance confirms it. */
+export const balanceTexts = (results: readonly StationResult[]): string[] =>
+  results.flatMap(({ verdict, balance, creditPpm = 0, product, place }) => {
+    if (verdict !== 'lead' || balance === undefined) return []
+    const credit =
+      creditPpm < NOTABLE_CREDIT_PPM
+        ? ''
+        : ` The shortage shown excludes ${percent(creditPpm)} that may lie above the level sensors' range.`
+    return `Lead for ${product} at ${placeText({ place })}: ${balanceText(balance)}${credit}`
+  })
+
 function joinedRows({ joined }: Pick<StatementFile, 'joined'>): Row[] {
   if (joined === undefined) return []
   const minutes = Math.round(joined.aheadMs / 60_000)
@@ -118,7 +153,7 @@ export function fileRows(
 }
 
 const NOT_PROVEN = [
-  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. So does an attendant who fills the tank to the brim. Poor fuel can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
+  'A lead is a reason to test the pump, and no evidence of fraud. A jerrycan filled on the same bill looks the same, even in a fuel balance. Without a balance, so can a tank filled to the brim. Poor fuel can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
   '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
 ] as const
 

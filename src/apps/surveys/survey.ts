@@ -1,21 +1,23 @@
 import { assert } from '../../base/assert.js'
 import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
-import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
-import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
-import { RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
+import type { SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import { RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
-import { blindPpm } from '../../contracts/fuel/v1-2/standing.js'
-import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { adjust, doubtOf, published } from './adjustment.js'
-import { type Comparison, compareStations, type Series } from './comparison.js'
-import { type Contrast, contrastsOf } from './contrasts.js'
+import { allowancesIn, withAllowances } from './allowances.js'
+import { balanceChecker, type MethodResult } from './balance/check.js'
+import { compareStations, type Series } from './comparison.js'
+import { contrastsOf } from './contrasts.js'
+import { METHODS } from './methods.js'
 import { distinct, type LeaveOut, type Observation, observe, sensorRange, trustedRange } from './observations.js'
 import type { Period } from './period.js'
 import { seasonOf } from './seasons.js'
+import { blindSpotPpm, leastBy, resultOf, type StationResult } from './station-result.js'
 import { centreOf, MAD_SCALE, scatterOf, sumOf, toPpm } from './statistics.js'
+import { splitAtStep } from './steps.js'
 
 /** A fleet's survey of the stations in its own statement. */
 
@@ -23,7 +25,8 @@ import { centreOf, MAD_SCALE, scatterOf, sumOf, toPpm } from './statistics.js'
  * Versions of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
  * the old one must stay. The report's file also says how its statement is read.
  */
-export const CALCULATIONS = { fleet: 1, club: 2, adjusted: 3 } as const
+export const CALCULATIONS = { fleet: 1, club: 2, adjusted: 3, balanced: 4 } as const
+export const CURRENT_CALCULATION = CALCULATIONS.balanced
 
 const isPooled = (refuels: readonly Refuel[]): boolean => refuels[0]?.member !== undefined
 
@@ -31,23 +34,8 @@ const isPooled = (refuels: readonly Refuel[]): boolean => refuels[0]?.member !==
 export const calculationsFor = (refuels: readonly Refuel[]): readonly number[] => [
   isPooled(refuels) ? CALCULATIONS.club : CALCULATIONS.fleet,
   CALCULATIONS.adjusted,
+  CALCULATIONS.balanced,
 ]
-
-export interface StationResult {
-  readonly place: Place
-  readonly product: FuelProduct
-  readonly method: SurveyMethod
-  readonly deviationPpm: number
-  readonly uncertaintyPpm: number
-  readonly refuels: number
-  readonly vehicles: number
-  readonly evidenceMilli: number
-  readonly verdict: 'lead' | 'inconclusive'
-  /** Share of the billed volume whose lack would make a lead four times in five, or `null` if not even half of it would. */
-  readonly detectablePpm: number | null
-  /** Set if the station is short against itself at some times, which makes a lead too. */
-  readonly contrast?: Contrast
-}
 
 export interface Survey {
   readonly calculation: number
@@ -64,15 +52,6 @@ export interface Survey {
   readonly scatterPpm: Readonly<Partial<Record<SurveyMethod, number>>>
 }
 
-/**
- * `scatter` is the usual standard deviation of honest stations, and of a vehicle's habits at one. A refuel that differs
- * from the vehicle's median by more than the factor `implausible` has a typing error, or follows one that the files lack.
- */
-const METHODS: Readonly<Record<SurveyMethod, { readonly scatter: number; readonly implausible: number }>> = {
-  level: { scatter: 0.005, implausible: 3 },
-  counter: { scatter: 0.01, implausible: 1.75 },
-  odometer: { scatter: 0.025, implausible: 1.75 },
-}
 const PLAUSIBLE_DEVIATIONS = 4
 /** Fewest refuels from which a vehicle gets a baseline. */
 const BASELINE_REFUELS_MIN = 3
@@ -90,9 +69,9 @@ const tellFile: LeaveOut = ({ file, line }, reason) => file.leftOut.add(line, re
 
 /** Surveys the stations at which at least three vehicles can be compared. */
 export function surveyRefuels(refuels: readonly Refuel[], period: Period, options: SurveyOptions = {}): Survey {
-  const { leaveOut = tellFile, calculation = CALCULATIONS.adjusted } = options
+  const { leaveOut = tellFile, calculation = CURRENT_CALCULATION } = options
   assert(calculationsFor(refuels).includes(calculation), 'the calculation must suit the refuels')
-  const isAdjusted = calculation === CALCULATIONS.adjusted
+  const isAdjusted = calculation >= CALCULATIONS.adjusted
   const isPool = isPooled(refuels)
   // A contrast rests on as few as three vehicles, so a single member could fake one.
   const withContrasts = options.withContrasts === true && !isPool
@@ -107,16 +86,19 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   const rangeOf = isAdjusted ? sensorRange : trustedRange
   const series = byVehicle.map((rows) => seriesOf(observe(rows, rangeOf(rows), isInPeriod, leaveOut), leaveOut))
   const scatterPpm: Partial<Record<SurveyMethod, number>> = {}
-  const all: StationResult[] = []
+  const all: MethodResult[] = []
   for (const [method, ofMethod] of groupBy(series.flat(), (it) => it.method)) {
-    const { scatter, comparisons } = compareWith(method, ofMethod, isAdjusted, withContrasts)
+    const { scatter, results } = compareWith(method, ofMethod, calculation, withContrasts)
     scatterPpm[method] = toPpm(scatter)
-    for (const { contrast, ...it } of comparisons) {
-      all.push({ ...resultOf(it, method), ...(contrast && { verdict: 'lead', contrast }) })
-    }
+    for (const result of results) all.push(result)
   }
-  const results = mostSensitive(all).sort(byEvidence)
-  const billed = byVehicle.flatMap((rows) => rows.filter((it) => isInPeriod(it.timeMs) && it.product !== 'gas'))
+  const histories = byVehicle.map((rows) => rows.filter((it) => isInPeriod(it.timeMs)))
+  const choose =
+    calculation >= CALCULATIONS.balanced
+      ? balanceChecker(histories, series.flat())
+      : (results: readonly StationResult[]) => leastBy(results, blindSpotPpm)
+  const results = byStationAndProduct(all).map(choose).sort(byEvidence)
+  const billed = histories.flat().filter((it) => it.product !== 'gas')
   return {
     calculation,
     isPool,
@@ -170,21 +152,30 @@ function plausibility(group: readonly Observation[], factor: number): (observati
   return ({ value }) => Math.abs(value - middle) <= limit
 }
 
-type OfProduct = Comparison & { readonly product: FuelProduct }
-
 /** Compares each product by itself, and estimates one scatter from all. The variances include the scatter. */
-function compareWith(method: SurveyMethod, series: readonly Comparable[], isAdjusted: boolean, withContrasts: boolean) {
+function compareWith(method: SurveyMethod, series: readonly Comparable[], calculation: number, withContrasts: boolean) {
+  const isAdjusted = calculation >= CALCULATIONS.adjusted
   const usual = METHODS[method].scatter
-  const products = [...groupBy(series, ({ product }) => product)].map(([product, ofProduct]) => {
+  const isBalanced = calculation >= CALCULATIONS.balanced
+  const baselines = isBalanced ? series.flatMap(splitAtStep) : series
+  const products = [...groupBy(baselines, ({ product }) => product)].map(([product, ofProduct]) => {
     const adjusted = isAdjusted ? adjust(ofProduct) : undefined
     const used = adjusted?.series ?? ofProduct
     const season = method === 'odometer' ? seasonOf(used.map((it) => it.observations)) : () => 0
-    const known = compareStations(used, (it) => it.value - season(it), usual)
+    const corrected = (it: Observation): number => it.value - season(it)
+    const known = compareStations(used, corrected, usual)
       .filter(({ vehicles }) => vehicles >= RESULT_VEHICLES_MIN)
       .map((it) => ({ ...it, variance: it.variance + doubtOf(adjusted?.corrections.get(it.place)) }))
     const centre = centreOf(known, usual)
+    const allowancesOf = isBalanced ? allowancesIn(used, corrected) : undefined
+    const allowances = new Map(known.map((it) => [it.place, allowancesOf?.(it)]))
     const contrastsIn = (some: readonly Series[]) =>
-      contrastsOf(withContrasts ? some : [], usual, SURVEY_RULES.marginsPpm[method])
+      contrastsOf(
+        withContrasts ? some : [],
+        usual,
+        SURVEY_RULES.marginsPpm[method],
+        (place) => allowances.get(place)?.credit ?? 0,
+      )
     const contrasts = contrastsIn(used)
     // The adjustment may explain a contrast away, but never make one.
     const unadjusted = isAdjusted && contrasts.size > 0 ? contrastsIn(ofProduct) : contrasts
@@ -193,63 +184,37 @@ function compareWith(method: SurveyMethod, series: readonly Comparable[], isAdju
       product,
       deviation: it.deviation - centre,
       contrast: unadjusted.has(it.place) ? contrasts.get(it.place) : undefined,
+      allowances: allowances.get(it.place),
       correction: adjusted?.corrections.get(it.place),
     }))
   })
   const scatter = scatterOf(products.flat(), usual)
-  const comparisons = products.flatMap((known) => {
+  const results = products.flatMap((known) => {
     // The variance of a median is pi / 2 times that of a mean.
     const ofCentre = Math.PI / 2 / sumOf(known, ({ variance }) => 1 / (variance + scatter ** 2))
-    return known.map(({ correction, ...it }) => ({
-      ...it,
-      ...published({ deviation: it.deviation, variance: it.variance + scatter ** 2 + ofCentre }, correction, method),
-    }))
+    return known.map(({ correction, contrast, allowances, ...it }): MethodResult => {
+      const estimate = published(
+        { deviation: it.deviation, variance: it.variance + scatter ** 2 + ofCentre },
+        correction,
+        method,
+      )
+      const resultWith = (credit: number): StationResult => {
+        const allowed = allowances ? withAllowances(estimate, { ...allowances, credit }) : estimate
+        return {
+          ...resultOf({ ...it, ...allowed }, method, toPpm(credit)),
+          ...(contrast && { verdict: 'lead', contrast }),
+        }
+      }
+      return allowances?.credit ? { ...resultWith(allowances.credit), uncredited: resultWith(0) } : resultWith(0)
+    })
   })
-  return { scatter, comparisons }
+  return { scatter, results }
 }
 
-const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
-
-function resultOf({ deviation, variance, ...counts }: OfProduct, method: SurveyMethod): StationResult {
-  const estimate = { deviationPpm: toPpm(deviation), uncertaintyPpm: toPpm(Math.sqrt(variance)) }
-  const marginPpm = SURVEY_RULES.marginsPpm[method]
-  const evidenceMilli = evidenceOf(estimate, marginPpm)
-  const verdict = evidenceMilli >= ODDS_MILLI ? 'lead' : 'inconclusive'
-  return {
-    ...counts,
-    ...estimate,
-    method,
-    evidenceMilli,
-    verdict,
-    detectablePpm: detectable(estimate.uncertaintyPpm, marginPpm),
-  }
-}
-
-/**
- * Standard deviations by which a shortage must pass the threshold to be found four times in five. The normal distribution
- * would need 0.84, but a shortage also lowers the centre of a small statement.
- */
-const FOUR_OF_FIVE = 1.3
-
-function detectable(uncertaintyPpm: number, marginPpm: number): number | null {
-  let [low, high] = [0, RESULT_PPM_MAX]
-  while (high - low > 500) {
-    const middle = Math.round((low + high) / 2)
-    if (evidenceOf({ deviationPpm: -middle, uncertaintyPpm }, marginPpm) >= ODDS_MILLI) high = middle
-    else low = middle
-  }
-  const share = 1 - Math.exp(-(high + FOUR_OF_FIVE * uncertaintyPpm) / 1e6)
-  return share > 0.5 ? null : Math.round(share * 1_000) * 1_000
-}
-
-/** Keeps one method for each station and product. The choice must not depend on the deviation that it found. */
-function mostSensitive(results: readonly StationResult[]): StationResult[] {
-  const blind = (it: StationResult): number => blindPpm(it, SURVEY_RULES.marginsPpm)
-  const groups = [...groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [
+const byStationAndProduct = (results: readonly MethodResult[]): MethodResult[][] =>
+  [...groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [
     ...groupBy(ofPlace, ({ product }) => product).values(),
   ])
-  return groups.map((group) => group.reduce((best, it) => (blind(it) < blind(best) ? it : best)))
-}
 
 const strongestOf = ({ evidenceMilli, contrast }: StationResult): number =>
   Math.max(evidenceMilli, contrast?.evidenceMilli ?? evidenceMilli)

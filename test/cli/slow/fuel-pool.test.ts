@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { readStatement } from '../../../src/apps/readers/fuel/statement.js'
 import { seasonOf } from '../../../src/apps/surveys/seasons.js'
 import { SHORT } from '../../support/statements.js'
-import { CARD, LEVELS, table, trips } from '../../support/trucks.js'
+import { CARD, table, trips, UNSATURATED_LEVELS } from '../../support/trucks.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 const at = temporaryFolder()
@@ -99,6 +99,7 @@ describe('`etalon fuel pool`', () => {
     ['Fuelly', FUELLY, '', 'first'],
     ['Spritmonitor', SPRITMONITOR, 'diesel', 'first'],
     ['Drivvo', DRIVVO, 'gasoline', 'yes'],
+    ['Drivvo in British English', DRIVVO.replaceAll(/Gas(?:oline)?/g, 'Petrol'), 'gasoline', 'yes'],
   ])('reads %s', async (_, text, product, last) => {
     const { rows, stderr } = await pool({ 'a/export.csv': text })
     expect(stderr).toBe('')
@@ -294,7 +295,7 @@ describe('`etalon fuel pool`', () => {
 })
 
 describe("a club's survey", () => {
-  const POOL = { ...CARD, ...LEVELS, member: (it) => it.member ?? it.vehicle, full: () => 'yes' }
+  const POOL = { ...CARD, ...UNSATURATED_LEVELS, member: (it) => it.member ?? it.vehicle, full: () => 'yes' }
   const run = (rows, columns = POOL, ...more) =>
     inProcess('fuel', 'survey', write(`${++runs}.csv`, table(rows, columns)), ...more, '--json')
   const resultOf = async (rows) => lastJson(await run(rows)).stations.find(({ station }) => station === SHORT)
@@ -308,7 +309,7 @@ describe("a club's survey", () => {
     }))
 
   it('needs six members', async () => {
-    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 3, isPool: true, stations: [] })
+    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 4, isPool: true, stations: [] })
     expect(await resultOf(members(6, 0.1))).toMatchObject({ verdict: 'lead', vehicles: 6, refuels: 24 })
   })
 
@@ -351,7 +352,7 @@ describe("a club's survey", () => {
   })
 
   it("is not triggered by a cooperative's member column, and rejects a second file", async () => {
-    expect(lastJson(await run(members(6), { ...CARD, ...LEVELS, Member: () => 7 })).isPool).toBe(false)
+    expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')
   })

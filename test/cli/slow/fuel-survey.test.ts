@@ -17,6 +17,7 @@ interface Result {
   detectablePpm: number
   refuels: number
   contrast?: { when: string; month: string | null }
+  creditPpm?: number
 }
 interface Survey {
   stations: Result[]
@@ -61,8 +62,9 @@ describe('a survey', () => {
       const found = await survey(statement(fleet))
       const [first] = found.stations as [Result]
       expect([leads(found), first.method, first.product]).toEqual([[SHORT], method, 'diesel'])
+      expect((first.creditPpm ?? 0) > 10_000).toBe('saturates' in fleet)
       const truePpm = 1e6 * Math.log(method === 'odometer' ? 0.85 : 0.9)
-      expect(Math.abs(first.deviationPpm - truePpm)).toBeLessThan(2.5 * first.uncertaintyPpm)
+      expect(Math.abs(first.deviationPpm - (first.creditPpm ?? 0) - truePpm)).toBeLessThan(2.5 * first.uncertaintyPpm)
       expect(leads(await survey(statement({ ...fleet, ...HONEST })))).toEqual([])
     },
   )

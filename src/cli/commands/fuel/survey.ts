@@ -4,6 +4,7 @@ import { STATEMENT_COLUMNS } from '../../../apps/readers/fuel/statement-columns.
 import { surveyPage } from '../../../apps/surveys/page.js'
 import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
 import {
+  balanceTexts,
   contrastTexts,
   fileRows,
   filesJson,
@@ -14,7 +15,7 @@ import {
   sensitivityOf,
   summaryRows,
 } from '../../../apps/surveys/summary.js'
-import { CALCULATIONS, calculationsFor, surveyRefuels } from '../../../apps/surveys/survey.js'
+import { CURRENT_CALCULATION, calculationsFor, surveyRefuels } from '../../../apps/surveys/survey.js'
 import { EtalonError } from '../../../base/errors.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { addingOptions, collect, command } from '../../command.js'
@@ -59,10 +60,14 @@ export const survey = withStatementOptions(
     .argument(...STATEMENTS)
     .option('--page <file>', 'write a web page with a plot of the stations')
     .option('--limit <n>', 'number of results to print; leads are always printed', '10')
-    .option('--calculation <n>', 'repeat an older survey: 1 for a fleet, 2 for a pool', String(CALCULATIONS.adjusted)),
+    .option(
+      '--calculation <n>',
+      'repeat an older survey: 1 for a fleet, 2 for a pool, 3 for either',
+      String(CURRENT_CALCULATION),
+    ),
 ).action(async (paths, options) => {
   const limit = readInteger('--limit', options.limit, 0, LISTED_MAX)
-  const calculation = readInteger('--calculation', options.calculation, 1, CALCULATIONS.adjusted)
+  const calculation = readInteger('--calculation', options.calculation, 1, CURRENT_CALCULATION)
   refuseExisting(options.page)
   const { files, refuels } = await readStatement(paths, options)
   const period = periodOf(refuels, options)
@@ -78,7 +83,7 @@ export const survey = withStatementOptions(
   const parts = [
     card(headline(found), summaryRows(found, period)),
     ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),
-    ...contrastTexts(results).map((text) => wrap(text)),
+    ...[...contrastTexts(results), ...balanceTexts(results)].map((text) => wrap(text)),
     ...files.map((file) => card(fileName(file), fileRows(file))),
     ...notProven(found).map((text) => wrap(text)),
   ]

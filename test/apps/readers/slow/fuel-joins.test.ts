@@ -16,6 +16,7 @@ import {
   stamp,
   table,
   trips,
+  UNSATURATED_LEVELS,
 } from '../../../support/trucks.js'
 
 const at = temporaryFolder()
@@ -146,7 +147,7 @@ describe('a join', () => {
     ['vehicles', (it) => it.vehicle < '105'],
     ['months', (it) => dayOf(it) < '2026-02'],
   ])('accepts telematics for only some %s', async (_, isCovered) => {
-    expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), LEVELS)])).toEqual([SHORT])
+    expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), UNSATURATED_LEVELS)])).toEqual([SHORT])
   })
 
   it('does not mistake events with a counter and one level for periodic samples', async () => {

@@ -1,0 +1,130 @@
+import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Comparison, Series, Valuation } from './comparison.js'
+import { trimmedByMember } from './members.js'
+import type { Observation } from './observations.js'
+import { type Estimate, sumOf } from './statistics.js'
+
+/** Innocent explanations that calculation 4 subtracts from a shortage. Neither ever counts against a station. */
+
+export interface Allowances {
+  /** Fuel that may lie above the range of the level sensors, as ln(1 + its share of a refuel). */
+  readonly credit: number
+  /** Share of the station's full tanks that reach the sensor's stop, minus that share elsewhere. */
+  readonly fuller: number
+  /** If the vehicles changed over time, the deviation from their refuels elsewhere at about the same time. */
+  readonly contemporary: number | undefined
+}
+
+/** Share of the tank that is assumed to fit above a level sensor's upper stop. */
+const HEADROOM = 0.04
+/** Relative uncertainty of the credit. It grows where tanks evidently get fuller than elsewhere, by an unknown amount. */
+const CREDIT_ERROR = { base: 0.1, ifFuller: 0.3 } as const
+/** A sensor has a stop if this many of its full readings, and this share of them, are within `tolerance` of the top. */
+const STOP = { refuels: 3, share: 1 / 3, tolerance: 0.002_5 } as const
+/** A noisy sensor never repeats its top reading, but one that reads about 100 % is at its stop too. */
+const FULL_PERCENT = { from: 99, to: 104 } as const
+/** Number of refuels elsewhere that each refuel is compared with. */
+const NEIGHBOURS = 4
+/** Standard errors beyond which a drift counts. Correcting for mere noise would cost sensitivity. */
+const DRIFT_ERRORS = 2
+
+/** Means over one vehicle's refuels at one station. */
+interface Means {
+  readonly credit: number
+  readonly fuller: number
+  readonly contemporary: number
+  /** The vehicle's usual value elsewhere, minus its value elsewhere around these refuels. */
+  readonly drift: number
+}
+
+/** Returns a function that averages a station's allowances over its vehicles, weighted as in the comparison. */
+export function allowancesIn(all: readonly Series[], corrected: Valuation): (comparison: Comparison) => Allowances {
+  const means = new Map(all.map((series) => [series, meansOf(series, corrected)]))
+  return ({ place, sources }) => {
+    const average = (name: keyof Means) => {
+      const each = sources.map(({ series, member, variance }) => {
+        const own = means.get(series)?.get(place) as Means
+        return { member, variance, value: own[name] }
+      })
+      const counted = each[0]?.member === undefined ? each : trimmedByMember(each)
+      const weight = sumOf(counted, (it) => 1 / it.variance)
+      const mean = sumOf(counted, (it) => it.value / it.variance) / weight
+      const squares = sumOf(counted, (it) => ((it.value - mean) / it.variance) ** 2)
+      return { mean, error: Math.sqrt((squares * counted.length) / (counted.length - 1)) / weight }
+    }
+    const drift = average('drift')
+    const hasDrifted = drift.mean > DRIFT_ERRORS * drift.error
+    return {
+      credit: average('credit').mean,
+      fuller: average('fuller').mean,
+      contemporary: hasDrifted ? average('contemporary').mean : undefined,
+    }
+  }
+}
+
+export function withAllowances({ deviation, variance }: Estimate, allowances: Allowances): Estimate {
+  const { credit, fuller, contemporary = deviation } = allowances
+  const creditError = credit * (CREDIT_ERROR.base + CREDIT_ERROR.ifFuller * Math.max(0, fuller))
+  return {
+    deviation: deviation >= 0 ? deviation : Math.min(0, Math.max(deviation, contemporary) + credit),
+    variance: variance + creditError ** 2,
+  }
+}
+
+function meansOf({ observations }: Series, corrected: Valuation): Map<Place, Means> {
+  const values = observations.map(corrected)
+  const total = sumOf(values, (it) => it)
+  const allAtTop = observations.filter(isAtTop).length
+  const headroom = endsAtStop(observations) ? HEADROOM : 0
+  const points = neighboursOf(observations).map((neighbours, i) => {
+    const observation = observations[i] as Observation
+    const { place, topLevel, refuel } = observation
+    const nearby = neighbours.map((k) => values[k] as number)
+    const credit = headroom === 0 ? 0 : Math.log1p((headroom * topLevel) / refuel.rise)
+    return { place, credit, isAtTop: isAtTop(observation), value: values[i] as number, nearby }
+  })
+  const means = new Map<Place, Means>()
+  for (const [place, own] of groupBy(points, (it) => it.place)) {
+    const others = points.length - own.length
+    const elsewhere = (total - sumOf(own, (it) => it.value)) / others
+    const atTop = own.filter((it) => it.isAtTop).length
+    means.set(place, {
+      credit: median(own.map((it) => it.credit)),
+      fuller: atTop / own.length - (allAtTop - atTop) / others,
+      contemporary: sumOf(own, (it) => it.value - median(it.nearby)) / own.length,
+      drift: elsewhere - sumOf(own, ({ nearby }) => sumOf(nearby, (it) => it) / nearby.length) / own.length,
+    })
+  }
+  return means
+}
+
+const isAtTop = ({ refuel, topLevel }: Observation): boolean => refuel.level >= (1 - STOP.tolerance) * topLevel
+
+function endsAtStop(observations: readonly Observation[]): boolean {
+  const { isSaturated, topLevel } = observations[0] as Observation
+  if (!isSaturated) return false
+  if (topLevel >= FULL_PERCENT.from && topLevel <= FULL_PERCENT.to) return true
+  const atTop = observations.filter(isAtTop).length
+  return atTop >= Math.max(STOP.refuels, STOP.share * observations.length)
+}
+
+/** For each observation, returns the indices of the nearest ones in time at other stations. */
+function neighboursOf(observations: readonly Observation[]): number[][] {
+  const timeAt = (i: number): number => (observations[i] as Observation).refuel.timeMs
+  let candidates: number[] = []
+  return observations.map(({ place, refuel }, i) => {
+    const scan = (step: number): number[] => {
+      const found: number[] = []
+      for (let k = i; k >= 0 && k < observations.length && found.length < NEIGHBOURS; k += step) {
+        if (observations[k]?.place !== place) found.push(k)
+      }
+      return found
+    }
+    // Consecutive refuels at one station share their candidates, which keeps the search linear.
+    if (observations[i - 1]?.place !== place) candidates = [...scan(-1), ...scan(1)]
+    const distanceOf = (k: number): number => Math.abs(timeAt(k) - refuel.timeMs)
+    return candidates.toSorted((a, b) => distanceOf(a) - distanceOf(b)).slice(0, NEIGHBOURS)
+  })
+}

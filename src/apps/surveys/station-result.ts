@@ -1,0 +1,87 @@
+import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
+import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import { RESULT_PPM_MAX } from '../../contracts/fuel/v1-1/report.js'
+import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
+import { blindPpm } from '../../contracts/fuel/v1-2/standing.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Contrast } from './contrasts.js'
+import { type Estimate, toPpm } from './statistics.js'
+
+/** Turns an estimate into a verdict on one station and product. */
+
+export interface BalanceCheck {
+  /** `confirmed` if the balance shows a significant shortage too. */
+  readonly verdict: 'confirmed' | 'unconfirmed' | 'unavailable'
+  /** Whether the comparison cannot stand alone, because fills are uneven or the balance contradicts it. */
+  readonly isRequired: boolean
+  readonly estimate?: Pick<StationResult, 'method' | 'deviationPpm' | 'uncertaintyPpm'>
+}
+
+export interface StationResult {
+  readonly place: Place
+  readonly product: FuelProduct
+  readonly method: SurveyMethod
+  readonly deviationPpm: number
+  readonly uncertaintyPpm: number
+  readonly refuels: number
+  readonly vehicles: number
+  readonly evidenceMilli: number
+  readonly verdict: 'lead' | 'inconclusive'
+  /** Share of the billed volume whose lack would make a lead four times in five, or `null` if not even half of it would. */
+  readonly detectablePpm: number | null
+  /** Set if the station is short against itself at some times, which makes a lead too. */
+  readonly contrast?: Contrast
+  /** A shortage was reduced by up to this much, for fuel that may lie above the level sensors' range. */
+  readonly creditPpm?: number
+  /** Absent before calculation 4. */
+  readonly balance?: BalanceCheck
+}
+
+const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
+
+type Finding = Estimate & Pick<StationResult, 'place' | 'product' | 'refuels' | 'vehicles'>
+
+/** @param creditPpm already included in the deviation */
+export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0): StationResult {
+  const { place, refuels, vehicles, product, deviation, variance } = finding
+  const estimate = { deviationPpm: toPpm(deviation), uncertaintyPpm: toPpm(Math.sqrt(variance)) }
+  const marginPpm = SURVEY_RULES.marginsPpm[method]
+  const evidenceMilli = evidenceOf(estimate, marginPpm)
+  const verdict = evidenceMilli >= ODDS_MILLI ? 'lead' : 'inconclusive'
+  return {
+    place,
+    refuels,
+    vehicles,
+    product,
+    ...estimate,
+    method,
+    evidenceMilli,
+    verdict,
+    detectablePpm: detectable(estimate.uncertaintyPpm, marginPpm, creditPpm),
+    ...(creditPpm > 0 && { creditPpm }),
+  }
+}
+
+/**
+ * Standard deviations by which a shortage must pass the threshold to be found four times in five. The normal distribution
+ * would need 0.84, but a shortage also lowers the centre of a small statement.
+ */
+const FOUR_OF_FIVE = 1.3
+
+function detectable(uncertaintyPpm: number, marginPpm: number, creditPpm: number): number | null {
+  let [low, high] = [0, RESULT_PPM_MAX]
+  while (high - low > 500) {
+    const middle = Math.round((low + high) / 2)
+    if (evidenceOf({ deviationPpm: -middle, uncertaintyPpm }, marginPpm) >= ODDS_MILLI) high = middle
+    else low = middle
+  }
+  const share = 1 - Math.exp(-(high + creditPpm + FOUR_OF_FIVE * uncertaintyPpm) / 1e6)
+  return share > 0.5 ? null : Math.round(share * 1_000) * 1_000
+}
+
+/** Ranks methods by sensitivity. It ignores the deviation, so that choosing a method cannot favour a shortage. */
+export const blindSpotPpm = (result: StationResult): number => blindPpm(result, SURVEY_RULES.marginsPpm)
+
+/** Returns the first item with the lowest score. The list must not be empty. */
+export const leastBy = <T>(items: readonly T[], scoreOf: (item: T) => number): T =>
+  items.reduce((best, it) => (scoreOf(it) < scoreOf(best) ? it : best))

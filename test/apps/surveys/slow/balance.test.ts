@@ -1,0 +1,107 @@
+import { writeFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { HABIT_STATIONS, HABITS, type Habit, habitStatement } from '../../../../bench/worlds/habits.js'
+import { inventStations } from '../../../../src/apps/demo/statements.js'
+import type { Refuel } from '../../../../src/apps/readers/fuel/refuel.js'
+import { readStatement } from '../../../../src/apps/readers/fuel/statement.js'
+import { balanceOf } from '../../../../src/apps/surveys/balance/balance.js'
+import { loopsOf } from '../../../../src/apps/surveys/balance/loops.js'
+import type { StationResult } from '../../../../src/apps/surveys/station-result.js'
+import { balanceTexts } from '../../../../src/apps/surveys/summary.js'
+import { surveyRefuels } from '../../../../src/apps/surveys/survey.js'
+import { groupBy } from '../../../../src/base/group-by.js'
+import { Random } from '../../../../src/base/random.js'
+import type { SurveyMethod } from '../../../../src/contracts/index.js'
+import { temporaryFolder } from '../../../cli/support.js'
+
+const YEAR = { from: '2026-01', to: '2026-12' }
+/** The station that each habit singles out. */
+const ODD = '1001'
+const at = temporaryFolder()
+
+async function fleet(habit: Habit, methods: readonly SurveyMethod[], shortage = 0): Promise<readonly Refuel[]> {
+  const random = new Random(1)
+  const stations = inventStations(random, HABIT_STATIONS, 0)
+  const options = { fromMs: Date.UTC(2026, 0), visits: habit(random), methods, shortage }
+  writeFileSync(at('fleet.csv'), habitStatement(random, stations, options))
+  return (await readStatement([at('fleet.csv')])).refuels
+}
+
+const oddStation = (refuels: readonly Refuel[], calculation = 4) =>
+  surveyRefuels(refuels, YEAR, { calculation, withContrasts: true }).results.find(
+    ({ place }) => place.id === ODD,
+  ) as StationResult
+
+const brimming: Habit = (random) => () => {
+  const station = random.below(HABIT_STATIONS)
+  return { station, fillTo: station === 0 ? 1.12 : 1 }
+}
+
+const drifting: Habit = (random) => (day) => ({
+  station: day < 330 ? 1 + random.below(3) : random.below(4),
+  fillTo: 0.85,
+  tankSize: 1 + (0.2 * day) / 365,
+})
+
+describe('calculation 4', () => {
+  it.each<[string, Habit, SurveyMethod[], RegExp]>([
+    ['card limits elsewhere', HABITS.cardLimit, ['counter'], /the fuel balance confirms it, with -(9|10)\.\d %/],
+    ['a sloping forecourt', HABITS.slope, ['level'], /no fuel balance confirms it.* excludes [56]/],
+    ['new tanks', HABITS.newTanks, ['level'], /no fuel balance confirms it/],
+    ['drifting sensors', drifting, ['level'], /no fuel balance confirms it/],
+    ['tanks filled far above the sensor', brimming, ['level', 'odometer'], /by odometer/],
+  ])('tells a shortage from %s', async (_, habit, methods, text) => {
+    const honest = await fleet(habit, methods)
+    expect([oddStation(honest, 3).verdict, oddStation(honest).verdict]).toEqual(['lead', 'inconclusive'])
+    const short = oddStation(await fleet(habit, methods, methods.includes('odometer') ? 0.3 : 0.1))
+    expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
+  })
+
+  it('counts the credit as undetectable, and waives it if a balance confirms the shortage', async () => {
+    const plain: Habit = (random) => () => ({ station: random.below(4) })
+    const alone = oddStation(await fleet(plain, ['level'], 0.12))
+    expect(alone.deviationPpm).toBeGreaterThan(-80_000)
+    expect(alone.detectablePpm).toBeGreaterThan(80_000)
+    const confirmed = oddStation(await fleet(plain, ['level', 'odometer'], 0.12))
+    expect(confirmed).toMatchObject({ method: 'level', balance: { verdict: 'confirmed' } })
+    expect(confirmed.deviationPpm / 1e6).toBeCloseTo(Math.log(0.88), 1)
+  })
+
+  it('gives even odds if fills are uneven and all loops are equally long', async () => {
+    const alternating: Habit = (random) => (day) =>
+      day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
+    const result = oddStation(await fleet(alternating, ['counter']))
+    expect(result).toMatchObject({ detectablePpm: null, balance: { verdict: 'unavailable', isRequired: true } })
+    expect(Math.abs(result.evidenceMilli)).toBeLessThan(100)
+  })
+})
+
+describe('a balance', () => {
+  const loopsAt = (refuels: readonly Refuel[], station = ODD) =>
+    [...groupBy(refuels, ({ vehicle }) => vehicle).values()]
+      .flatMap((history) => loopsOf(history, 'counter'))
+      .filter(({ end }) => end.place?.id === station)
+
+  it('spans partial fills, but no gap, unknown volume or other product', async () => {
+    const [first] = await fleet(HABITS.slope, ['counter'])
+    const visit = (counter: number): Refuel => ({ ...(first as Refuel), counter, litres: 41, isRound: false })
+    const loopsWith = (middle: Partial<Refuel>) =>
+      loopsOf([visit(100), { ...visit(140), place: undefined, ...middle }, visit(180)], 'counter')
+    expect(loopsWith({ isRound: true, litres: 20 })).toMatchObject([{ refuels: 2, litres: 61, burnt: 80 }])
+    const breaks = [{ followsGap: true }, { litres: Number.NaN }, { product: 'gas' }] as const
+    expect(breaks.flatMap(loopsWith)).toEqual([])
+  })
+
+  it('stays uncertain where the fill level varies at the station itself', async () => {
+    const refuels = await fleet(HABITS.cardLimit, ['counter'])
+    expect(balanceOf(loopsAt(refuels), 'counter')?.variance).toBeLessThan(0.015 ** 2)
+    expect(balanceOf(loopsAt(refuels, '1002'), 'counter')?.variance).toBeGreaterThan(0.045 ** 2)
+  })
+
+  it('cannot be cleared by one member of a pool who invents many cars', async () => {
+    const members = (await fleet(HABITS.cardLimit, ['counter'], 0.1)).map((it) => ({ ...it, member: it.vehicle }))
+    const invented = (await fleet(HABITS.cardLimit, ['counter'], -0.3)).map((it) => ({ ...it, member: 'liar' }))
+    const balance = balanceOf([...loopsAt(members), ...loopsAt(invented)], 'counter')
+    expect(Math.abs((balance?.deviation ?? 0) - Math.log(0.9))).toBeLessThan(0.01)
+  })
+})
