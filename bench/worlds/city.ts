@@ -2,7 +2,7 @@ import { utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
 import { ENROLLERS, STATION_DISPENSERS, type World } from './worlds.js'
 
-/** A refuel of a vehicle at a dispenser: the declared volume, and the statement of the vehicle about it. */
+/** One refuel, with the volume that the dispenser declared and the one that the vehicle measured. */
 export interface Refuel {
   readonly vehicle: number
   readonly dispenser: number
@@ -25,7 +25,7 @@ const LITRE = 1_000_000
 const DECLARED_MIN = 20 * LITRE
 const DECLARED_SPAN = 20 * LITRE
 export const TANK_MICROLITRE = 90 * LITRE
-/** Levels from which on the sensors of different vehicles read "full", as shares of the tank. */
+/** Range of levels at which sensors saturate, as shares of the tank. */
 const FULL_FROM = 0.88
 const FULL_SPAN = 0.07
 /** Highest level after a refuel that does not fill the tank. */
@@ -67,7 +67,7 @@ export function makeCity(name: string, world: World, seed: number): City {
   }
 }
 
-/** What a sensor shows that reads "full" from a certain level on. */
+/** Returns the reading of a sensor that saturates at `fullFrom`. */
 function sensed(
   { fillUpShare, dispensers }: World,
   chance: Chance,
@@ -98,7 +98,7 @@ class Chance {
     this.random = new Random(mixed)
   }
 
-  /** At least 0 and below 1. */
+  /** Returns a uniform value in [0, 1). */
   share(): number {
     return this.random.uint32() / 0x1_0000_0000
   }

@@ -26,7 +26,7 @@ interface Clientele {
 
 export interface Town {
   readonly clienteles: ReadonlyMap<InventedStation, Clientele>
-  /** Logarithms of the slopes that all sensors share, from the bottom of the tank to the top. */
+  /** Log slopes of the curve that all sensors share, from the bottom of the tank to the top. */
   readonly curve: readonly number[]
 }
 
@@ -38,7 +38,10 @@ const USUAL_SHARE = 0.3
 const STEP_MIN = 0.12
 /** Share of the partial fills with a round volume. The others look like full tanks to counters and odometers. */
 const ROUND_SHARE = 0.8
-/** Fuel that a counter misses or that moves no vehicle: relative in winter and at weekends, and tanks per interval. */
+/**
+ * Consumption that each method misses: a relative share in winter and at weekends, plus a fixed share of the tank per
+ * refuel.
+ */
 const UNSEEN = {
   counter: { winter: 0.03, weekends: 0, fixed: 0.01 },
   odometer: { winter: 0.07, weekends: 0.04, fixed: 0.03 },
@@ -78,7 +81,7 @@ function sensorOf(random: Random, { curve }: Town): (level: number) => number {
   }
 }
 
-/** Returns the statement of a fleet, in which each tank is followed from refuel to refuel. */
+/** Returns a fleet's statement, tracking each tank's level from one refuel to the next. */
 export function townStatement(random: Random, town: Town, fleet: InventedFleet): string {
   const lines = [`Vehicle,Date,Station ID,Station,Product,Litres,${TITLES[fleet.method]}`]
   for (let vehicle = 0; vehicle < fleet.vehicles; vehicle++) lines.push(...vehicleLines(random, town, fleet, vehicle))
@@ -119,7 +122,7 @@ function* vehicleLines(random: Random, town: Town, fleet: InventedFleet, vehicle
     const bias = Math.exp(station.bias + fleet.habit * (habits.get(station) ?? 0))
     let reading: string
     if (fleet.method === 'level') {
-      // Two readings give a refuel of half a tank the noise of the world.
+      // Scaled so that a half-tank refuel, measured by two readings, has the world's noise.
       const read = (it: number): string => sensor(it + (fleet.noise * heavyTailed(random)) / Math.sqrt(8)).toFixed(1)
       reading = `${read(before)},${read(before + (after - before) * bias)}`
     } else {

@@ -11,7 +11,7 @@ import { type City, type Refuel, TANK_MICROLITRE } from './city.js'
 import { MemoryLedger, type Organizations, resultOf } from './memory-ledger.js'
 import { ENROLLERS, STATION_DISPENSERS, type World } from './worlds.js'
 
-/** Number of refuels whose transactions share their blocks. */
+/** Number of refuels per block. */
 const BATCH = 300
 const REGION = 'city'
 const SAMPLES = 31
@@ -34,7 +34,7 @@ export class Field {
   readonly #ledger = new MemoryLedger([fuel, identity, pki], fuel.version, ORGANIZATIONS)
   readonly #world: World
   readonly #sequences: number[]
-  /** Number of readings of each dispenser that count so far. */
+  /** Number of accepted readings per dispenser. */
   readonly counted: number[]
 
   constructor(world: World, city: City, anchored: boolean) {

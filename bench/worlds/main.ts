@@ -116,7 +116,7 @@ const printing =
     if (!result.isMet) process.exitCode = 1
   }
 
-/** Commit of the checkout. `null` without one. */
+/** Returns the current git commit, or `null` outside a checkout. */
 function commit(): string | null {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' })
   return status === 0 ? stdout.trim() : null

@@ -14,7 +14,7 @@ const adminKey = (organization: string): string => toHex(nativeSuite.sha256(utf8
 
 export type Organizations = readonly (readonly [string, readonly Role[]])[]
 
-/** Executes calls of the contract fuel, with the state in memory. */
+/** Runs the fuel contract on in-memory state. */
 export class MemoryLedger {
   readonly state = new Map<string, Uint8Array>()
   timeMs = 0
@@ -71,7 +71,7 @@ export class MemoryLedger {
     }
   }
 
-  /** No call in these worlds may be refused. */
+  /** Executes a block, and throws if any call is refused. */
   block(transactions: readonly Transaction[]): Receipt[] {
     this.#height += 1
     this.timeMs += BLOCK_MS

@@ -12,7 +12,7 @@ export interface WorldReport {
   readonly sequentialSensitivity: number
   /** Sensitivity among the dispensers that are connected to an anchor. */
   readonly anchoredSensitivity: number
-  /** Mean of the false discovery rate over all looks. */
+  /** Mean false discovery rate over all interim analyses ("looks"). */
   readonly falseDiscoveryRateOfLooks: number
   /** Share of the honest dispensers that were suspect at any look. */
   readonly everFalselySuspected: number
@@ -32,7 +32,7 @@ export interface WorldReport {
 /** Lower and upper end. */
 export type Interval = readonly [number, number]
 
-/** Standard errors on each side of a mean that include it with a probability of 95 %. */
+/** The z-score of a two-sided 95 % confidence interval. */
 const CONFIDENCE = 1.96
 
 export function intervalOf(values: readonly number[]): Interval {

@@ -12,7 +12,7 @@ export interface Outcome {
   readonly falselySuspected: number
   /** Share of honest dispensers among the suspects at the end. 0 without suspects. */
   readonly falseShare: number
-  /** Number of honest dispensers that were suspect at any look. */
+  /** Number of honest dispensers that were suspect in any interim analysis ("look"). */
   readonly everFalselySuspected: number
   /** Mean over all looks of the share of honest dispensers among the suspects. */
   readonly falseShareOfLooks: number
@@ -29,7 +29,7 @@ export interface Outcome {
   readonly unfounded: number
 }
 
-/** Of the refuels in the run without anchors, which no number of refuels helps. */
+/** Share of the refuels replayed in the run without anchors. More would not change its outcome. */
 const BLIND_SHARE = 0.2
 const PERIOD_MS = 70 * DAY_MS
 

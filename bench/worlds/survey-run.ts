@@ -48,7 +48,9 @@ export function cityLedger(version: string, stations: readonly InventedStation[]
   return ledger
 }
 
-/** Counts the stations with 30 refuels of a fleet, and those that the fleet's own survey makes leads. */
+/**
+ * Counts the stations where a fleet refuelled at least 30 times, and how many of them its own survey flags as leads.
+ */
 export async function runOwnSurveys(world: SurveyWorld, seed: number) {
   const random = new Random(seed)
   const stations = inventStations(random, world.stations, world.bias)
@@ -151,7 +153,7 @@ async function statementsOf(
   return fleets
 }
 
-/** Writes the statement of a fleet, and reads it as the command does. */
+/** Generates a fleet's statement, and parses it with the production reader. */
 export async function statementOf(
   random: Random,
   stations: readonly InventedStation[],
@@ -174,7 +176,7 @@ export async function readTexts(texts: readonly string[]): Promise<readonly Refu
   }
 }
 
-/** @param since as in the file of a report; absent for fuel 1.1.0 */
+/** @param since see `ResultOptions` */
 export function reportedOf(
   refuels: readonly Refuel[],
   period: Period,
@@ -186,7 +188,10 @@ export function reportedOf(
   return resultsOf(refuels, { ...period, calculation, matches, ...(since && { since }) }).results
 }
 
-/** A liar claims the best method and the smallest uncertainty. Its counts are its own, because copies count once. */
+/**
+ * A liar claims the best method and the smallest uncertainty. Liars use different vehicle counts, because identical
+ * results count once.
+ */
 const lies = (
   stations: readonly InventedStation[],
   short: ReadonlySet<InventedStation>,

@@ -1,9 +1,12 @@
 import type { SurveyMethod } from '../../src/contracts/index.js'
 import { intervalOf, rounded } from './report.js'
 
-/** The cities in which surveys are tried, and their targets. Relative errors are shares. */
+/** Simulated cities for surveys, and their targets. Relative errors are fractions, so 0.04 is 4 %. */
 
-/** Numbers of stations. One is covered if three fleets have refuelled there, 100 times in all, and accused if it is a lead or a suspect. */
+/**
+ * Station counts. A station is covered if three fleets have refuelled there 100 times in total, and accused if it is a
+ * lead or a suspect.
+ */
 export type SurveyOutcome = Readonly<
   Record<
     | 'covered'
@@ -28,7 +31,7 @@ export interface SurveyWorld {
   readonly method: SurveyMethod
   /** Standard deviation of one refuel. */
   readonly noise: number
-  /** Standard deviation of what all vehicles get wrong at a station, and again of what each one does. */
+  /** Standard deviation of a station's bias for all vehicles, and also of each vehicle's own bias there. */
   readonly bias: number
   /** Shortage of every twentieth station. */
   readonly shortage: number
@@ -43,7 +46,7 @@ export interface SurveyWorld {
   readonly driversCheat?: boolean
   /** Fleets that clear all short stations, and accuse every tenth station. */
   readonly liars?: number
-  /** Judges with this value of the setting. */
+  /** Overrides the contract's `leftOut` setting. */
   readonly leftOut?: number
   readonly targets?: {
     readonly sensitivityMin?: number
@@ -128,7 +131,7 @@ export function surveyReport({ targets = {} }: SurveyWorld, outcomes: readonly S
   ] as const
   return {
     ...figures,
-    // Fleets report on whole periods, so no refuel is the one that detects a station.
+    // Fleets report whole periods, so detection cannot be attributed to a single refuel.
     meanRefuelsToDetection: null,
     counts: all,
     seeds: outcomes.length,

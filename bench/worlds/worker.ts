@@ -8,7 +8,7 @@ import { SURVEY_WORLDS, type SurveyWorld } from './survey-worlds.js'
 export interface Job {
   readonly world: string
   readonly seed: number
-  /** Set for a world of surveys. */
+  /** Present for survey worlds. */
   readonly surveys?: { readonly monthly: boolean }
 }
 

@@ -22,8 +22,8 @@ export interface World {
   /** Each vehicle uses only one station of `STATION_DISPENSERS` dispensers. */
   readonly singleStation: boolean
   /**
-   * Share of the stations where most drivers fill up. The level sensors of all vehicles then read "full" too early. 0:
-   * no vehicle reports its level.
+   * Share of stations where most drivers fill up. If it is above 0, all sensors saturate early. At 0, vehicles report
+   * no level.
    */
   readonly fillUpShare: number
   /** Runs the world a second time without anchors. No dispenser may then get a verdict. */
@@ -44,8 +44,8 @@ export const STATION_DISPENSERS = 5
 export const FALSE_DISCOVERY_RATE_MAX = 0.05
 
 /**
- * Twice the mean number of refuels that the test of Wald needs for fraud of 2, 3, 5 and 10 % (sigma 5 %, alpha 1e-4,
- * beta 5 %).
+ * Twice the mean number of refuels that Wald's sequential test needs for fraud of 2, 3, 5 and 10 % (sigma 5 %, alpha
+ * 1e-4, beta 5 %).
  */
 const DELAY = { 2: 296, 3: 118, 5: 38, 10: 9 } as const
 
@@ -131,7 +131,7 @@ export const DELAYS: Readonly<Record<string, World>> = {
 
 export const WORLD_BY_NAME: Readonly<Record<string, World>> = { ...WORLDS, ...DELAYS }
 
-/** Average number of refuels per dispenser between two analyses of the region. */
+/** The region is analysed when the mean number of refuels per dispenser reaches each of these values. */
 const LOOKS = [3, 4, 5, 6, 7, 8, 9, 10, 12, 14, 17, 20, 24, 28, 33, 40, 50, 65, 80, 100, 130, 160, 200, 250, 300, 400]
 
 /** Numbers of refuels after which the region is analysed. The last look is at the end. */

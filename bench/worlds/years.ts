@@ -23,7 +23,7 @@ interface Life {
   readonly cheatsFrom: number
   /** The new owner is honest. The register names it a month later. */
   readonly soldIn: number
-  /** It passes, because the owner does not cheat in these months. */
+  /** Months with an inspection. The owner does not cheat then, so the station passes. */
   readonly inspectedIn: readonly number[]
 }
 

@@ -10,18 +10,21 @@ import { regress, type Sample, type VehicleFit } from './regression.js'
 import { type Estimate, sumOf } from './statistics.js'
 
 /**
- * Compares like with like, by removing what the size, the starting level and the time of a refuel explain. It learns
- * that only from refuels of one vehicle at one station, so a constant shortage cannot pass for a sensor's error.
+ * Removes the effects of a refuel's size, starting level and date. They are fitted only within one vehicle's refuels at
+ * one station, so a constant shortage cannot be mistaken for sensor error.
  */
 
 export interface Correction extends Estimate {
-  /** Factor by which a shortage shows. It is not 1, because a padded bill also changes the size that is corrected for. */
+  /**
+   * Ratio of the observed to the true shortage. It differs from 1 because a padded bill also inflates the size used in
+   * the correction.
+   */
   readonly response: number
-  /** By how much a typical dead zone at the top biases the station, whatever the fit says. */
+  /** Bias that a typical dead zone at the top of the tank would cause at this station, regardless of the fit. */
   readonly exposure: number
 }
 
-/** ln of the markup with which the response is probed. */
+/** Step in ln(billed volume) for estimating `response` by finite differences. */
 const PROBE = 0.1
 /** Keeps a poor fit from magnifying a deviation. */
 const RESPONSE_MIN = 0.8
@@ -54,7 +57,7 @@ export function adjust(all: readonly Series[]): Adjusted {
     const width = samples[0]?.features[0]?.length ?? 0
     const { fleet, vehicles, spread } = regress(samples, width)
     const byMember = groupBy(samples, ({ member }) => member)
-    // How much each station depends on the fleet's coefficients, where its vehicles' own refuels do not decide.
+    // Sensitivity of each station's correction to the fleet-wide coefficients.
     const gradients = new Map<Place, number[]>()
     for (const [i, { vehicle, observations, features, visits, member }] of samples.entries()) {
       const { coefficients, covariance, noise } = vehicles[i] as VehicleFit
@@ -105,7 +108,7 @@ function meanOf(vectors: readonly Vector[]): Vector {
 
 const minus = (a: Vector, b: Vector): Vector => a.map((it, i) => it - (b[i] as number))
 
-/** Centres the refuels of a vehicle at each station. The vehicle uses at least two. */
+/** Centres a vehicle's refuels within each station. The vehicle must use at least two stations. */
 function sampleOf({ vehicle, observations }: Series) {
   const features = featuresOf(observations)
   const padded = featuresOf(observations, Math.exp(PROBE))
@@ -139,14 +142,16 @@ const CORRECTION_NOISE = 0.015
 const UNSEEN_MAX = 0.01
 
 /**
- * Large corrections show that sensors are uneven and clienteles differ. Then a station with a small one may still have
- * errors that the model misses, and other fleets share them.
- * @returns the variance to add to every station
+ * Returns extra variance for every station. Large corrections indicate nonlinear sensors and differing clienteles, so
+ * even a station with a small correction may have unmodelled errors that all fleets share.
  */
 const unseenOf = (meanSquare: number): number =>
   Math.min(UNSEEN_MAX ** 2, MODEL_ERROR ** 2 * Math.max(0, meanSquare - CORRECTION_NOISE ** 2))
 
-/** Nobody sees how far a refuel went into the dead zone. So beyond what chance causes, this share of an exposure is uncertain. */
+/**
+ * How far a refuel reached into the dead zone is unobservable, so `share` of any exposure above `chance` counts as
+ * uncertainty.
+ */
 const EXPOSURE = { chance: 0.01, share: 0.7 } as const
 
 /** Returns the variance that a correction adds to a station, and that more vehicles do not reduce. */

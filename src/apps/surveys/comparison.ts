@@ -59,16 +59,16 @@ interface Station {
   deviation: number
 }
 
-/** Prior standard deviation of stations. It keeps one with few refuels from explaining its own noise. */
+/** Prior standard deviation of station effects. It prevents overfitting at stations with few refuels. */
 const STATION_PRIOR = 0.04
-/** Refuels at which the noise of a vehicle counts as much as that of the whole fleet. */
+/** Weight of the fleet-wide noise estimate in each vehicle's estimate, in refuels. */
 const FLEET_NOISE_REFUELS = 8
 const REWEIGHTINGS = 4
 const ITERATIONS = 10
 
 export type Valuation = (observation: Observation) => number
 
-/** @param habit standard deviation of what one vehicle gets wrong at one station, however often it comes */
+/** @param habit standard deviation of one vehicle's persistent bias at one station */
 export function compareStations(series: readonly Series[], corrected: Valuation, habit: number): Comparison[] {
   const stations = new Map<Place, Station>()
   const vehicles = series.map((it) => vehicleOf(it, corrected, stations))
@@ -94,7 +94,7 @@ function vehicleOf(series: Series, corrected: Valuation, stations: Map<Place, St
     const value = corrected(observation)
     const station = stations.get(place) ?? { visits: [], deviation: 0 }
     stations.set(place, station)
-    // Vehicles are added one after another, so the visits of this one are the last of the station.
+    // Vehicles are added in order, so this vehicle's entry, if any, is the station's last.
     const last = station.visits.at(-1)
     if (last?.vehicle === vehicle) last.values.push(value)
     else {
@@ -153,7 +153,7 @@ function fitBaseline(vehicle: Vehicle): void {
   vehicle.baseline = sumOf(vehicle.visits, (it) => it.weight * (it.mean - it.station.deviation)) / vehicle.weight
 }
 
-/** Averages over the vehicles how their refuels at a station differ from those elsewhere. */
+/** Computes a robust mean, over vehicles, of the difference between their refuels at this station and elsewhere. */
 function compared(place: Place, { visits, deviation: fitted }: Station, isPool: boolean): Comparison | undefined {
   const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.series.vehicle).values()].map((own) =>
     sumOf(own, ({ values }) => values.length),

@@ -16,14 +16,14 @@ export interface Contrast {
   /** The station is short at weekends, from the start of `month` on, or before it. */
   readonly when: 'weekends' | 'since' | 'before'
   readonly month: string | null
-  /** ln(delivered / billed) then, against the other times. */
+  /** ln(delivered / billed) at those times, relative to all other times. */
   readonly deviationPpm: number
   readonly uncertaintyPpm: number
   /** ln(odds) in thousandths. For `since` and `before`, the odds are divided by the number of tests: two per date. */
   readonly evidenceMilli: number
 }
 
-/** What a refuel differs from its vehicle's usual one. */
+/** A refuel's residual from its vehicle's baseline. */
 interface Point {
   readonly place: Place
   readonly vehicle: string
@@ -33,15 +33,15 @@ interface Point {
   value: number
 }
 
-/** Dates at which one station is divided. */
+/** Maximum number of change points tested per station. */
 const DATES_MAX = 12
-/** Fewest refuels of the fleet from which a month or a kind of day gets a correction. */
+/** Minimum number of refuels needed to estimate a fleet-wide month or weekend effect. */
 const CORRECTED_REFUELS_MIN = 30
 
 /**
- * Returns the strongest contrast of each station that has one beyond chance.
- * @param series of one product and method
- * @param habit standard deviation of what one vehicle gets wrong at one station
+ * Returns each station's strongest significant contrast, if any.
+ * @param series for one product and method
+ * @param habit standard deviation of one vehicle's persistent bias at one station
  * @param creditOf the part of a shortage that fuller tanks could explain
  */
 export function contrastsOf(
@@ -76,7 +76,7 @@ export function contrastsOf(
   return found
 }
 
-/** Removes the baseline of each vehicle, and what the whole fleet shows in a month or at weekends. */
+/** Subtracts each vehicle's baseline, and the fleet-wide month and weekend effects. */
 function pointsOf(series: readonly Series[]): Point[] {
   const residuals = series.map(({ observations }) => {
     const baseline = median(observations.map(({ value }) => value))

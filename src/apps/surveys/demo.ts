@@ -17,14 +17,14 @@ import { prepareReport, submitReport } from './report.js'
 import { defaultPathOf, keepReport } from './report-file.js'
 
 export const DEMO_REGION = 'exampleton'
-/** Files in the folder of the network. Each fleet has its statement in the folder of its organization. */
+/** File names. The register is in the network's folder, and each statement in its organization's folder. */
 export const DEMO_REGISTER = 'stations.csv'
 export const DEMO_STATEMENT = 'statement.csv'
 /** Has one folder for each member of an automobile club. */
 export const DEMO_CLUB = 'club-members'
 
 const STATIONS = 24
-/** One station keeps this share of what it bills. */
+/** The station that under-delivers, and by how much. */
 const SHORT_STATION = '1004'
 const SHORTAGE = 0.1
 const MONTHS = 6

@@ -37,7 +37,7 @@ const WARNINGS = {
   'before-sale': 'began before the owner changed, and does not count for the new one',
 } as const
 
-/** Stations that one warning names. */
+/** Maximum number of stations named in one warning. */
 const NAMED_MAX = 8
 
 export function warningsOf(
@@ -54,7 +54,7 @@ export function warningsOf(
     const kept = stored.results.filter((it) => it.untilMs > Date.now() && it.product === result.product)
     const current = kept.find(({ organization }) => organization === report.organization)
     const standing = standingBeside(result, current, stored, rules, replace)
-    // Fuel 1.1.0 takes every result.
+    // Fuel 1.1.0 always replaces the previous result.
     if (report.since === undefined && (standing === 'older' || standing === 'thinner')) return 'erases'
     if (standing !== 'counts') return standing as keyof typeof WARNINGS
     if (kept.some((it) => it !== current && figuresOf(it) === figuresOf(result))) return 'copy'

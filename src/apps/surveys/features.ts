@@ -4,16 +4,16 @@ import type { Observation } from './observations.js'
 import { isWeekend, monthNumberOf } from './seasons.js'
 
 /**
- * What can bias a refuel at an honest station. Each feature is scaled so that its coefficient differs by about 1
- * between vehicles.
+ * Covariates that can bias a refuel at an honest station. Each is scaled so that its coefficient has a standard
+ * deviation of about 1 between vehicles.
  */
 
-/** A smaller share of the tank counts as this one, because some features divide by it. */
+/** Lower bound on a refuel's size, as a share of the tank, because some features divide by it. */
 const SIZE_MIN = 0.08
-/** Shares of the tank that a sensor misses at its ends, and by which its curve is off. */
+/** Typical dead zone and nonlinearity of a sensor, as shares of the tank. */
 const DEAD_ZONE = 0.04
 const CURVE_ERROR = 0.04
-/** Half waves over the height of the tank that describe a sensor's curve. */
+/** Harmonics of the sine series that models a sensor's curve. */
 const WAVES = [1, 2, 3, 4, 5]
 /** Relative changes of consumption with the length of a trip, with the season, and at weekends. */
 const BY_SIZE = 0.03
@@ -28,7 +28,7 @@ export function featuresOf(observations: readonly Observation[], markup = 1): Ve
   const usualLitres = median(observations.map(({ refuel }) => refuel.litres))
   const gain = Math.exp(median(observations.map(({ value }) => value)))
   return observations.map((it) => {
-    // The size comes from the bill. The measured one has the very noise that is to be explained.
+    // Use the billed size, because the measured size shares its noise with the dependent variable.
     const { level, rise } = it.refuel
     const litres = markup * it.refuel.litres
     if (it.method !== 'level') return consumptionFeatures(it, litres / usualLitres)
@@ -36,7 +36,8 @@ export function featuresOf(observations: readonly Observation[], markup = 1): Ve
     const hasLevels = it.topLevel > 0 && !Number.isNaN(level)
     const share = hasLevels ? (litres * gain) / it.topLevel : litres / usualLitres / 2
     const size = Math.max(SIZE_MIN, share)
-    // Both readings locate the refuel in the tank. Unlike the first alone, their mean is independent of the rise's noise.
+    // Locate the refuel by the mean of both readings. Unlike the first reading, the mean is uncorrelated with the noise
+    // in the rise.
     const start = it.isSaturated || !hasLevels ? 1 - size : (level - rise / 2) / it.topLevel - size / 2
     return sensorFeatures(start, size)
   })
@@ -49,7 +50,7 @@ function sensorFeatures(start: number, size: number): Vector {
   return [missed, 2 * missed ** 2, ...WAVES.map((it) => (errorAt(start + size, it) - errorAt(start, it)) / size)]
 }
 
-/** @param size against the vehicle's usual refuel */
+/** @param size relative to the vehicle's median refuel */
 function consumptionFeatures(observation: Observation, size: number): Vector {
   const angle = (2 * Math.PI * (monthNumberOf(observation) % 12)) / 12
   return [

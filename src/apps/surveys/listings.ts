@@ -9,7 +9,7 @@ import { plainNumber } from '../readers/fuel/places.js'
 import type { RegisterEntry } from '../readers/fuel/register.js'
 import { hasNewOwner, registerId } from './matching.js'
 
-/** The ledger's list of a region's stations: reading it, and bringing it up to date with a register. */
+/** Reads a region's station list from the ledger, and synchronizes it with a register. */
 
 /** @throws EtalonError `runtime/unknown-method` if the network has not switched to a version with surveys */
 export async function surveyRules(client: EtalonClient): Promise<SurveyRules> {
@@ -19,7 +19,7 @@ export async function surveyRules(client: EtalonClient): Promise<SurveyRules> {
   throw EtalonError.reported('runtime/unknown-method', 'the network runs fuel 1.0.0, which has no surveys', remedy)
 }
 
-/** Returns whether the network runs fuel 1.2.0 or later, which knows dates, owners and parts of periods. */
+/** Returns whether the network runs fuel 1.2.0 or later, which supports dates, owners and partial periods. */
 export async function hasDates(client: EtalonClient, { station }: StationListing): Promise<boolean> {
   return 'failedInspection' in (await client.query('fuel', 'stationVerdict', { station, timeMs: 0 }))
 }
@@ -44,10 +44,10 @@ type Change = RegisterEntry & { readonly closed: boolean; readonly newOwner?: bo
 export interface ImportPlan {
   readonly added: readonly Change[]
   readonly updated: readonly Change[]
-  /** Those of the updated ones that seem to have a new owner. */
+  /** The subset of `updated` that seems to have a new owner. */
   readonly sold: ReadonlySet<Change>
   readonly unchanged: number
-  /** Open stations of the ledger that the register lacks, as the changes that would close them. */
+  /** Changes that would close the stations that are open on the ledger but missing from the register. */
   readonly missing: readonly Change[]
 }
 
@@ -82,10 +82,10 @@ export function resultOf<Result>(receipt: VerifiedReceipt<Result>): Result {
   throw EtalonError.reported(receipt.code, receipt.detail, remedyOf(receipt.code) ?? 'See `etalon contracts fuel`.')
 }
 
-/** Calls that wait for their receipts at once. More would make the blocks long, and delay other clients. */
+/** Maximum number of calls in flight. More would slow down blocks and delay other clients. */
 const CALLS_AT_ONCE = 4
 
-/** Submits changes of the list. After a failure, a new plan has only those that are still missing. */
+/** Submits changes to the list. After a failure, planning again yields only the remaining ones. */
 export async function listStations(
   client: EtalonClient,
   region: string,

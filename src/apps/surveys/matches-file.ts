@@ -9,7 +9,7 @@ import type { Refuel } from '../readers/fuel/refuel.js'
 import { badTable, HEAD_LINES_MAX, quoted, readTableText, rowsOf, withPathInErrors } from '../readers/table/records.js'
 import { Matcher } from './matching.js'
 
-/** The table in which a fleet sees how its stations were matched, and corrects that. The corrections stay for later reports. */
+/** The CSV file in which a fleet reviews and corrects its station matches. Corrections carry over to later reports. */
 
 const TITLES = { listed: 'listed', id: 'id', name: 'name', address: 'address', city: 'city', taxId: 'tax id' } as const
 /** In the column `listed`, this keeps a station from being matched, for example the fleet's own depot. */
@@ -20,9 +20,9 @@ interface Correction {
   readonly listed: string
 }
 
-/** The matches of the stations of a statement. */
+/** Matches a statement's stations to the listed ones. */
 export class Matches {
-  /** The listed station for the key of each place that has one. */
+  /** Maps place keys to listed stations. */
   readonly pairs: [key: string, station: string][] = []
   readonly #path: string
   readonly #matcher: Matcher
@@ -84,7 +84,7 @@ export class Matches {
       lines.push(csvLine([...cellsOf({ place, listed }), ...own], ','))
     }
     for (const correction of rest.values()) lines.push(csvLine([...cellsOf(correction), '0', '', ''], ','))
-    // With the byte order mark, Excel reads UTF-8.
+    // Excel needs the byte order mark to detect UTF-8.
     replaceFile(this.#path, `\uFEFF${lines.join('')}`)
   }
 }
@@ -94,7 +94,7 @@ const described = ({ station, name, address }: StationListing): string => `${sta
 function correctionsOf(text: string, listings: readonly StationListing[], region: string): Map<string, Correction> {
   const rows = rowsOf(text)
   const columns = new Columns(rows.slice(0, HEAD_LINES_MAX), TITLES, [])
-  // The file is written again, so it must not be any other table.
+  // The file will be overwritten, so make sure that it is not an unrelated table.
   if (Object.keys(columns.used).length < Object.keys(TITLES).length) {
     throw badTable(
       'this is not a table of station matches',

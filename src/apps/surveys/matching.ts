@@ -15,15 +15,15 @@ const ABBREVIATIONS = new Map([
   ['road', 'rd'],
 ])
 
-/** Words of names that tell no station from another. */
+/** Stop words, which do not distinguish one station name from another. */
 const COMMON_WORDS =
   /^(?:.{0,2}|auto|postos?|ltda|eireli|comercio|combustive(?:l|is)|derivados|petroleo|stazione|servi\w+|srl|station|tankstelle|gmbh|inc|llc|gas|fuel|oil|the|und|and|d[ao]s)$/
 
 /** Shorter numbers are also used as placeholders. */
 const TAX_ID_LENGTH_MIN = 8
-/** A word that more stations of a city have suggests none of them. */
+/** A word shared by more stations in a city is ignored when suggesting candidates. */
 const WORD_STATIONS_MAX = 50
-/** Stations that are suggested for one without a match. */
+/** Maximum number of suggestions for an unmatched station. */
 const CANDIDATES_MAX = 3
 
 const wordsOf = (text: string): string[] =>
@@ -42,7 +42,7 @@ const cityWords = ({ name, address, city }: Place | StationListing): string[] =>
 /** Returns the id that a station has in its register. */
 export const registerId = ({ station }: StationListing): string => station.slice(station.indexOf('/') + 1)
 
-/** Returns whether both texts have telling words, and none in common. */
+/** Returns whether both strings have distinctive words, but none in common. */
 function shareNoWord(a: string, b: string): boolean {
   const [first = [], second = []] = [a, b].map((text) => wordsOf(text).filter((word) => !COMMON_WORDS.test(word)))
   return first.length > 0 && second.length > 0 && !first.some((word) => second.includes(word))

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
 
-/** The little linear algebra that a regression on a few features needs. Matrices are square. */
+/** Minimal linear algebra for small regressions. All matrices are square. */
 
 export type Vector = readonly number[]
 export type Matrix = readonly Vector[]

@@ -4,7 +4,7 @@ import { sumOf } from './statistics.js'
 
 /** Limits what one member of a club can do to a result. Unlike a card issuer's statement, a member's file may be invented. */
 
-/** Refuels of one member that count at one station, or for the seasonal correction of one month. */
+/** Maximum number of a member's refuels that count per station, or per month in the seasonal correction. */
 export const MEMBER_REFUELS_MAX = 4
 /** No member counts as more precise than this, or than the pool's median. */
 export const MEMBER_NOISE_MIN = 0.04

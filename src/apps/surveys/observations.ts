@@ -2,7 +2,7 @@ import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/record
 import type { Place } from '../readers/fuel/places.js'
 import { inOrder, orZero, type Refuel } from '../readers/fuel/refuel.js'
 
-/** From the refuels of one vehicle to what each says about the volume that was delivered. */
+/** Turns a vehicle's refuels into observations of measured against billed volume. */
 
 export interface Observation {
   readonly refuel: Refuel
@@ -21,22 +21,25 @@ export type LeaveOut = (refuel: Refuel, reason: string) => void
 
 /** Rows of one vehicle, station and product that are at most this far apart are one refuel. */
 const SAME_REFUEL_MS = 30 * 60_000
-/** A level counts as full from this share of the vehicle's highest one. */
+/** A level counts as full at or above this share of the vehicle's highest level. */
 const FULL_SHARE = 0.95
 /** A level that is this many times the next highest one is a glitch. */
 const GLITCH_FACTOR = 1.1
 /** A level counts as empty up to this share of the highest one. */
 const EMPTY_SHARE = 0.02
-/** A sensor rests at its lowest level if this many refuels start there, within this share of the highest level. */
+/**
+ * A sensor has a lower stop if this many refuels start at its lowest level. `share` is the tolerance, relative to the
+ * highest level.
+ */
 const RESTING = { refuels: 3, share: 0.002_5 } as const
 
-/** The levels between which a vehicle's sensor follows the fuel. */
+/** The range in which a vehicle's sensor responds to the fuel level. */
 interface Range {
   readonly emptyLevel: number
   readonly topLevel: number
 }
 
-/** Calculations 1 and 2 know no dead zone at the bottom, and trust every level. */
+/** Calculations 1 and 2 ignore the lower dead zone, and do not filter glitches. */
 export const trustedRange = (refuels: readonly Refuel[]): Range => ({
   emptyLevel: Number.NEGATIVE_INFINITY,
   topLevel: refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0),
@@ -49,7 +52,7 @@ export function sensorRange(refuels: readonly Refuel[]): Range {
   const starts = known.map(({ level, rise }) => level - rise)
   const lowest = starts.reduce((least, it) => Math.min(least, it), topLevel) + RESTING.share * topLevel
   const resting = starts.filter((it) => it <= lowest).length
-  // If most refuels start at one level, that is the driver's rule, or the sensor has coarse steps.
+  // If most refuels start at one level, the cause is the driver's habit or a coarse sensor, not a stop.
   const isFloor = resting >= RESTING.refuels && resting < starts.length / 2
   return { emptyLevel: Math.max(EMPTY_SHARE * topLevel, isFloor ? lowest : 0), topLevel }
 }
@@ -89,7 +92,7 @@ const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
 /** Drivers type 0, 1 or 999999 to get past the terminal. */
 export const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))
 
-/** Returns how far odometer or counter rose from one full tank to the next, or why that is not known. */
+/** Returns the increase of the odometer or counter between two full tanks, or the reason why it is unknown. */
 function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer' | 'counter'): number | string {
   if (!isReading(refuel[method])) return `no ${method}`
   if (before === undefined) return 'first refuel of the vehicle'
@@ -102,7 +105,7 @@ function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer
   return before.isRound ? 'follows a round volume or amount' : refuel[method] - before[method]
 }
 
-/** Returns the methods for which the file of a refuel has columns, or for which another file has added a value. */
+/** Returns the methods available for a refuel, from its own file's columns or from a joined file. */
 function methodsOf(refuel: Refuel): SurveyMethod[] {
   const { columns } = refuel.file
   const hasLevel = 'level-after' in columns || 'measured' in columns || !Number.isNaN(refuel.rise)
@@ -137,7 +140,8 @@ export function observe(
     for (const method of methods) {
       const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
       const isSaturated = method === 'level' && refuel.level >= fullLevel
-      // The volume of a full tank tells where it started. Nothing tells that of a partial fill from below the sensor.
+      // A full tank's starting level follows from its volume, but that of a partial fill from below the sensor's range
+      // is unknown.
       const isBlind = method === 'level' && !isSaturated && refuel.level - refuel.rise < emptyLevel
       if (typeof measured === 'string') reason = measured
       else if (isBlind) reason = 'partial fill that starts below the range of the level sensor'

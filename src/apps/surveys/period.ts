@@ -17,8 +17,8 @@ export const monthAfter = (month: string, months: number): string => monthOf(mon
 export const monthsOf = ({ from, to }: Period): number => monthNumber(to) + 1 - monthNumber(from)
 
 /**
- * Returns the months that the options name, or else those of the refuels.
- * @param nowMs for a report: it then takes at most the last twelve months that have ended
+ * Returns the period given in the options, which defaults to the span of the refuels.
+ * @param nowMs limits the default to at most twelve complete months, as a report requires
  * @throws EtalonError `cli/usage`
  */
 export function periodOf(refuels: readonly Refuel[], options: PeriodOptions, nowMs?: number): Period {

@@ -10,7 +10,7 @@ export interface Sample {
   readonly member: string | undefined
   /** Centred, so the model has no intercept. */
   readonly rows: readonly { readonly features: Vector; readonly value: number }[]
-  /** Degrees of freedom that the centring has left. */
+  /** Degrees of freedom left after centring. */
   readonly freedom: number
 }
 
@@ -19,27 +19,27 @@ export interface Fit {
   readonly covariance: Matrix
 }
 
-/** Its covariance takes the fleet's coefficients as known. */
+/** One vehicle's fit. Its covariance is conditional on the fleet's coefficients. */
 export interface VehicleFit extends Fit {
   /** Variance of one refuel. */
   readonly noise: number
-  /** Number of coefficients that the vehicle's own refuels decide, in effect. */
+  /** Effective number of parameters determined by the vehicle's own refuels. */
   readonly decided: number
 }
 
-/** Prior variance of the fleet's coefficients. It becomes the uncertainty where the refuels show nothing. */
+/** Prior variance of the fleet's coefficients. It sets the uncertainty where the data are uninformative. */
 const FLEET_VARIANCE = 2.5 ** 2
-/** Least variance of a coefficient between vehicles. */
+/** Minimum variance of a coefficient between vehicles. */
 const SPREAD_MIN = 0.2 ** 2
-/** Largest variance of a coefficient between vehicles. */
+/** Maximum variance of a coefficient between vehicles. */
 const SPREAD_MAX = 2 ** 2
-/** A vehicle whose coefficients are more standard deviations from the fleet's has no more influence. */
+/** A vehicle's influence is capped once its coefficients are this many standard deviations from the fleet's. */
 const VEHICLE_DEVIATIONS_MAX = 2
-/** A member decides at most this many of the pool's coefficients, or this multiple of what the median member does. */
+/** A member's leverage is capped at `max`, or at `ofMedian` times the median leverage if that is larger. */
 const MEMBER_LEVERAGE = { max: 0.1, ofMedian: 3 } as const
 const ROUNDS = 4
 
-/** @returns with `spread`, the variance of a coefficient between vehicles */
+/** @returns the fleet's fit, each vehicle's fit, and `spread`, the variance of a coefficient between vehicles */
 export function regress(samples: readonly Sample[], width: number) {
   let fleet: Fit = { coefficients: zeros(width), covariance: diagonal(width, FLEET_VARIANCE) }
   let vehicles: readonly VehicleFit[] = samples.map(() => ({ ...fleet, noise: 0, decided: 0 }))
@@ -71,7 +71,7 @@ const distanceMax = ({ decided }: VehicleFit, spread: number): number => VEHICLE
 /** Takes one step towards the most likely spread (MacKay 1992). */
 function spreadOf(vehicles: readonly VehicleFit[], fleet: Fit, last: number): number {
   const distances = sumOf(vehicles, (it) => Math.min(distanceOf(it, fleet), distanceMax(it, last)))
-  // The last value counts as one coefficient, so that it stays if no vehicle decides any.
+  // The previous estimate acts as one pseudo-observation, so it is kept if the data are uninformative.
   const spread = (distances + last) / (sumOf(vehicles, ({ decided }) => decided) + 1)
   return Math.max(SPREAD_MIN, Math.min(SPREAD_MAX, spread))
 }
@@ -104,7 +104,7 @@ function fitAlone({ rows }: Sample, last: Fit, noise: number, spread: number): V
 
 type Contribution = Fit & Pick<Sample, 'member'> & { readonly trust: number }
 
-/** Combines the vehicles. In a pool, it then lowers the weight of each member who decides too much, and repeats. */
+/** Combines the vehicles' fits. In a pool, it iteratively downweights members with too much leverage. */
 function fitFleet(vehicles: readonly Contribution[], width: number, spread: number): Fit {
   const informed = vehicles.map((vehicle) => {
     const information = diagonal(width, 1 / spread)

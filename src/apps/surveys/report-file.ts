@@ -8,8 +8,8 @@ import { readDocument } from '../../node/files/json-document.js'
 import { writeNewJson } from '../../node/files/new-file.js'
 
 /**
- * The file that a fleet keeps of each report. With it and the statement, an inspector repeats the calculation. The id of
- * the report on the ledger is its hash, so the fleet cannot change either of them later.
+ * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. Its hash
+ * is the report's id on the ledger, so the fleet cannot change either file later.
  */
 
 const Texts = Type.Array(Type.String())
@@ -28,7 +28,10 @@ const ReportFile = Type.Object(
     calculation: Type.Integer(),
     /** SHA-256 of each file of the statement. */
     files: Texts,
-    /** For each file, `FOLDER/FILE` if it is a log of levels, because that may name its vehicle or date. Absent without logs. */
+    /**
+     * Per file, `FOLDER/FILE` for a level log, whose path may identify its vehicle or date. Absent if there are no
+     * logs.
+     */
     logNames: Type.Optional(Texts),
     /** Options with which the files were read. */
     options: Type.Object(
@@ -43,7 +46,7 @@ const ReportFile = Type.Object(
       },
       CLOSED,
     ),
-    /** Pairs of the key of a station in the statement, and its id on the ledger. */
+    /** Maps station keys in the statement to station ids on the ledger. */
     matches: Type.Array(Type.Tuple([Type.String(), Type.String()])),
     /** Pairs of a station and the month of its last inspection or sale. Absent if the network ran fuel 1.1.0. */
     since: Type.Optional(Type.Array(Type.Tuple([Type.String(), Month]))),
@@ -71,7 +74,8 @@ export const defaultPathOf = (report: ReportFile): string =>
   `fuel-report-${report.to}-${surveyIdOf(report).slice(0, 8)}.json`
 
 /**
- * Writes a report with a new salt. If the file has the same report already, it is kept, so that a repeated command continues.
+ * Writes a report with a new salt. An existing file with the same report is reused, so an interrupted command can
+ * resume.
  * @throws EtalonError `cli/exists`
  */
 export function keepReport(path: string, unsalted: ReportFile): ReportFile {

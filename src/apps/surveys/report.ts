@@ -37,7 +37,7 @@ import { resultsOf } from './results.js'
 import type { StationResult } from './station-result.js'
 import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.js'
 
-/** From a statement to the results on the ledger, and the inspector's way to repeat that. */
+/** Prepares and submits a fleet's report, and lets an inspector repeat it. */
 
 /** A result that is published, with what a person needs to check its match. */
 export interface MatchedResult {
@@ -45,12 +45,12 @@ export interface MatchedResult {
   readonly listing: StationListing | undefined
   /** Stations of the statement that were matched to it. */
   readonly places: readonly Place[]
-  /** Only the fleet's word says that they are this station. */
+  /** Whether the fleet matched any of them by hand. */
   readonly isCorrected: boolean
 }
 
 export interface Computed {
-  /** In the order of their ids, which tells nothing of the statement. */
+  /** Sorted by station id, so that the order reveals nothing about the statement. */
   readonly published: readonly MatchedResult[]
   /** Results at stations without a match. */
   readonly unmatched: readonly StationResult[]
@@ -69,7 +69,7 @@ function compute({ refuels }: Statement, report: ReportFile, listings: readonly 
   return { published, unmatched }
 }
 
-/** A statement can be larger than the memory that its survey needs, so it is hashed in pieces. */
+/** Streams the file, because a statement may not fit in memory. */
 async function hashOf(path: string): Promise<string> {
   const hash = createHash('sha256')
   try {
@@ -110,11 +110,14 @@ export interface ReportOptions extends StatementOptions, PeriodOptions {
   readonly region: string
   /** Path of the table of matches. */
   readonly matches: string
-  /** Lets results replace those with the same end that rest on more refuels. */
+  /** Replaces existing results with the same end month, even if they are based on more data. */
   readonly replace?: boolean | undefined
 }
 
-/** Surveys a statement and matches its stations. It sends nothing of it. @throws EtalonError `fuel/bad-period` */
+/**
+ * Surveys a statement and matches its stations, without submitting anything.
+ * @throws EtalonError `fuel/bad-period`
+ */
 export async function prepareReport(client: EtalonClient, given: readonly string[], options: ReportOptions) {
   const { organization, region } = options
   const paths = allPaths(given, options)
@@ -158,7 +161,7 @@ export async function prepareReport(client: EtalonClient, given: readonly string
   return { report, statement, published, unmatched, replace, warnings }
 }
 
-/** Reads with a proof what the ledger has of a report. */
+/** Reads a report's ledger record, verified by a proof. */
 async function recordOf(client: EtalonClient, report: ReportFile): Promise<SurveyRecord | undefined> {
   const { value } = await client.state(`fuel/${surveys.key([report.organization, surveyIdOf(report)])}`)
   return value as SurveyRecord | undefined
@@ -194,8 +197,9 @@ export async function submitReport(
 }
 
 /**
- * Computes a report again, and compares it with what its fleet has published.
- * @returns with `problem`, why the report is not confirmed, and with `replaced` the stations at which another one counts
+ * Recomputes a report, and compares it with what the fleet published.
+ * @returns the results, plus `problem` if the report is not confirmed, and in `replaced` the stations where another
+ * report has superseded it
  */
 export async function repeatReport(
   client: EtalonClient,
@@ -236,7 +240,7 @@ export async function repeatReport(
   return { ...computed, replaced, problem: replaced.length === 0 ? null : problem }
 }
 
-/** @param paths by the hashes of the files */
+/** @param paths maps file hashes to local paths */
 function optionsOf(
   { reading, options, logNames = [] }: ReportFile,
   paths: ReadonlyMap<string, string>,

@@ -8,18 +8,18 @@ import type { StationResult } from './station-result.js'
 import { toPpm } from './statistics.js'
 import { type Survey, surveyRefuels } from './survey.js'
 
-/** From the refuels of a fleet to the results that it publishes. */
+/** Computes the results that a fleet publishes from its refuels. */
 
 export interface ResultOptions extends Period {
   readonly calculation: number
-  /** The listed station for the key of each place that has one. */
+  /** Maps place keys to listed stations. */
   readonly matches: readonly (readonly [key: string, station: string])[]
   /** The month of the last inspection or sale, for the stations that had one. Absent if the network runs fuel 1.1.0. */
   readonly since?: readonly (readonly [station: string, month: string])[]
 }
 
 export interface Results {
-  /** In the order of their ids, which tells nothing of the statement. */
+  /** Sorted by station id, so that the order reveals nothing about the statement. */
   readonly results: readonly ReportedResult[]
   /** The stations of the statement that were matched to each listed one. */
   readonly placesOf: ReadonlyMap<string | undefined, readonly Place[]>
@@ -33,7 +33,7 @@ interface Part {
   readonly period: Period | undefined
 }
 
-/** Divides a period after the month of an inspection or a sale. A part is never shorter than a report may be. */
+/** Splits a period after the month of an inspection or sale, and drops a part that is too short to report. */
 function periodsOf({ from, to }: Period, since: string | undefined): readonly Period[] {
   if (since === undefined || since < from || since >= to) return [{ from, to }]
   const parts = [
@@ -43,7 +43,10 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
   return parts.length > 0 ? parts : [{ from, to }]
 }
 
-/** Surveys the last months by themselves. They show less of how honest stations differ, so the whole period says that. */
+/**
+ * Surveys the last months alone. They may underestimate the spread between honest stations, so the whole period's
+ * spread is a lower bound.
+ */
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
   const last = surveyRefuels(refuels, lastMonths, { calculation: whole.calculation, leaveOut: () => undefined })
   const byPlace = groupBy(last.results, ({ place }) => place)

@@ -4,9 +4,9 @@ import { DAY_MS } from '../../base/units.js'
 import { MEMBER_REFUELS_MAX } from './members.js'
 import type { Observation } from './observations.js'
 
-/** Fewest refuels of a vehicle at one station that show how its consumption changes over the months. */
+/** Minimum number of a vehicle's refuels at one station for estimating seasonal effects. */
 const VISITS_MIN = 4
-/** Fewest such refuels of the fleet from which a month gets a correction. */
+/** Minimum number of such refuels, across the fleet, for correcting a month. */
 const MONTH_REFUELS_MIN = 30
 
 /** 1 January 1970 was a Thursday. */

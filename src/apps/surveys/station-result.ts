@@ -27,9 +27,9 @@ export interface StationResult {
   readonly vehicles: number
   readonly evidenceMilli: number
   readonly verdict: 'lead' | 'inconclusive'
-  /** Share of the billed volume whose lack would make a lead four times in five, or `null` if not even half of it would. */
+  /** Smallest shortage that would produce a lead four times out of five, or `null` if it exceeds 50 %. */
   readonly detectablePpm: number | null
-  /** Set if the station is short against itself at some times, which makes a lead too. */
+  /** Set if the station delivers less at some times than at others, which also makes it a lead. */
   readonly contrast?: Contrast
   /** A shortage was reduced by up to this much, for fuel that may lie above the level sensors' range. */
   readonly creditPpm?: number

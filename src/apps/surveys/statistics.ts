@@ -20,10 +20,10 @@ export function sumOf<T>(items: readonly T[], term: (item: T) => number): number
 /** Standard deviation of a normal distribution whose median absolute value is 1. */
 export const MAD_SCALE = 1.4826
 
-/** No dispenser and sensor agree better. */
+/** Noise floor: no dispenser and sensor agree more closely than this. */
 export const NOISE_MIN = 0.002
 
-/** Beyond this many standard deviations, a residual has no more influence (Huber 1964). */
+/** A residual's influence is capped at this many standard deviations (Huber 1964). */
 const HUBER_LIMIT = 1.5
 
 export const huberWeight = (residual: number, variance: number): number =>
@@ -45,16 +45,16 @@ export function centreOf(estimates: readonly Estimate[], scatter: number): numbe
   return 0
 }
 
-/** Stations that the usual scatter counts as, so that it prevails in a statement with few stations. */
+/** Weight of the prior scatter, in stations. It dominates in statements with few stations. */
 const USUAL_SCATTER_STATIONS = 2
-/** A station further above the centre, such as the fleet's own depot, counts as if it were this far. */
+/** Outliers above the centre, such as the fleet's own depot, are clipped at this many standard deviations. */
 const OUTLIER_DEVIATIONS = 3
 
 /**
- * Estimates by maximum likelihood how much honest stations differ beyond their noise, for example because of their
- * routes. Nobody delivers much too much, so the stations above the centre show this scatter without fraud.
- * @param estimates with the centre at 0
- * @param usual standard deviation to expect of the method. The result is at least half of it.
+ * Estimates the spread between honest stations by maximum likelihood, net of sampling noise. It uses only stations
+ * above the centre, because fraud does not affect that side.
+ * @param estimates centred on 0
+ * @param usual the method's typical standard deviation. The result is at least half of it.
  */
 export function scatterOf(estimates: readonly Estimate[], usual: number): number {
   const prior: Estimate = { deviation: usual * Math.SQRT2, variance: usual ** 2 }

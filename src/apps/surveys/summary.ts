@@ -7,7 +7,7 @@ import type { Period } from './period.js'
 import type { BalanceCheck, StationResult } from './station-result.js'
 import type { Survey } from './survey.js'
 
-/** A survey as JSON and in words. The terminal and the page say the same. */
+/** Formats a survey as JSON, and as text for both the terminal and the web page. */
 
 export const resultJson = ({ place, ...result }: StationResult) => ({
   station: placeLabel(place),
@@ -27,7 +27,7 @@ export const filesJson = (files: readonly StatementFile[]) =>
     notes,
   }))
 
-/** Returns the shortage that the statement could show at its best-known station, and at the median one. */
+/** Returns the smallest detectable shortage at the best-covered station, and at the median one. */
 export function sensitivityOf({ results }: Survey): { bestPpm: number | null; medianPpm: number | null } {
   const known = results.flatMap(({ detectablePpm }) => detectablePpm ?? []).sort((a, b) => a - b)
   return { bestPpm: known[0] ?? null, medianPpm: known[Math.floor(results.length / 2)] ?? null }
@@ -85,7 +85,7 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
 export const placeText = ({ place }: Pick<StationResult, 'place'>): string =>
   [...new Set([placeLabel(place), place.name, place.address, place.city])].filter((it) => it !== '').join(', ')
 
-/** Returns a table with its titles. */
+/** Returns the table of results, with a header row. */
 export const resultRows = (results: readonly StationResult[]): string[][] => [
   ['verdict', 'deviation', 'odds of a shortage', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
   ...results.map((it) => [
@@ -101,7 +101,7 @@ export const resultRows = (results: readonly StationResult[]): string[][] => [
   ]),
 ]
 
-/** Returns a sentence for each station that is short against itself. */
+/** Describes each contrast in one sentence. */
 export const contrastTexts = (results: readonly StationResult[]): string[] =>
   results.flatMap(({ contrast, ...result }) => {
     if (contrast === undefined) return []

@@ -22,8 +22,8 @@ import { splitAtStep } from './steps.js'
 /** A fleet's survey of the stations in its own statement. */
 
 /**
- * Versions of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
- * the old one must stay. The report's file also says how its statement is read.
+ * Calculation versions. A report records its version, so any change to the results needs a new one, and old ones must
+ * keep working. The rules for reading statements are versioned separately.
  */
 export const CALCULATIONS = { fleet: 1, club: 2, adjusted: 3, balanced: 4 } as const
 export const CURRENT_CALCULATION = CALCULATIONS.balanced
@@ -53,7 +53,7 @@ export interface Survey {
 }
 
 const PLAUSIBLE_DEVIATIONS = 4
-/** Fewest refuels from which a vehicle gets a baseline. */
+/** Minimum number of refuels for a vehicle's baseline. */
 const BASELINE_REFUELS_MIN = 3
 
 export interface SurveyOptions {
@@ -61,7 +61,7 @@ export interface SurveyOptions {
   readonly calculation?: number
   /** Also compares each station with itself. */
   readonly withContrasts?: boolean
-  /** By default, the file of the row learns the reason. */
+  /** Called for each excluded row. By default, it records the reason in the row's file. */
   readonly leaveOut?: LeaveOut
 }
 
@@ -123,7 +123,7 @@ type Comparable = Series & Pick<Observation, 'method' | 'product'>
 const refuelsOf = (series: readonly Comparable[]): Set<Refuel> =>
   new Set(series.flatMap((it) => it.observations.map(({ refuel }) => refuel)))
 
-/** Divides the observations of a vehicle into those that share a baseline, and keeps what can be compared. */
+/** Groups a vehicle's observations by baseline, and drops those that cannot be compared. */
 function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[] {
   const series: Comparable[] = []
   const reasons = new Map<Refuel, string>()
@@ -144,7 +144,10 @@ function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[]
   return series
 }
 
-/** The limit grows with the noise. Otherwise it would cut off ordinary refuels, and with them a part of any shortage. */
+/**
+ * Returns an outlier filter. Its limit grows with the noise, or it would drop ordinary refuels and understate a
+ * shortage.
+ */
 function plausibility(group: readonly Observation[], factor: number): (observation: Observation) => boolean {
   const middle = median(group.map(({ value }) => value))
   const noise = MAD_SCALE * median(group.map(({ value }) => Math.abs(value - middle)))

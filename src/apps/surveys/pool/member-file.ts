@@ -27,7 +27,7 @@ export async function readMemberFile(
     const levels = await readLevelLog(table, { name, usualOrder: options.order, months: options.months, earlier })
     if (!levels.channels.some(({ kind }) => kind === 'level'))
       levels.file.notes.push(`no known title for the level among ${titleList(head[0]?.cells ?? [])}`)
-    // With days between its rows, it is a list of refuels whose column "Fuel" has the volumes.
+    // If its rows are days apart, it is not a level log but a list of refuels, with volumes in the "Fuel" column.
     if (levels.isPeriodic || !Number.isFinite(levels.stepMs)) return levels
   }
   const log = readFuelLog(path, await readTableText(path, { part }), options)
@@ -39,7 +39,7 @@ export async function readMemberFile(
   )
 }
 
-/** An app's backup also has pictures and settings. `TableFile` reports an archive that is damaged, or has other tables. */
+/** Finds the only table in an app's ZIP backup. Damaged or ambiguous archives are left for `TableFile` to report. */
 async function onlyTableIn(path: string): Promise<string | undefined> {
   if (!/\.zip$/i.test(path)) return undefined
   const { zipParts } = await import('../../readers/unwrap/zip.js')

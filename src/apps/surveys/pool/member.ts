@@ -30,7 +30,7 @@ export interface Member {
   readonly folder: string
   readonly apps: readonly string[]
   readonly files: readonly StatementFile[]
-  /** Files that are no tables, such as photos of receipts. */
+  /** Files that are not tables, such as photos of receipts. */
   readonly ignored: readonly string[]
   /** Why a file, the logs or the whole folder were left out. */
   readonly problems: readonly EtalonError[]
@@ -38,7 +38,7 @@ export interface Member {
   readonly refuels: readonly LoggedRefuel[]
 }
 
-/** Lists a folder, without what operating systems leave in it. @throws EtalonError `cli/unreadable` */
+/** Lists a folder, skipping hidden and system files. @throws EtalonError `cli/unreadable` */
 export function listFolder(folder: string): { readonly files: string[]; readonly folders: string[] } {
   try {
     const paths = readdirSync(folder)
@@ -52,7 +52,7 @@ export function listFolder(folder: string): { readonly files: string[]; readonly
   }
 }
 
-/** Runs one step. If a file or folder makes it fail, the error is kept, and there is no result. */
+/** Runs a step. On an `EtalonError`, adds it to `problems` and returns `undefined`. */
 async function attempt<T>(problems: EtalonError[], step: () => T | Promise<T>): Promise<T | undefined> {
   try {
     return await step()
@@ -95,7 +95,7 @@ async function readFiles(paths: readonly string[], options: FuelLogOptions) {
   return { exports, logs, unread }
 }
 
-/** Leaves out what cannot be read, so that no member stops the pool. */
+/** Skips unreadable files, so that one member cannot make the whole pool fail. */
 export async function readMember(folder: string, options: Omit<FuelLogOptions, 'months'>): Promise<Member> {
   const problems: EtalonError[] = []
   const paths = await filesBelow(folder, problems)
@@ -107,7 +107,7 @@ export async function readMember(folder: string, options: Omit<FuelLogOptions, '
   const rises = (await attempt(problems, () => refuelsOfLogs(logs, () => ''))) ?? []
   const joined = await attempt(problems, () => {
     const sign = signOfTwoCars(current, logs)
-    // Drivers log levels only now and then, so few partners are no reason to stop.
+    // Drivers log levels only occasionally, so a low match rate is not an error.
     if (sign === undefined) return joinFiles([...current, ...rises], { reading: READING, isForced: true })
     const remedy = 'Keep one car for each member, and remove the files of the other.'
     throw badTable(`${folder} seems to have two cars: ${sign}`, remedy)

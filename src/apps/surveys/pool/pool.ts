@@ -19,7 +19,7 @@ import { StationFinder } from './stations.js'
 
 /** Turns the folders of a club's members into one statement, without names, plates, notes or positions. */
 
-/** Fewest equal refuels in two folders that can be more than a coincidence. */
+/** Minimum number of identical refuels for two folders to count as copies. */
 const COPIES_MIN = 3
 
 export interface PooledRefuel extends LoggedRefuel {
@@ -35,7 +35,7 @@ export interface PooledMember extends Member {
 type PoolOptions = Pick<StatementOptions, 'product' | 'dates'>
 
 /**
- * @param say gets each file or folder that is left out
+ * @param say called for each skipped file or folder
  * @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage`
  */
 export async function readPool(
@@ -46,7 +46,7 @@ export async function readPool(
 ): Promise<PooledMember[]> {
   const members = await readMembers(folder, options, say)
   refuseCopies(folder, members)
-  // Numbers in the order of the folders would give away the initials.
+  // Number members by their first refuel, because alphabetical order would hint at their names.
   const firsts = members.flatMap(({ refuels }) => refuels[0] ?? []).sort(inOrder)
   const pseudonyms = new Map<LoggedRefuel | undefined, string>(firsts.map((it, i) => [it, `m${i + 1}`]))
   const finder = new StationFinder(stations)
@@ -137,6 +137,6 @@ export function poolText(members: readonly PooledMember[]): string {
         return `${own.join()},${csvLine([id, name, address, city, taxId], ',')}`
       }),
     )
-  // With the byte order mark, Excel reads UTF-8.
+  // Excel needs the byte order mark to detect UTF-8.
   return `\uFEFF${HEADER}\r\n${lines.join('')}`
 }

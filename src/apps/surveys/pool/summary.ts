@@ -51,7 +51,7 @@ function lacksOf({ refuels, files, ignored, problems }: PooledMember): string[] 
 }
 
 const PICTURE_NAME = /\.(?:jpe?g|png|hei[cf]|webp|gif|pdf)$/i
-/** Rows that are dropped for these reasons had nothing new. */
+/** Dropping a row for these reasons loses no information. */
 const NO_LOSS = /^(?:repeats another row|repeated header)$/
 
 /** Lists everything in a member's files that a reader dropped or did not understand. */
