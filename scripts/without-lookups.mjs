@@ -7,5 +7,5 @@ export const socketOptions = () => ({})`
 /** A plugin for the bundles of web pages, because browsers look names up themselves. */
 export const withoutLookups = {
   name: 'without-lookups',
-  load: (id) => (/\/client\/connections\.[jt]s$/.test(id) ? BROWSER_CONNECTIONS : undefined),
+  load: (id) => (/\/client\/transport\/connections\.[jt]s$/.test(id) ? BROWSER_CONNECTIONS : undefined),
 }
