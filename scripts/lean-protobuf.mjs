@@ -1,15 +1,16 @@
 /** The methods of protobufjs for field types that etalon.proto does not use, such as floating-point and packed ones. */
 const UNUSED_METHODS =
   /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
-/** etalon.proto defines no services either. */
-const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/eventemitter|util\/float)\.js$/
-/** Only the conversion to and from JSON objects needs these, and the codec is generated without it. */
-const UNUSED_BASE64 = /^base64\.(?:encode|test) = function.*?^\};$/gms
+/** etalon.proto defines no services either, and bytes are never passed as base64. */
+const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/base64|util\/eventemitter|util\/float)\.js$/
+/** Browsers have no `Buffer`, so they never use the reader and the writer that are built on it. */
+const BUFFER_MODULES = /\/protobufjs\/src\/(reader|writer)_buffer\.js$/
+const BUFFER_DETECTION = /^util\.Buffer = \(function.*?^\}\)\(\);$/ms
 /** Only required fields raise this error, and proto3 has none. */
 const UNUSED_ERROR = /^util\.(?:newError|ProtocolError) = .*$/gm
 /** Only map fields, signed or unknown fields, and reflection need these. */
 const UNUSED_HELPERS =
-  /^(?:util\.(?:rawField|long(?:To|From)\w+|boolFromKey|lcFirst)|LongBits\.(?:fromHash|prototype\.(?:toHash|zz\w+))) = function.*?^\};$/gms
+  /^(?:util\.(?:isset =.*?util\.isSet|isObject|rawField|long(?:To|From)\w+|boolFromKey|lcFirst)|LongBits\.(?:fromHash|prototype\.(?:toHash|zz\w+))) = function.*?^\};$/gms
 const UNUSED_KEY_PATTERNS = /^util\.key\d+Re = .*$/gm
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
@@ -22,9 +23,13 @@ export const leanProtobuf = {
   /** @type {(code: string, id: string) => string | undefined} */
   transform(code, id) {
     if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
-    if (id.endsWith('/protobufjs/src/util/base64.js')) return code.replace(UNUSED_BASE64, '')
+    if (BUFFER_MODULES.test(id)) return 'exports._configure = () => {}'
     if (id.endsWith('/protobufjs/src/util/minimal.js'))
-      return code.replace(UNUSED_ERROR, '').replace(UNUSED_KEY_PATTERNS, '').replace(UNUSED_HELPERS, '')
+      return code
+        .replace(BUFFER_DETECTION, '')
+        .replace(UNUSED_ERROR, '')
+        .replace(UNUSED_KEY_PATTERNS, '')
+        .replace(UNUSED_HELPERS, '')
     if (id.endsWith('/protobufjs/src/util/longbits.js')) return code.replace(UNUSED_HELPERS, '')
     if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
     return undefined

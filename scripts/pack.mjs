@@ -6,6 +6,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import ts from 'typescript'
+import { leanCurves } from './lean-curves.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { withoutLookups } from './without-lookups.mjs'
@@ -34,11 +35,16 @@ async function bundle(entry, file, { minify = false, ...options } = {}) {
   return output
 }
 
+/** Places where the client only compares an error code, or where the codec returns one as data. */
+const COMPARED_CODES = /(?:[!=]== |\brefuse\()"[^"]*"|new Set\(\[[^\]]*\]/g
+
 /** Reduces the catalogue to the errors that a bundle raises. A replica sends its errors with their remedies. */
 async function onlyErrorsOf(output) {
   const { ERRORS } = await import(CATALOGUE)
   const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
-  const sources = modules.filter(([id]) => id !== CATALOGUE).map(([, { code }]) => code ?? '')
+  const sources = modules
+    .filter(([id]) => id !== CATALOGUE)
+    .map(([, { code }]) => code?.replace(COMPARED_CODES, '') ?? '')
   const raised = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(`"${code}"`)))
   const errors = Object.fromEntries(raised.map(([code, { remedy }]) => [code, { remedy }]))
   const load = (id) => (id === CATALOGUE ? `export const ERRORS = ${JSON.stringify(errors)}` : undefined)
@@ -83,7 +89,14 @@ const withoutAttesting = {
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
   const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
-  const plugins = [leanProtobuf, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  const plugins = [
+    leanCurves,
+    leanProtobuf,
+    withoutLookups,
+    withoutAttesting,
+    await onlyErrorsOf(draft),
+    onlyMessagesOf(draft),
+  ]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')

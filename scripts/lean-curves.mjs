@@ -1,0 +1,26 @@
+/** Key agreement, generation and recovery, and hex conversion. A bundler cannot drop unused members of objects. */
+const UNUSED = [
+  'addRecoveryBit',
+  'assertRecovery',
+  'fromHex',
+  'getSharedSecret',
+  'isValidPublicKey',
+  'isValidSecretKey',
+  'randomSecretKey',
+  'recoverPublicKey',
+  'toHex',
+  'toMontgomery',
+  'toMontgomerySecret',
+  'toString',
+]
+const DEFINITION = new RegExp(`^( *)((?:function |static )?(?:${UNUSED.join('|')}))\\([^\\n]*\\) \\{$.*?^\\1\\}`, 'gms')
+
+/** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
+export const leanCurves = {
+  name: 'lean-curves',
+  /** @type {(code: string, id: string) => string | undefined} */
+  transform: (code, id) =>
+    id.includes('/@noble/curves/')
+      ? code.replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
+      : undefined,
+}
