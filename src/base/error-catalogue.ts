@@ -784,7 +784,8 @@ export const ERROR_GROUPS = {
   },
   feed: {
     title: 'Feed',
-    intro: 'Errors that end [`etalon feed`](../how-to/query-with-sql.md). It waits while a side is only away.',
+    intro:
+      'Errors that end [`etalon feed`](../how-to/query-with-sql.md). If the network or the database is merely unreachable, it waits instead.',
     errors: {
       'feed/other-network': {
         title: 'The tables belong to another network',

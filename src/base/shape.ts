@@ -19,7 +19,7 @@ export function text(pattern: string, max: number): Shape<string> {
   const form = pattern === '' ? '' : ` that matches ${pattern}`
   return (value) => {
     const isValid = typeof value === 'string' && value.length <= max && expression.test(value)
-    return isValid ? undefined : ` must be a text of at most ${max} characters${form}`
+    return isValid ? undefined : ` must be a string of at most ${max} characters${form}`
   }
 }
 

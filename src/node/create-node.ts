@@ -157,7 +157,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       openFilesMax: openFiles.ledger,
     })
     opened.push(ledger)
-    if (run.followsCrash) options.logger.warn({}, 'the last run of this replica did not end in order')
+    if (run.followsCrash) options.logger.warn({}, 'this replica was not shut down cleanly')
     noteContracts(config.data, addedVersions(runtime))
     const fileSystem = config.sync === false ? unsynced(nodeLogFileSystem) : nodeLogFileSystem
     const wal = await openWriteAheadLog({

@@ -9,7 +9,10 @@ const till = defineContract({
   name: 'till',
   methods: {
     pay: {
-      args: { invoice: Name, note: Type.Optional(object({ a: Count, b: Type.Array(object({ c: Count, d: Count }), { maxItems: 1 }) })) },
+      args: {
+        invoice: Name,
+        note: Type.Optional(object({ a: Count, b: Type.Array(object({ c: Count, d: Count }), { maxItems: 1 }) })),
+      },
       handler(ctx, { invoice }) {
         paid.set(ctx.state, invoice, (paid.get(ctx.state, invoice) ?? 0) + 1)
         return ctx.caller.organization

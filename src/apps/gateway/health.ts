@@ -59,14 +59,14 @@ export class Health {
     const part = isOfDatabase(error) ? 'database' : origin
     const isKnown = [...this.#problems.values()].some((known) => known.part === part && known.problem === problem)
     if (part === 'signer') this.#logger.error({ part, problem }, 'the gateway signs nothing until it is restarted')
-    else if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
+    else if (!isKnown) this.#logger.warn({ part, problem }, 'a component failed, and will be retried')
     this.#problems.set(origin, { part, problem })
   }
 
   clear(origin: Part): void {
     const part = this.#problems.get(origin)?.part
     this.#problems.delete(origin)
-    if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a part recovered')
+    if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a component recovered')
   }
 
   /** The texts of the warnings that stand, by kind. */
@@ -83,6 +83,6 @@ export class Health {
   /** Withdraws a warning whose cause has gone. */
   withdraw(kind: Warning): void {
     const wasStanding = this.#warnings.delete(kind)
-    if (wasStanding) this.#logger.info({ warning: kind }, 'the cause of a warning ended')
+    if (wasStanding) this.#logger.info({ warning: kind }, 'a warning was resolved')
   }
 }

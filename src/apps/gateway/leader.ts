@@ -83,7 +83,7 @@ export class Leader implements Leadership, LeaderRequests {
   /** Refuses an unknown instrument, because a mistyped id must not look like an erasure or a hold that succeeded. */
   async #demandKnown({ instrument }: Selection): Promise<void> {
     if (await isKnown(this.#modules, instrument)) return
-    throw new EtalonError('gateway/not-found', `the gateway knows no instrument ${instrument}`)
+    throw new EtalonError('gateway/not-found', `the gateway does not know the instrument ${instrument}`)
   }
 }
 

@@ -14,7 +14,7 @@ import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.js'
 
 /**
  * Files of code in the state of a contract, each under its SHA-256. `governance` keeps contracts so, and `measuring`
- * algorithms. An organization uploads one file at a time, in parts. The file stays for ever once it is approved.
+ * algorithms. An organization uploads one file at a time, in parts. The file stays forever once it is approved.
  */
 
 /** Characters of one part. Escaped as JSON, it still fits into the arguments of a transaction. */

@@ -3,7 +3,7 @@
  * is the label `kind`: `rejected.bad-signature` becomes `etalon_rejected_total{kind="bad-signature"}`.
  */
 export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
-  attestations: 'Requests to run a measuring program: signed, rejected by the program, failed, or turned away as busy',
+  attestations: 'Requests to run a measuring program: signed, rejected by the program, failed, or refused as busy',
   blocks: 'Final blocks written',
   'blocks-executed': 'Blocks executed, including those rolled back',
   'blocks-from-peers': 'Missing or damaged blocks received from peers',

@@ -74,8 +74,8 @@ export class HistoryWatch {
     const { warning } = this.status()
     if (warning === this.#warning) return
     this.#warning = warning
-    if (warning === undefined) logger.info({}, 'enough copies of the whole history found again')
-    else logger.warn({ problem: warning }, 'too few copies of the whole history found')
+    if (warning === undefined) logger.info({}, 'enough replicas hold the whole history again')
+    else logger.warn({ problem: warning }, 'too few replicas hold the whole history')
   }
 
   /** Returns the claims of this replica and of the peers with a recent status. */

@@ -87,7 +87,7 @@ export class LinkWatch {
       logger.warn({ links: links.join('; ') }, 'links between voters went missing')
     }
     if (missing.length === 0 && this.#missing.length > 0)
-      logger.info({}, 'no more links between running voters are missing')
+      logger.info({}, 'all links between running voters are restored')
   }
 }
 

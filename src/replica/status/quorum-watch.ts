@@ -40,7 +40,7 @@ export class QuorumWatch {
     if (!isPresent && this.isStarting) return
     if (isPresent === (this.#sinceMs === undefined)) return
     if (isPresent) {
-      this.#logger.info({ voting, needed }, 'enough replicas vote again: blocks become final')
+      this.#logger.info({ voting, needed }, 'a quorum is voting again, so blocks can be finalized')
       this.#sinceMs = undefined
     } else {
       this.#logger.warn({ voting, needed, advice }, 'too few replicas vote: no block can become final')

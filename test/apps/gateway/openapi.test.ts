@@ -121,7 +121,7 @@ describe('an unknown instrument', () => {
     await gateway.healthy()
     const cases = [
       { meter: silent, mark: {}, cause: '' },
-      { meter: unknown, mark: { known: false }, cause: ', and the gateway knows no such instrument' },
+      { meter: unknown, mark: { known: false }, cause: ', and the gateway does not know this instrument' },
     ]
     for (const { meter, mark, cause } of cases) {
       expect(await gateway.json(during(meter, 'records', 0, 9))).toEqual({ records: [], next: null, ...mark })

@@ -231,7 +231,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect([progress.failing.database, log.length]).toEqual([true, 1])
     await analyst.query('COMMIT')
     await eventually(async () => progress.position.height === 10, 'the commit')
-    expect(log.slice(1)).toEqual(['a side is back'])
+    expect(log.slice(1)).toEqual(['the feed has reconnected'])
   })
 
   it("commits even if that takes longer than the database's timeouts", async () => {

@@ -55,7 +55,7 @@ describe('parseGenesis', () => {
     ['a missing field', textOf({ kind: undefined }), /^genesis\/organizations\/0\/members\/0\/kind must be one of/],
     ['an unknown field', textOf({}, { port: 1 }), /^genesis\/replicas\/0 has the unknown field port$/],
     ['a fraction', textOf({}, { id: 0.5 }), /^genesis\/replicas\/0\/id must be an integer/],
-    ['a long name', textOf({ name: 'a'.repeat(65) }), /^genesis\/organizations\/0\/members\/0\/name must be a text/],
+    ['a long name', textOf({ name: 'a'.repeat(65) }), /^genesis\/organizations\/0\/members\/0\/name must be a string/],
     ['a consensus key of zeros', textOf({}, { consensusKey: '00'.repeat(32) }), /consensus key of replica 0/],
     ['a bad peer id', textOf({}, { peerId: 'Qm' }), /peer id of replica 0/],
     ['a repeated name', textOf().replace('"window":8', '"window":1,"window":8'), /occurs twice/],

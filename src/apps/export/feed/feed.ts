@@ -216,7 +216,8 @@ export class Feed {
   #fail(side: Side, step: Step, { message, code }: NodeJS.ErrnoException): void {
     const { failing } = this.progress
     const isNew = !failing[side] || (step === 'keep-up' && !this.#failed[side].has(step))
-    if (isNew) this.#logger.warn({ side, problem: message || code }, 'a side is away, and the feed waits')
+    if (isNew)
+      this.#logger.warn({ side, problem: message || code }, 'the feed is waiting for the network or the database')
     failing[side] = true
     this.#failed[side].add(step)
   }
@@ -225,7 +226,7 @@ export class Feed {
     const hadFailed = this.#failed[side].delete(step)
     if (!hadFailed || this.#failed[side].size > 0) return
     this.progress.failing[side] = false
-    this.#logger.info({ side }, 'a side is back')
+    this.#logger.info({ side }, 'the feed has reconnected')
   }
 }
 

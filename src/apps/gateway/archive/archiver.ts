@@ -135,7 +135,7 @@ export class Archiver {
         logger.info({}, 'indexed the closings of an earlier release')
         return
       } catch (error) {
-        if (!signal.aborted) logger.warn({ problem: (error as Error).message }, 'indexing failed, and is tried again')
+        if (!signal.aborted) logger.warn({ problem: (error as Error).message }, 'indexing failed, and will be retried')
         await pause(CHECK_PASSES * passMs, signal)
       }
     }

@@ -54,7 +54,7 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
     const { instrument } = selection
     if (!(await knows(instrument))) {
       // Released programs expect this code for every instrument without a closed record.
-      const detail = `the archive has no closed record of ${instrument}, and the gateway knows no such instrument`
+      const detail = `the archive has no closed record of ${instrument}, and the gateway does not know this instrument`
       throw new EtalonError('gateway/not-closed', detail)
     }
     const text = await writeSeries(archive, client, selection, only)

@@ -181,7 +181,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   'delete /v1/instruments/{instrument}/records': {
     id: 'erase',
     tag: 'Archive',
-    summary: 'Erases the records of a period for ever',
+    summary: 'Permanently erases the records of a period',
     needs: PERIOD,
     schema: object({ ...period, records: count, onLedger: count, aside: count, outside: count, unread: count }),
     problems: [...NOT_FOUND, 'gateway/held'],

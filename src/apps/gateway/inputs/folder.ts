@@ -156,7 +156,7 @@ export class FolderInput implements Input {
     if (found > 0 || isSweep) await mkdir(this.#full('taken'), { recursive: true })
     if (isSweep) await this.#sweep(add)
     if (found === 0) return false
-    if (found > GROUP_SIZE) logger.info({ files: found }, 'found files that wait in the folder')
+    if (found > GROUP_SIZE) logger.info({ files: found }, 'found unprocessed files in the input folder')
     const waiting = { count: found, sinceMs: inbox.waitingFiles?.sinceMs ?? Date.now() }
     inbox.waitingFiles = waiting
     for (const group of groupsOf(oldest())) {

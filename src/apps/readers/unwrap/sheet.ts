@@ -103,6 +103,6 @@ function cellText(
   if (type === 'n' && Number.isFinite(Number(value)))
     return (workbook.styles[Number(style ?? 0)] ?? GENERAL)(Number(value))
   const text = type === 's' ? workbook.strings[Number(value)] : value
-  if (text === undefined) throw new Error('a cell refers to a text that is missing')
+  if (text === undefined) throw new Error('a cell refers to a missing shared string')
   return text.replaceAll(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
 }

@@ -102,7 +102,7 @@ export const anchor = withRecord(submitting('anchor'))
   .addHelpText(
     'after',
     `
-An anchored record stays for ever. Programs can read the quantity of a message such as
+An anchored record stays forever. Programs can read the quantity of a message such as
   ${READABLE_MESSAGE}
 The unit is one of the D-SI. Any other text is anchored as well, but only as text.`,
   )

@@ -40,7 +40,7 @@ it('kills, restarts, partitions and heals on schedule', async () => {
   const timeline = readFileSync(join(out, 'timeline.svg'), 'utf8')
   for (const mark of ['kill 2', 'restart 2', '2 votes again', 'partition 0+1', 'heal'])
     expect(timeline).toContain(`>${mark}<`)
-  expect(readFileSync(join(out, 'logs/run-1/replica-2.log'), 'utf8')).toContain('did not end in order')
+  expect(readFileSync(join(out, 'logs/run-1/replica-2.log'), 'utf8')).toContain('was not shut down cleanly')
 })
 
 it('sends no more than the uplinks allow', async () => {
