@@ -12,8 +12,11 @@ const UNUSED = [
   'toMontgomery',
   'toMontgomerySecret',
   'toString',
+  // The prime of every supported curve is 3 mod 4 or 5 mod 8, which have simpler square roots.
+  'sqrt9mod16',
+  'tonelliShanks',
 ]
-const DEFINITION = new RegExp(`^( *)((?:function |static )?(?:${UNUSED.join('|')}))\\([^\\n]*\\) \\{$.*?^\\1\\}`, 'gms')
+const DEFINITION = new RegExp(`^( *)((?:(?:export )?function |static )?(?:${UNUSED.join('|')}))\\([^\\n]*\\) \\{$.*?^\\1\\}`, 'gms')
 
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {

@@ -7,7 +7,9 @@ import { promisify } from 'node:util'
 import { gzipSync } from 'node:zlib'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
 import { ERRORS } from '../../src/base/error-catalogue.js'
+import { p256Signer } from '../../src/client/index.js'
 import { installPackage } from '../support/install-package.js'
 import { RealNode } from '../support/real-node.js'
 
@@ -87,6 +89,21 @@ describe('the package etalon-client', () => {
     expect(used).toContain('uint64')
     expect(generated).not.toMatch(/ProtocolError|base64|rawField|long(To|From)|boolFromKey/)
     expect([...used].filter((method) => /sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
+  })
+
+  it('signs, and verifies compressed keys on every curve, in its trimmed browser build', async () => {
+    const browser = await import(pathToFileURL(join(built, 'browser.js')).href)
+    const vectors = JSON.parse(readFileSync('test/vectors/ecdsa/openssl.json', 'utf8'))
+    const bytes = (hex: string) => Buffer.from(hex, 'hex')
+    for (const curve of ECDSA_CURVES) {
+      const { hash, compressedSpki, message, signature } = vectors.find((it) => it.curve === curve)
+      const coordinateBytes = Math.ceil(Number(/\d{3}/.exec(curve)) / 8)
+      const key = bytes(compressedSpki).subarray(-1 - coordinateBytes)
+      const scheme = { curve, hash, encoding: 'der' }
+      expect(browser.nobleSuite.verifyEcdsa(scheme, key, bytes(message), bytes(signature)), curve).toBe(true)
+    }
+    const secret = new Uint8Array(32).fill(7)
+    expect(browser.p256Signer(secret).sign(secret)).toEqual(p256Signer(secret).sign(secret))
   })
 
   it('has a small build for browsers, which imports nothing and explains its errors', async () => {
