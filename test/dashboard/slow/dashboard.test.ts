@@ -210,7 +210,7 @@ test.skipIf(!isInstalled)('the fuel page is short on a phone, and shows more sta
   await page.setViewportSize(PHONE)
   const ranking = page.getByRole('region', { name: 'Which stations to inspect first' })
   const verdicts = ranking.locator('[data-label=Verdict]')
-  await page.getByText('Stations in this ranking that need attention: 1.').waitFor()
+  await page.getByText('1 station needs attention in this ranking.').waitFor()
   await page.getByRole('heading', { name: 'Station exampleton/1004' }).waitFor()
   expect(await verdicts.allTextContents()).toEqual(['suspect'])
   expect(await page.getByRole('heading', { name: 'Regions' }).count()).toBe(0)
