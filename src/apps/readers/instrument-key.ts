@@ -44,9 +44,9 @@ function privateKeyOf(path: string, pem: string): KeyObject {
 }
 
 /**
- * Reads a public key in any form, also that of an X.509 certificate, in DER or as text.
- * @param curve curve that the key must have
- * @param pointCurve curve of a key that is only a point, if `curve` is not given
+ * Reads a public key in any supported encoding, or extracts it from an X.509 certificate. The file may be DER or text.
+ * @param curve the curve that the key must use
+ * @param pointCurve the curve to assume for a bare point, if `curve` is not given
  * @throws EtalonError `cli/unreadable`, `keys/invalid`
  */
 export function readInstrumentPublicKey(
@@ -65,7 +65,7 @@ export function readInstrumentPublicKey(
   }
   const key = read(certified ?? text)
   if (!isProblem(key)) return key
-  // The bytes of a bare point may look like text in an encoding of one byte.
+  // The raw bytes of a bare point can be mistaken for text in a single-byte encoding.
   const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
   if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
   return binary
@@ -76,7 +76,10 @@ function invalid(path: string, problem: string): EtalonError {
   return new EtalonError('keys/invalid', `${path}: ${problem}`, { remedy })
 }
 
-/** Returns a signature with SHA-256, as DER in base64. @param owner of the key, for the remedy */
+/**
+ * Signs `text` with SHA-256 and the PEM key at `path`, and returns the DER signature in base64.
+ * @param owner whose key is expected, for the error's remedy
+ */
 export function signDer(path: string, text: string, owner: string): string {
   const pem = readSecretText(path)
   try {

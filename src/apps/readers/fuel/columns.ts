@@ -4,23 +4,23 @@ import { isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, titleList } from '../table/table.js'
 
-/** Finds the columns of a statement or a register by their titles. */
+/** Finds the columns of a fuel statement or a station register by their titles. */
 
-/** The titles that each column may have, separated by commas. An earlier one is preferred. */
+/** The accepted titles for each column role, separated by commas, in order of preference. */
 export type Titles<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
-/** Further titles of some columns, as regular expressions for titles without spaces. They may end with a unit. */
+/** Fallback titles for some roles, as regular expressions over titles without spaces. A unit may follow the match. */
 export type Forms<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
 const UNIT = '(?:(?:in)?(?:l|lt|ltr|lit(?:er|re|ro)s?|gal|gallons|km|mi|miles|pct|percent|utc|local))?'
 
-/** Returns a text without case, accents and punctuation, so that two spellings of a name compare equal. */
+/** Strips case, accents and punctuation from a string, so that two spellings of a name compare equal. */
 export const plainText = (text: string): string =>
   plainTitle(text.toLowerCase())
     .replace(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()
 
-/** Ignores spaces, and a unit in brackets. */
+/** Normalizes a title for comparison, ignoring spaces and any unit in brackets. */
 const keyOf = (title: string): string => plainText(title.replace(/[([].*[)\]]/, '')).replaceAll(' ', '')
 
 export class Columns<Role extends string> {
@@ -29,8 +29,8 @@ export class Columns<Role extends string> {
 
   /**
    * Takes the row with the most known titles as the header.
-   * @param named options such as `vehicle=Unit No`. An empty title ignores the column.
-   * @param forms apply to the roles and columns that `titles` leaves over
+   * @param named `--column` options such as `vehicle=Unit No`. An empty title leaves the role unmapped.
+   * @param forms fallback patterns for the roles and columns that `titles` does not match
    * @throws EtalonError `cli/bad-table`, `cli/usage`
    */
   constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[], forms?: Forms<Role>) {
@@ -75,7 +75,7 @@ export class Columns<Role extends string> {
     return this.header.cells[this.indexOf(role)] ?? ''
   }
 
-  /** Titles of the columns that are used, by their roles. */
+  /** The title of each mapped column, keyed by role. */
   get used(): Record<string, string> {
     return Object.fromEntries([...this.#indexes.keys()].map((role) => [role, this.title(role)]))
   }
@@ -85,7 +85,7 @@ export class Columns<Role extends string> {
     const index = this.#indexes.get(role)
     const text = index === undefined ? '' : unmarked(cells[index] ?? '')
     if (isBlank(text) || isSpreadsheetError(text)) return ''
-    // Programs that take a column of ids for numbers write 1001 as 1001.0.
+    // Programs that treat a column of ids as numbers write 1001 as 1001.0.
     return /^\d+\.0$/.test(text) ? text.slice(0, -2) : text
   }
 

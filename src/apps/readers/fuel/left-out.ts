@@ -2,7 +2,7 @@ import type { EtalonError } from '../../../base/errors.js'
 import { type DroppedLines, LISTED_LINES_MAX } from '../table/dropped.js'
 import { badTable } from '../table/records.js'
 
-/** Reasons that are told apart. Some quote a cell, so a file could have any number of them. */
+/** Maximum number of distinct reasons to track. Some reasons quote a cell, so their number is otherwise unbounded. */
 const REASONS_MAX = 50
 
 /** Counts the rows of a file that were left out, in constant memory. */
@@ -26,7 +26,7 @@ export class LeftOut {
   }
 }
 
-/** Returns the error for a file of which nothing can be used, with the most frequent reason. */
+/** Returns the error for a file without any usable row. Its message includes the most frequent reason. */
 export function noRows(
   what: string,
   { reasons: [first] }: LeftOut,

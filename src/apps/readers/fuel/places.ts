@@ -2,9 +2,9 @@ import { badTable, quoted } from '../table/records.js'
 import { plainText } from './columns.js'
 import { numbersOf } from './values.js'
 
-/** A station as a statement names it. */
+/** A fuel station as it is described in a statement. */
 export interface Place {
-  /** The card issuer's number, or empty. */
+  /** The card issuer's id for the station, or an empty string. */
   readonly id: string
   readonly name: string
   readonly address: string
@@ -17,7 +17,7 @@ export interface Position {
   readonly longitude: number
 }
 
-/** Reads two columns of degrees. Apps write 0 and 0 if they have no position. */
+/** Parses latitude and longitude columns in degrees. Apps write 0 in both if they have no position. */
 export function positionsOf(latitudes: readonly string[], longitudes: readonly string[]): (Position | undefined)[] {
   const east = numbersOf(longitudes, 'decimal')
   return Array.from(numbersOf(latitudes, 'decimal'), (latitude, i) => {
@@ -45,17 +45,23 @@ export const PLACE_FORMS = {
 /** A spreadsheet shows a long number as 1,23457E+13, and may save it so, or with zeros for its last digits. */
 const ROUNDED = /^(?:\d(?:[.,]\d+)?E\+\d\d|[1-9]\d{4,6}0{7,})$/i
 
-/** Such numbers would merge stations, or give them new owners. @throws EtalonError `cli/bad-table` */
+/**
+ * Rejects a station id or tax id that a spreadsheet has rounded, because it could merge distinct stations or attribute
+ * a station to the wrong owner.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function refuseRounded(number: string, line: number): void {
   if (!ROUNDED.test(number)) return
   const remedy = 'Use the original file, or import that column into the spreadsheet as text.'
   throw badTable(`a spreadsheet has rounded the number ${quoted(number)} of a station`, remedy, line)
 }
 
-/** Returns a number without punctuation and leading zeros, which spreadsheets remove. One of only zeros is empty. */
+/**
+ * Normalizes an id by removing punctuation and leading zeros, which spreadsheets drop. An all-zero id becomes empty.
+ */
 export const plainNumber = (text: string): string => plainText(text).replaceAll(' ', '').replace(/^0+/, '')
 
-/** Returns what tells stations apart. An id alone does not, because an issuer may give one to a whole chain. */
+/** Returns a key that identifies a station. The id alone is not enough, because a whole chain may share one id. */
 export function placeKey({ id, name, address, city, taxId }: Place): string {
   const number = plainNumber(id) || plainNumber(taxId)
   // A name changes with the owner, so it is used only if the number or the address is missing.

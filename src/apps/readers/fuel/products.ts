@@ -3,10 +3,10 @@ import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.js'
 import { plainText } from './columns.js'
 import type { Reading } from './reading.js'
 
-/** `gas` moves a vehicle too, but is not sold by the litre. `other` is no fuel. */
+/** `gas` is any vehicle fuel that is not sold by the litre. `other` is anything that is not a fuel. */
 export type Product = FuelProduct | 'gas' | 'other'
 
-/** The first match counts, because "diesel exhaust fluid" is no diesel and "unleaded ethanol" is gasoline. */
+/** The first match wins, because "diesel exhaust fluid" is not diesel and "unleaded ethanol" is gasoline. */
 const WORDS: readonly (readonly [Product, RegExp])[] = [
   ['other', /\b(?:arla|ad ?blue|def\b|exhaust|aditivo|additive|lubri|filtro|lavagem|wash|non fuel|servic)/],
   ['gas', /\b(?:gnv|gnc|[cl]ng|lpg|gpl|glp|autogas|erdgas|metano|propane|gas natural|natural gas)\b/],
@@ -17,9 +17,9 @@ const WORDS: readonly (readonly [Product, RegExp])[] = [
   ['other', /\b(?:oleo|oil)\b/],
 ]
 
-/** These are named after diesel, and are certainly none. */
+/** Exhaust fluids often have "diesel" in their name, but are never fuel. */
 const EXHAUST_FLUID = /\b(?:arla|ad ?blue|def|exhaust)\b/
-/** Grades and brands. Any other word may say that the fuel went elsewhere, as in "reefer diesel". */
+/** Words for fuel grades and brands. Any other word may mean that the fuel went elsewhere, as in "reefer diesel". */
 const GRADE =
   /^(?:[a-z]?\d*|no|fuel|oil|oleo|kraftstoff|regular|premium|plus|extra|mid|grade|midgrade|special\w*|ultra|low|sul(?:f|ph)ur|ulsd|blend|bio|clear|on|road|highway|truck|lkw|pkw|winter|ron|bleifrei|sans|plomb|sin|plomo|senza|piombo|self|servito|comum|aditivad[oa]|hidratado|podium|grid|power|ultimate|excellium|supreme|shell|bp|aral|esso)$/
 
@@ -28,7 +28,7 @@ const FUEL_WORDS = new RegExp(FUELS.map(([, words]) => words.source).join('|'), 
 
 const guessed = (plain: string): Product | undefined => WORDS.find(([, words]) => words.test(plain))?.[0]
 
-/** Returns a fuel only if every word of the name belongs to one. */
+/** Classifies a product name strictly: it counts as a fuel only if every word denotes a fuel, a grade or a brand. */
 function certain(plain: string): Product | undefined {
   const name = plain.replace(/\b(?:self|full) ?service\b/, '')
   const fuel = FUELS.find(([, words]) => words.test(name))?.[0]
@@ -37,7 +37,10 @@ function certain(plain: string): Product | undefined {
   return rest.every((word) => GRADE.test(word)) ? fuel : undefined
 }
 
-/** Reads options such as `V-Power=gasoline`, by their plain names. @throws EtalonError `cli/usage` */
+/**
+ * Parses `--product` options such as `V-Power=gasoline` into a map keyed by normalized product name.
+ * @throws EtalonError `cli/usage`
+ */
 export function namedProducts(named: readonly string[]): ReadonlyMap<string, Product> {
   const known = new Map<string, Product>()
   const products = new Set(WORDS.map(([product]) => product))
@@ -53,8 +56,8 @@ export function namedProducts(named: readonly string[]): ReadonlyMap<string, Pro
 }
 
 /**
- * Returns a function that tells the product from its name in a statement.
- * @param named options such as `V-Power=gasoline`. A product without a name applies to the rows that name none.
+ * Returns a function that maps a product name in a statement to its product.
+ * @param named options such as `V-Power=gasoline`. An option without a name applies to rows without a product name.
  * @throws EtalonError `cli/usage`
  */
 export function productReader(named: readonly string[], reading: Reading): (name: string) => Product | undefined {

@@ -1,6 +1,7 @@
 /**
- * Version of the rules for reading and joining files, which a report names: 1 in release 0.4.0, and 2 in 0.5.0. A change
- * to any refuel that is read, also from a log of levels, needs a new version, so that old reports can be repeated.
+ * Version of the rules for reading and joining files. Each report records it. Release 0.4.0 used version 1, and release
+ * 0.5.0 used version 2. Any change to the refuels that are read, including those from level logs, needs a new version,
+ * so that old reports can be reproduced.
  */
 export const READING = 3
 export type Reading = 1 | 2 | 3

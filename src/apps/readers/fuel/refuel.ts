@@ -3,19 +3,21 @@ import type { LeftOut } from './left-out.js'
 import type { Place } from './places.js'
 import type { Product } from './products.js'
 
-/** The rows of a statement, once they are read. */
+/** Types and helpers for the parsed rows of a statement. */
 
 export interface StatementFile {
   readonly path: string
   readonly part: string | undefined
-  /** Whether it has billed volumes. The export of a telematics service only adds its columns to the refuels of such a file. */
+  /**
+   * Whether the file has billed volumes. A telematics export only adds its measurements to the refuels of such a file.
+   */
   readonly isBill: boolean
-  /** Set if it was joined with other files: how many of its refuels are in them too, and how far its clock is ahead. */
+  /** Set if the file was joined with others: its refuel count, how many of them were matched, and its clock offset. */
   joined?: { readonly refuels: number; readonly partners: number; readonly aheadMs: number }
-  /** Titles of the columns that were read, by their roles. */
+  /** The title of each column that was read, keyed by role. */
   readonly columns: Readonly<Record<string, string>>
   readonly leftOut: LeftOut
-  /** Set if it has periodic samples of the level, and not one row for each refuel. */
+  /** Set if the file has periodic level samples instead of one row per refuel. */
   readonly isLog?: true
   /** Warnings for the user. */
   readonly notes: string[]
@@ -23,7 +25,7 @@ export interface StatementFile {
 
 export const fileName = ({ path, part }: StatementFile): string => (part === undefined ? path : `${path}, ${part}`)
 
-/** A number is NaN if the row lacks it. */
+/** One refuel. Numeric fields are NaN if the row has no value for them. */
 export interface Refuel {
   readonly file: StatementFile
   readonly line: number
@@ -39,12 +41,12 @@ export interface Refuel {
   /** Odometer and fuel counter may have any unit, because each vehicle is compared only with itself. */
   readonly odometer: number
   readonly counter: number
-  /** Rise of the tank's level, and the level after it, in any unit. */
+  /** How much the tank level rose, in any unit. `level` is the level after the refuel. */
   readonly rise: number
   readonly level: number
   /** The club member who logged it. Only a pool has members. */
   readonly member?: string
-  /** The vehicle may have had a refuel since the previous row, so the distance and the fuel used since then prove nothing. */
+  /** The vehicle may have refuelled since the previous row, so the distance and fuel use since then are unusable. */
   readonly followsGap?: true
   /** Set if a log paused across the refuel, which then happened between this time and `timeMs`. */
   readonly earliestMs?: number
@@ -53,7 +55,7 @@ export interface Refuel {
 export interface FileRefuels {
   readonly file: StatementFile
   readonly refuels: readonly Refuel[]
-  /** What the last digit of its volumes stands for. */
+  /** Resolution of the file's volumes, such as 0.01 for litres with two decimals. */
   readonly stepLitres: number
 }
 
@@ -63,7 +65,7 @@ export const orZero = (value: number): number => (Number.isNaN(value) ? 0 : valu
 export const inOrder = (a: Refuel, b: Refuel): number =>
   a.timeMs - b.timeMs || orZero(a.odometer) - orZero(b.odometer) || orZero(b.litres) - orZero(a.litres)
 
-/** Rows from which the same few times of day are no coincidence. */
+/** Minimum number of rows needed to conclude that a recurring time of day is not a coincidence. */
 const FIXED_TIME_ROWS_MIN = 10
 
 export const hasClock = (refuels: readonly Refuel[]): boolean => refuels.some(({ timeMs }) => timeMs % DAY_MS !== 0)

@@ -49,7 +49,7 @@ export interface Register {
   readonly leftOut: LeftOut
 }
 
-/** A station with what a driver's app may record of it. */
+/** A station, with the position and names by which a driver's app may identify it. */
 export interface LocatedStation {
   readonly entry: RegisterEntry
   readonly position: Position | undefined
@@ -78,13 +78,13 @@ export async function readLocatedStations(path: string, options: RegisterOptions
     const { address, city } = entry
     const labels = [cell('name'), cell('brand')].filter((it) => it !== '')
     const names = labels.flatMap((it) => [it, `${it} ${address}`, `${it} ${city}`, `${it} ${address} ${city}`])
-    // A brand alone names no station, even if the register has only one of it.
+    // A brand alone does not identify a station, even if the register lists only one station of that brand.
     const telling = names.filter((it) => !brands.has(plainText(it)))
     return { entry, position: positions[i], names: [...telling, ...cell('aliases').split('|')] }
   })
 }
 
-/** `rows` has the row of each entry. */
+/** `rows[i]` is the source row of `entries[i]`. */
 type RegisterTable = Omit<Register, 'columns'> & { readonly rows: readonly Row[]; readonly columns: Columns<Role> }
 
 async function readTable(path: string, titles: Titles<Role>, options: RegisterOptions): Promise<RegisterTable> {
@@ -127,7 +127,7 @@ function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly 
   return { entries: [...entries.values()], rows: kept, columns, leftOut }
 }
 
-/** Makes ids from addresses, which outlast a change of owner. Stations that share an address also need their names. */
+/** Derives ids from addresses, which survive a change of owner. If stations share an address, the name is included. */
 function withIds(entries: readonly RegisterEntry[]): RegisterEntry[] {
   const placeOf = ({ address, city, area }: RegisterEntry): string => [address, city, area].map(plainText).join('|')
   const names = new Map<string, Set<string>>()
@@ -136,13 +136,16 @@ function withIds(entries: readonly RegisterEntry[]): RegisterEntry[] {
   return entries.map((entry) => {
     const place = placeOf(entry)
     const text = names.get(place)?.size === 1 ? place : `${place}|${plainText(entry.name)}`
-    // The letter keeps a spreadsheet from taking the id for a number.
+    // The leading letter stops a spreadsheet from treating the id as a number.
     const id = `s${createHash('sha256').update(text).digest('hex').slice(0, 12)}`
     return { ...entry, id: entry.address === '' ? '' : id }
   })
 }
 
-/** Italy's register has names such as `NAME | www.example.it`, whose bar is also its separator. */
+/**
+ * Drops web addresses from an overlong row. Italy's register has names such as `NAME | www.example.it`, although it
+ * also uses the bar as its separator.
+ */
 function withoutWebAddress(row: Row, header: Row): Row {
   if (row.cells.length <= header.cells.length) return row
   return { ...row, cells: row.cells.filter((cell) => !/^[a-z-]+(?:\.[a-z-]+){2,}$/.test(cell)) }
@@ -155,7 +158,7 @@ function entryOf(row: Row, columns: Columns<Role>): RegisterEntry {
   const [name, brand] = [cell('name'), cell('brand')]
   const isBrandNamed = plainText(name).includes(plainText(brand))
   return {
-    // A tax number can serve as the id, but its slash would end the name of the region.
+    // A tax number can serve as the id, but its slash would be mistaken for the separator after the region name.
     id: /^\d[\d.-]*\/[\d.-]+$/.test(cell('id')) ? cell('id').replaceAll(/\D/g, '') : cell('id'),
     name: fitted('name', isBrandNamed ? name : name === '' ? brand : `${name} (${brand})`),
     address: fitted('address', `${cell('address')} ${cell('house-number')}`),
@@ -166,8 +169,8 @@ function entryOf(row: Row, columns: Columns<Role>): RegisterEntry {
 }
 
 /**
- * Some registers are written without quoting, so that a lone quotation mark in a name would swallow the next stations. If a
- * file is no proper CSV, each of its lines is therefore read by itself.
+ * Some registers are written without quoting, so a stray quotation mark in a name would swallow the following stations.
+ * If a file is not valid CSV, each line is therefore parsed separately.
  */
 function registerRows(text: string): Row[] {
   refuseBinary(text)

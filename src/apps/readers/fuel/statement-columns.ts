@@ -6,7 +6,7 @@ import type { Reading } from './reading.js'
 
 /** The columns of a statement. */
 
-/** Reports of release 0.4.0 rest on exactly these. Further titles belong into `FORMS`. */
+/** Reports made by release 0.4.0 depend on exactly these titles. Add new titles to `FORMS` instead. */
 export const TITLES = {
   vehicle: 'vehicle id, placa, vehicle, veiculo, plate, license plate, kennzeichen, targa, device id, device',
   date: 'transaction date, data transacao, data, date, date time, data hora, datum, timestamp',
@@ -24,7 +24,7 @@ export const TITLES = {
   measured: 'derived volume, measured volume',
 } as const
 
-/** The further columns of a club's pool. */
+/** The additional columns in a club's pool. */
 const POOL_TITLES = { member: 'member', full: 'full' } as const
 
 export type Role = keyof typeof TITLES | keyof typeof POOL_TITLES
@@ -82,7 +82,7 @@ export function columnsOf(head: readonly Row[], named: readonly string[], readin
 function fleetColumns(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
   const plain = new Columns<Role>(head, TITLES, named)
   if (reading === 1) return plain
-  // A further column of the station would change its key, and the fleet's table of matches would no longer apply.
+  // Detecting another station column would change the stations' keys and invalidate the fleet's table of matches.
   const isWhole =
     isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
   return new Columns<Role>(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)

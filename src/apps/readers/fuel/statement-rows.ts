@@ -25,7 +25,10 @@ const NUMBER_ROLES = ['volume', 'amount', 'odometer', 'counter', 'level-before',
 const PLACE_ROLES = ['station', 'name', 'address', 'city', 'tax-id'] as const
 
 type Texts = Record<(typeof NUMBER_ROLES)[number], string[]>
-/** What a row says by itself. Its numbers and its date are read later, when their whole columns are known. */
+/**
+ * The fields that can be read from a single row. Numbers and dates are parsed later, once their whole columns are
+ * known.
+ */
 type PartialRefuel = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & {
   readonly unitLitres: number
   readonly pooled?: Pooled
@@ -33,7 +36,7 @@ type PartialRefuel = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & {
 type Pooled = Pick<Refuel, 'member' | 'followsGap'> & { readonly isRound?: boolean }
 
 export class RowReader {
-  /** How each vehicle was first spelled. */
+  /** Maps each normalized vehicle name to the first spelling seen. */
   readonly spellings = new Map<string, string>()
   readonly productOf: (name: string) => Product | undefined
   readonly vehicleOf = cachedByText((name) => {
@@ -82,14 +85,14 @@ export class RowReader {
     return read
   }
 
-  /** Returns what a row says by itself, or why it is no refuel. */
+  /** Returns the fields that can be read from this row alone, or the reason why the row is not a refuel. */
   #readRow(row: Row, columns: Columns<Role>, file: StatementFile): PartialRefuel | string {
     const noData = whyNoData(row, columns.header)
     if (noData !== undefined) return noData
     if (widthOf(row) > columns.header.cells.length) return 'more cells than the header'
     const vehicle = this.vehicleOf(columns.cell(row, 'vehicle'))
     if (vehicle === '') return 'no vehicle'
-    // Only its measurements are used, and its partner in a bill has the station and the product.
+    // Only the measurements in this row are used. The matching billed row supplies the station and the product.
     if (!file.isBill) return { line: row.line, vehicle, place: undefined, product: 'gas', unitLitres: Number.NaN }
     const name = columns.cell(row, 'product')
     const product = this.productOf(name)
@@ -134,7 +137,7 @@ function refuelsOf(
   let stepLitres = Number.POSITIVE_INFINITY
   const column = (role: keyof Texts, ambiguousAs: 'decimal' | 'thousands' = 'decimal') => {
     const numbers = numbersOf(texts[role], ambiguousAs)
-    // The texts of millions of rows take much memory, so each column is released as soon as it is read.
+    // The strings of millions of rows use a lot of memory, so each column is released as soon as it is parsed.
     texts[role] = []
     return (i: number): number => numbers[i] ?? Number.NaN
   }

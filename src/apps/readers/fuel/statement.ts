@@ -14,7 +14,7 @@ import { type FileRefuels, fileName, type Refuel, type StatementFile } from './r
 import { appliesTo, columnsOf, isBill, MEASURE_ROLES, needBill, type Role } from './statement-columns.js'
 import { RowReader } from './statement-rows.js'
 
-/** The files of one survey. This tells statements, refuelling events and logs of levels apart, and joins them. */
+/** Reads the files of one survey: classifies each as a statement, refuelling events or a level log, and joins them. */
 
 /**
  * One statement file.
@@ -23,20 +23,20 @@ import { RowReader } from './statement-rows.js'
 const STATEMENT_BYTES_MAX = 2 * 1024 * 1024 * 1024
 
 export type StatementOptions = {
-  /** Such as `vehicle=Unit No`. */
+  /** Column mappings such as `vehicle=Unit No`. */
   readonly column?: readonly string[] | undefined
-  /** Such as `V-Power=gasoline`. */
+  /** Product mappings such as `V-Power=gasoline`. */
   readonly product?: readonly string[] | undefined
   readonly dates?: string | undefined
-  /** Sheets of each workbook, or files of each ZIP archive. */
+  /** The sheets to read from each workbook, or the files to read from each ZIP archive. */
   readonly part?: readonly string[] | undefined
-  /** Files or parts that are no bills, although they may have volumes and locations. */
+  /** Files or parts to treat as telematics exports instead of bills, even if they have volumes and locations. */
   readonly telematics?: readonly string[] | undefined
   /** Joins the files even if they disagree on most refuels. */
   readonly forceJoin?: boolean | undefined
 }
 
-/** How the files of a report were read when it was made. */
+/** The settings with which a report's files were originally read, for reproducing the report. */
 export interface RepeatOptions {
   readonly reading?: Reading
   /** The names that the logs had, in the order of the paths. */
@@ -48,7 +48,7 @@ export interface Statement {
   readonly refuels: readonly Refuel[]
 }
 
-/** Adds the files that only `--telematics` names. */
+/** Returns `paths`, plus any files that are given only with `--telematics`. */
 export function allPaths(paths: readonly string[], { telematics = [], part = [] }: StatementOptions): string[] {
   const given = new Set(paths.map((it) => resolve(it)))
   return [...paths, ...telematics.filter((it) => !part.includes(it) && !given.has(resolve(it)))]
@@ -88,7 +88,7 @@ class StatementReader {
   readonly #unusedColumns: Set<string>
   readonly #rows: RowReader
 
-  /** @param isJoined a file may then lack what another one has */
+  /** @param isJoined whether several files are joined, in which case one may lack columns that another provides */
   constructor(options: StatementOptions & RepeatOptions, isJoined: boolean) {
     this.#options = options
     this.#reading = options.reading ?? READING

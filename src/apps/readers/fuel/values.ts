@@ -3,9 +3,11 @@ import type { MonthNames } from '../table/month-names.js'
 import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 
-/** Columns of numbers and times. What a cell means can depend on the whole column, so they are read at the end. */
+/**
+ * Parses columns of numbers and times. A cell's meaning can depend on the whole column, so each is parsed as a whole.
+ */
 
-/** Returns a function that computes the value for each text once. */
+/** Memoizes a function of one string. */
 export function cachedByText<T>(compute: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>()
   return (text) => {
@@ -28,7 +30,7 @@ const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc
  */
 export function numbersOf(cells: readonly string[], ambiguousAs: 'decimal' | 'thousands'): Float64Array {
   const bare = (cell: string): string => cell.replace(AROUND_NUMBER, '')
-  // Whole numbers say nothing about the decimal mark. Skipping them saves time, because most odometers are whole.
+  // Integers reveal nothing about the decimal mark. Skipping them saves time, since most odometer values are integers.
   const isWhole = (cell: string): boolean => /^\d{1,15}$/.test(cell)
   const others = [...new Set(cells.filter((cell) => !isWhole(cell)))]
   const mark = decimalMarkOf(others.map(bare))
@@ -63,10 +65,10 @@ export class DateColumn {
   }
 
   /**
-   * Returns the times, with NaN for cells without a date.
-   * @param order the one that the user has named
-   * @param usual the order of the layout, in case the dates allow both
-   * @param months adds the month names of all languages. Statements do without, because their reports must be repeatable.
+   * Returns the times in ms, with NaN for cells without a date.
+   * @param order the date order that the user specified
+   * @param usual the usual date order for this layout, used if the dates fit both orders
+   * @param months enables month names in all languages. Statements omit it, because their reports must be reproducible.
    * @throws EtalonError `cli/bad-table`
    */
   read(order: DateOrder | undefined, usual: DateOrder | undefined, months?: MonthNames): Float64Array {

@@ -6,7 +6,7 @@ import { isTime } from './time-columns.js'
 import { unitIn } from './units.js'
 import { directionsIn, LABELS, says } from './words.js'
 
-/** What a file says about its values apart from their title: above the header, and in the other columns. */
+/** Collects metadata about a file's values from outside their column title: above the header, and in other columns. */
 
 export interface Annotation {
   readonly line: number
@@ -20,8 +20,8 @@ export const cited = ({ line, text }: Annotation): string => `line ${line} says 
 const isLabel = (cell: string): boolean => !/[:=]./.test(cell) && Object.values(LABELS).some((it) => says(it, cell))
 
 /**
- * Returns whether a short row has the labels for the row below it. Usually it has a label and its value instead. The signs
- * of a row of labels are that its last cell is a label too, or that a date or an address is below its first cell.
+ * Returns whether a short row holds the labels for the row below it. Usually such a row holds a label and its value
+ * instead. A row of labels is recognized by a label in its last cell, or by a date or an address below its first cell.
  */
 function isShortLabelRow(row: Row, { cells: [below = ''] }: Row): boolean {
   const [first = '', last = ''] = [row.cells[0], row.cells[widthOf(row) - 1]]
@@ -68,8 +68,8 @@ export function sampleOf(rows: readonly Row[], index: number): string[] {
 }
 
 /**
- * Returns the columns that describe the values of a column. If several columns have units or statuses, the nearest one
- * to the right belongs to the values, or else the last one. A status may continue in the column after it.
+ * Returns the columns that describe the values in column `value`. If there are several unit or status columns, it uses
+ * the nearest one to the right of the values, or else the last one. A status may continue in the next column.
  */
 export function describingColumns({ header, rows }: Layout, value: number): number[] {
   const foreign = [LABELS.unit, LABELS.status].flatMap((role) => {
@@ -84,7 +84,7 @@ export function describingColumns({ header, rows }: Layout, value: number): numb
   })
 }
 
-/** Returns each text of some columns once, with the line on which it first occurs. */
+/** Returns each distinct text in the given columns, with the line on which it first occurs. */
 export function rowAnnotations(
   header: readonly string[],
   rows: readonly Row[],

@@ -18,14 +18,14 @@ import {
   says,
 } from './words.js'
 
-/** Selects the columns and the rows that have the wanted energy, in a table that may have several. */
+/** Selects the columns and rows that hold the requested energy, since a table may contain several kinds. */
 
 export interface Channel {
   /** The columns with the values. Several are added up. */
   readonly columns: readonly number[]
   /** The columns that describe the values, such as their unit or status. */
   readonly describing: readonly number[]
-  /** The table without the rows of other energies. */
+  /** The table without the rows for other kinds of energy. */
   readonly table: Layout
   /** The direction that was selected. It is set only if the table has both, in separate rows or columns. */
   readonly selected: Direction | undefined
@@ -51,7 +51,7 @@ export function channelOf(all: Layout, times: readonly number[], options: Parsed
         .map((it) => it.text)
         .filter(fits),
     )
-    // A column that says the same in every row tells no rows apart.
+    // A column that matches in every row cannot distinguish between rows.
     const varying = kinds.filter((i) => !table.rows.every(({ cells }) => texts.has(cells[i] ?? '')))
     return ({ cells }) => varying.some((i) => texts.has(cells[i] ?? ''))
   }

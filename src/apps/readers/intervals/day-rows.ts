@@ -32,7 +32,7 @@ export function isDayHeader({ cells }: Row): boolean {
   )
 }
 
-/** Returns the table with a row for each filled cell. Cells are empty in the hour that clocks skip. */
+/** Reshapes the table to one row per non-empty interval cell. Cells are empty in the hour that a clock change skips. */
 export function withRowPerInterval(table: Table): Table {
   const slots = slotsOf(table.header)
   const words = [...new Set(slots.map((it) => it.words))].join(' ')

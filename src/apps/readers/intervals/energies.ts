@@ -35,8 +35,8 @@ export interface Value {
 const CORRECT_ROW = 'Correct the row, or choose a part with --from and --until.'
 
 /**
- * Reads the value of each row. Several columns, such as those of tariffs, are added up, and at least one must be filled.
- * @param isExport whether they are feed-in, which may be negative throughout
+ * Reads the value of each row. Multiple columns, such as one per tariff, are summed, and at least one must be filled.
+ * @param isExport whether the values are feed-in, which a file may write as negative numbers throughout
  * @throws EtalonError `cli/bad-table`
  */
 export function valuesOf(

@@ -154,7 +154,7 @@ function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, 
     throw badTable(`the register continues with another meter, ${quoted(next.text)}`, READ_PARTS, next.line)
 }
 
-/** Refuses to add up what may be the readings of a register. */
+/** Throws if the values may be cumulative register readings, which must not be summed. */
 function refuseRegister(
   values: readonly Value[],
   unit: Unit,
@@ -162,7 +162,7 @@ function refuseRegister(
   { rows, remarks }: ValueDescription,
 ): void {
   const fall = firstFall(values)
-  // Exports of intervals may name a register too, so the name counts only if the values never fall.
+  // Interval exports may mention a register too, so a mention counts only if the values never fall.
   const named =
     fall === undefined
       ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', '')))
@@ -180,7 +180,7 @@ function refuseRegister(
   throw badTable(why, remedy, values[0]?.line)
 }
 
-/** Handles values whose direction nobody states. It refuses those that look like solar feed-in, and adds a note otherwise. */
+/** Handles values with no stated direction. Throws if they look like solar feed-in, and adds a note otherwise. */
 function checkUnknownDirection(
   values: readonly Value[],
   rows: readonly TimedRow[],

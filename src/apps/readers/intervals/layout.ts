@@ -62,7 +62,8 @@ export function layoutOf(text: string, notes: string[]): Layout {
     headerRow === undefined ? 0 : widthOf(headerRow),
   )
   if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
-  // Short rows count with the full width, and a row of a day becomes one row per interval. So this may exceed the file's cells.
+  // Short rows count at full width, and a per-day row expands to one row per interval, so this can exceed the number of
+  // cells in the file.
   const slots = days === undefined ? 1 : slotsOf(days.cells).length
   if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
     throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
@@ -86,7 +87,9 @@ const COLUMNS_MAX = 2_000
  */
 const CELLS_MAX = 32_000_000
 
-/** Returns whether a line is text and no data. One that begins with a digit never is, because it may be a truncated row. */
+/**
+ * Returns whether a row is a remark instead of data. One that starts with a digit never is: it may be truncated data.
+ */
 function isRemark({ cells }: Row): boolean {
   const [first = ''] = cells
   if (/^\d/.test(first)) return false
@@ -97,7 +100,7 @@ function isRemark({ cells }: Row): boolean {
   )
 }
 
-/** Returns the row with the titles, and the rows next to it that continue them, such as one of units. */
+/** Returns the header row, and any adjacent rows that extend it, such as a row of units. */
 function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; readonly parts: readonly Row[] } {
   // The shape of a row has one character for each cell: `t` for a time, `n` for a number, and a space for anything else.
   const shapes = head.map(({ cells }) => cells.map((it) => (isAnyTime(it) ? 't' : isNumber(it) ? 'n' : ' ')).join(''))
@@ -144,14 +147,14 @@ function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; 
   return { headerRow, parts }
 }
 
-/** Returns whether a row above the header has the titles of groups of columns, as merged cells have. */
+/** Returns whether a row above the header holds titles for groups of columns, as merged cells do. */
 function namesGroups(row: Row, headerRow: Row): boolean {
   const [label = ''] = row.cells
   if (widthOf(row) > widthOf(headerRow) || (label !== '' && !says(TIME, label))) return false
   return new Set(row.cells.flatMap(directionsIn)).size > 1 || (label !== '' && label === headerRow.cells[0])
 }
 
-/** Returns the most common item. Of equally common ones, it returns the one that occurs last. */
+/** Returns the most common item. In a tie, the item that occurs last wins. */
 function mostCommon<T>(items: readonly T[]): T | undefined {
   const counts = new Map<T | undefined, number>()
   let best: T | undefined

@@ -9,9 +9,9 @@ import type { Edge } from './timeline.js'
 import { isPower, UNITS, type Unit, unitIn, unitNamed } from './units.js'
 import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LABELS, START, says } from './words.js'
 
-/** Decides the unit, the direction and the clock of the values. If a file contradicts itself, the error quotes both places. */
+/** Determines the unit, direction and time conventions of the values. Contradictions in the file cause an error. */
 
-/** Everything that a file says about its values. */
+/** All of a file's metadata about its values. */
 export interface ValueDescription {
   /** The titles of the columns with the values. */
   readonly titles: readonly Annotation[]
@@ -22,7 +22,7 @@ export interface ValueDescription {
 const labelled = (all: readonly Annotation[], ...roles: readonly RegExp[]): Annotation[] =>
   all.filter(({ label }) => roles.some((role) => says(role, label)))
 
-/** Returns the unit that a text gives to the values. In `Limit: 30 kW`, it belongs to another number. */
+/** Returns the unit that an annotation states for the values. The unit in `Limit: 30 kW` belongs to another number. */
 function unitStated({ label, text }: Annotation): string | undefined {
   if (says(LABELS.unit, label)) return unitIn(text) ?? (/\d/.test(text) ? undefined : text)
   if (
@@ -79,7 +79,10 @@ export function unitOf({ titles, rows, remarks }: ValueDescription, given: Unit 
   )
 }
 
-/** Refuses values that are no active energy, or that may still need a factor. @throws EtalonError `cli/bad-table` */
+/**
+ * Rejects values that are not active energy, or that may still need to be multiplied by a factor.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function refuseOtherQuantity({ titles, rows, remarks }: ValueDescription, { factor }: ParsedOptions): void {
   const isActiveToo = (text: string): boolean => /\bac?tiv|wirk/i.test(text)
   const above = titles.some(({ text }) => unitIn(text) !== undefined) ? labelled(remarks, LABELS.kind) : remarks
@@ -116,7 +119,8 @@ export function directionOf(
     (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
   const stated = [...titles, ...rows.filter(({ label }) => !says(LABELS.status, label)), ...remarks].flatMap((it) => {
     const isLoose = it.label === '' && !explicit.has(it) && !isOfEnergy(it.text)
-    // A figure such as "Annual consumption: 3500 kWh" may also appear above a table of feed-in, so it proves no consumption.
+    // A figure such as "Annual consumption: 3500 kWh" may also appear above a feed-in table, so it does not prove that
+    // the values are consumption.
     const isFigure =
       it.label === '' &&
       !explicit.has(it) &&
@@ -163,7 +167,10 @@ export const ASK_DIRECTION =
 const ZONE = /\b(?:(?:UTC|GMT)(?: ?[+-][\d:]+)?(?=[.)\]]*$)|[A-Z][a-z]+\/[A-Z][\w/-]+)/
 const WORDS_ABOUT_TIMES = /\btimes\b|time ?stamp|zeiten|zeitstempel|zeitangabe|horodat|tijden/
 
-/** Returns what the file says about its times, as in `All times in UTC` or `Timestamp: end of interval`. */
+/**
+ * Returns the time zone and interval edge that the file states, as in `All times in UTC` or `Timestamp: end of
+ * interval`.
+ */
 export function statedClock(
   all: readonly Annotation[],
   notes: string[],
@@ -175,7 +182,7 @@ export function statedClock(
     const zone = zoneNamed(ZONE.exec(it.text)?.[0] ?? '')
     return zone === undefined ? [] : [{ it, zone }]
   })
-  // Several offsets, such as those of summer and winter, do not identify a zone. So only a single one is used.
+  // Several offsets, such as summer and winter time, do not identify a zone. A zone is used only if it is the only one.
   const [only] = zones.length === 1 ? zones : []
   if (only !== undefined) notes.push(`the time zone is that of the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')

@@ -20,8 +20,8 @@ export function numberedColumn({ header, rows }: Table): number {
 }
 
 /**
- * Returns the time of each row, and the edge that it marks if the numbers show it.
- * @param days midnight of each row
+ * Returns the time of each row, and whether it marks the start or the end of the interval, if that can be determined.
+ * @param days midnight on each row's date
  * @throws EtalonError `cli/bad-table`
  */
 export function numberedTimes(

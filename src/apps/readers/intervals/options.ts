@@ -54,7 +54,7 @@ export interface ParsedOptions extends Pick<IntervalOptions, 'column' | 'timeCol
   readonly edge: Edge | undefined
   readonly values: 'intervals' | 'register' | undefined
   readonly minutes: number | undefined
-  /** Local times, ms. */
+  /** `from` and `until` are local times, in ms. */
   readonly from: number | undefined
   readonly until: number | undefined
 }

@@ -6,7 +6,10 @@ import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type Ti
 
 /** The rows between `--from` and `--until`, as consecutive intervals that one result can cover. */
 
-/** @param edge `reading` for a register, which has one row more than it has intervals */
+/**
+ * Returns the rows between `--from` and `--until`.
+ * @param edge `reading` for a register, which has one more row than it has intervals
+ */
 export function rowsInPeriod(
   all: readonly TimedRow[],
   edge: Edge | 'reading',
@@ -56,7 +59,9 @@ export function refusePartialInterval(startMs: number, steps: number, minutes: n
   throw badTable(why, 'Choose whole intervals with --from and --until.')
 }
 
-/** Refuses a table that has the same times for several meters or kinds, and names the column that tells them apart. */
+/**
+ * Rejects a table that repeats its times for several meters or kinds, and reports the column that distinguishes them.
+ */
 export function refuseMixedRows(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))
   const repeated = rows.filter((row) => firsts.get(row.time.text) !== row)

@@ -19,7 +19,7 @@ const stepsOf = (numbers: readonly number[]): number[] => numbers.slice(1).map((
 export const firstFall = (values: readonly Value[]): Value | undefined =>
   values.slice(1)[stepsOf(inKiloUnits(values, 'kWh')).findIndex((it) => it < 0)]
 
-/** Returns whether values behave as a register does, which may stay constant, dip, be exchanged, or restart each day. */
+/** Returns whether the values look like a register, allowing for plateaus, dips, meter exchanges and daily resets. */
 export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes: number): boolean {
   // Loggers write 0 when they miss a reading.
   const levels = inKiloUnits(values, unit).filter((it) => it > 0)
@@ -64,12 +64,12 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
  * an error code.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
-/** Values with which loggers mark a missing reading: nines, and the highest integers of 16 and 32 bits. */
+/** Error codes that loggers write for a missing reading: all nines, or the largest 16-bit and 32-bit integers. */
 const CODE = /^(?:9{4,}|32767|65535|2147483647|4294967295)0*$/
 
 /**
- * Looks for single energies far above all others: an exchanged meter, a lost decimal mark, or a code such as 99999.
- * @param kind of the values, if a title or an option states it
+ * Looks for outliers far above all other values, caused by a meter exchange, a lost decimal mark or a code like 99999.
+ * @param kind the kind of values, if a title or an option states it
  * @throws EtalonError `cli/bad-table`
  */
 export function checkJumps(

@@ -14,7 +14,7 @@ import { refusePartialInterval, refuseTooMany } from './period.js'
 import { intervalMinutesOf, isoTime, MINUTE_MS, STEP_MINUTES } from './timeline.js'
 import { directionsIn } from './words.js'
 
-/** The signed readings of a series as intervals. */
+/** Converts the signed readings of a series to interval data. */
 
 const TABLE_OPTIONS = ['dates', 'decimal', 'timeColumn', 'where', 'unit', 'times', 'values', 'minutes'] as const
 const VERIFY = '`etalon verify` shows its findings and its energy.'

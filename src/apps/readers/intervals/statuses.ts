@@ -21,7 +21,10 @@ const MARKS = {
   unknown: 'of an unknown status',
 } as const
 
-/** Returns the reader of a column of statuses, of flags such as "Estimated", or of any other text. */
+/**
+ * Returns a function that reads the status from a cell. The column may hold statuses, flags such as "Estimated", or
+ * free text.
+ */
 function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => Status | undefined {
   const flagged = statusIn(title)
   const isFlag = flagged === 'missing' || flagged === 'substitute'

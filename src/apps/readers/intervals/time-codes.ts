@@ -3,7 +3,7 @@ import { isoTime } from './timeline.js'
 
 /** Times that are written as numbers. */
 
-/** Only dates of this century count, because any column is tested, and the number of a meter must not pass for a date. */
+/** Matches only dates in this century, because every column is tested and a meter number must not pass for a date. */
 const COMPACT = /^(20\d\d)(0[1-9]|1[0-2])([0-3]\d)(?:[T ]?([0-2]\d):?([0-5]\d):?([0-5]\d)?(Z)?)?$/
 /** Seconds or milliseconds since 1970, from 2001 to 2065. */
 const UNIX = /^([12]\d{9})(?:(\d{3})|\.0+)?$/

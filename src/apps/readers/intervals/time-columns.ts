@@ -10,19 +10,21 @@ import type { Edge, TimedRow, WrittenTime } from './timeline.js'
 import { unitIn } from './units.js'
 import { END, START, says, TIME } from './words.js'
 
-/** The times of interval data as they are written: in one column, as a date and a time of day, or as a pair. */
+/**
+ * Reads the timestamps in interval data: from one column, from date and time columns, or from start and end columns.
+ */
 
 export interface RowTimes {
   readonly rows: readonly TimedRow[]
   /** Indexes of the columns that were read. */
   readonly columns: readonly number[]
-  /** Edge that `time` marks, if the table says so. */
+  /** Whether each row's `time` marks the start or the end of its interval, if the table shows this. */
   readonly edge: Edge | undefined
-  /** Whether the times are Unix times. Those have no local time of their own, so they get that of the zone. */
+  /** Whether the times are Unix times. These have no local time of their own, so the given time zone is applied. */
   readonly isUnix: boolean
 }
 
-/** Rows by which the kind of a column is judged. */
+/** Number of rows that are sampled to classify a column. */
 const SAMPLE_ROWS = 8
 
 const RANGE = /^(.*\d:\d\d(?: ?[ap]m)?)( ?[-–] ?| (?:bis|to|às|a) )(.*\d:\d\d.*)$/i
@@ -31,13 +33,13 @@ interface Column {
   readonly index: number
   readonly kind: 'moment' | 'date' | 'clock'
   readonly edge: Edge | undefined
-  /** Whether its cells name both edges, as `00:00 - 00:15` does. */
+  /** Whether its cells give both the start and the end, as in `00:00 - 00:15`. */
   readonly isRange: boolean
-  /** Whether its cells differ. A constant time is rather that of the export. */
+  /** Whether its cells differ from each other. A constant time is more likely the time of the export. */
   readonly varies: boolean
   /** Whether its times are written as numbers. */
   readonly isCoded: boolean
-  /** Offset from UTC that its title states, ms. */
+  /** The UTC offset stated in its title, in ms. */
   readonly offset: number | undefined
 }
 
@@ -72,7 +74,7 @@ function columnsOf(table: Table): Column[] {
   const sample = rows.slice(0, SAMPLE_ROWS)
   const found = header.flatMap((title, index) => {
     const written = sample.map((row) => row.cells[index] ?? '')
-    // The number of a meter or a reading may look like a time.
+    // A meter number or a reading can look like a numeric timestamp.
     const isCoded =
       written.some(isCodedTime) &&
       (says(TIME, title) || (index === 0 && new Set(written).size > 2)) &&
@@ -110,7 +112,7 @@ function columnsOf(table: Table): Column[] {
   return found.map((it) => (hasClock && it.kind === 'moment' && it.isMidnight ? { ...it, kind: 'date' } : it))
 }
 
-/** Returns the column with the time, and the one with the end if the first has the start. */
+/** Returns the time column and, if that marks the start of each interval, the end column if there is one. */
 function choose(table: Table, all: readonly Column[], named: string | undefined): [Column, Column | undefined] {
   const timed = all.filter(({ kind }) => kind !== 'date')
   if (named !== undefined) {
@@ -151,7 +153,7 @@ function noTimes(table: Table): Error {
 
 const OTHER_COLUMN = 'Choose the column with --time-column.'
 
-/** Returns the items that pass a test, or all if none does. */
+/** Returns the items that pass a test, or all items if none passes. */
 export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): readonly T[] {
   return items.some(isBetter) ? items.filter(isBetter) : items
 }
@@ -256,7 +258,7 @@ function readWrittenTime(text: string, order: DateOrder, titled: number | undefi
   return { text, local: moment.ms + (stated ?? 0), offset: stated ?? titled }
 }
 
-/** Reads an end that has no date. It lies on the day that brings it closest to the start. */
+/** Parses an end time without a date, placing it on the day that brings it closest to the start. */
 function clockAfter(start: WrittenTime, text: string): WrittenTime | undefined {
   if (kindOf(text) !== 'clock') return undefined
   const { local, offset } = readWrittenTime(`1970-01-01 ${text}`, 'dmy', start.offset, 0)

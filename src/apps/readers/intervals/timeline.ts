@@ -2,11 +2,11 @@ import { DAY_MS } from '../../../base/units.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { instantsOf, type Zone } from '../table/zones.js'
 
-/** From times as they are written to consecutive intervals in UTC. */
+/** Converts the timestamps in a table to consecutive intervals in UTC. */
 
 export type Edge = 'start' | 'end'
 
-/** A time as the table writes it. Without an offset, only a time zone tells its instant. */
+/** A timestamp as written in the table. Without an offset, a time zone is needed to resolve it to an instant. */
 export interface WrittenTime {
   readonly text: string
   /** Local time, ms. */
@@ -17,14 +17,14 @@ export interface WrittenTime {
 
 export interface TimedRow extends Row {
   readonly time: WrittenTime
-  /** End of the interval, if the table has both edges. */
+  /** End of the interval, if the table gives both the start and the end. */
   readonly end: WrittenTime | undefined
 }
 
 export const MINUTE_MS = 60_000
 export const STEP_MINUTES: readonly number[] = [1, 5, 10, 15, 30, 60]
 
-/** Returns the shortest interval of the contract that consists of whole steps. */
+/** Returns the shortest interval length that the contract accepts and that is a multiple of `step`, in minutes. */
 export const intervalMinutesOf = (step: number): 15 | 30 | 60 => (15 % step === 0 ? 15 : 30 % step === 0 ? 30 : 60)
 
 export const isoTime = (ms: number): string => new Date(ms).toISOString().replace('.000', '')
@@ -32,7 +32,7 @@ export const isoTime = (ms: number): string => new Date(ms).toISOString().replac
 /** Takes a time without an offset as UTC, which is enough to find the order of the rows and their usual step. */
 const approximateUtcMs = ({ local, offset }: WrittenTime): number => local - (offset ?? 0)
 
-/** Returns whether a row covers whole days, as the sums between the intervals of some exports do. */
+/** Returns whether a row covers whole days, like the subtotal rows that some exports put between the intervals. */
 export const coversWholeDays = ({ time, end }: TimedRow): boolean =>
   end !== undefined && end.local > time.local && time.local % DAY_MS === 0 && end.local % DAY_MS === 0
 
@@ -74,7 +74,7 @@ export function inOrder(rows: readonly TimedRow[], zone: Zone | undefined, notes
   return ordered
 }
 
-/** Returns the most common length of an interval, or the most common step between rows. */
+/** Returns the most common interval length in minutes, using the step to the next row if a row has no end time. */
 export function stepOf(rows: readonly TimedRow[]): number {
   const counts = new Map<number, number>()
   for (const [i, { time, end }] of rows.entries()) {
@@ -92,9 +92,11 @@ export function stepOf(rows: readonly TimedRow[]): number {
 }
 
 /**
- * Returns which edge of its interval a time marks, if the rows show it. Exports usually cover whole days, so starts begin
- * at midnight, and ends finish at midnight. Times with an offset may mean midnight as written or in the zone. Unix
- * times may mean midnight in the zone or in UTC, and if these two give different edges, the edge stays unknown.
+ * Infers whether the times mark the start or the end of their intervals, or returns `undefined` if that is unclear.
+ *
+ * Exports usually cover whole days, so start times begin at midnight and end times finish at midnight. For times with
+ * an offset, that may be midnight as written or midnight in `zone`. For Unix times, it may be midnight in `zone` or in
+ * UTC, and the result is `undefined` if the two disagree.
  */
 export function edgeOf(
   rows: readonly TimedRow[],

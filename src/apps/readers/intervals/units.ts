@@ -35,17 +35,17 @@ const withSymbols = (text: string): string =>
     .replace(/(?<=w)h ?\/ ?h\b|(?<=wh) ?\/ ?(?:\d+ ?min|hh\b|interval+)/gi, '')
     .trim()
 
-/** Returns the unit with a name in any letter case. A small `m` is the exception, because it means milli and not mega. */
+/** Looks up a unit by name, ignoring case. A leading lowercase `m` is rejected, because it means milli and not mega. */
 export function unitNamed(text: string): Unit | undefined {
   const symbol = withSymbols(text)
   return symbol.startsWith('m') ? undefined : UNITS.find((it) => it.toLowerCase() === symbol.toLowerCase())
 }
 
-/** Returns the unit in a text, which may be one that `unitNamed` does not know. */
+/** Returns the unit found in a text. `unitNamed` may not support it. */
 export function unitIn(text: string): string | undefined {
   const words = withSymbols(text.replace(PRICE, '').replace(/(?<=[a-z]{3})(?<!k)(?=[kKM]?W)/, ' '))
   const found = words.match(new RegExp(ANY_UNIT, 'giu')) ?? []
-  // Beside another unit, a single W more likely names a flat or the west.
+  // Next to another unit, a lone W more likely refers to an apartment or to "west".
   const units = new Set(found.filter((it) => found.length === 1 || it.length > 1))
   // Neither `kWh x 1000` nor `kW or kWh` is a known unit.
   return units.size > 1 || (units.size === 1 && FACTOR.test(words)) ? text : ([...units][0] ?? found[0])

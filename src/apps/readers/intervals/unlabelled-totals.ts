@@ -3,7 +3,9 @@ import type { Row } from '../table/records.js'
 import { isAnyTime } from './time-columns.js'
 import { splitUnit } from './units.js'
 
-/** Share by which a total may differ from the sum of its rows, because an export may round the rows after adding them. */
+/**
+ * Relative tolerance between a total and the sum of its rows, because an export may round the rows after summing them.
+ */
 const ROUNDING_SHARE = 0.005
 
 /**

@@ -1,11 +1,14 @@
 import { plainTitle } from '../table/table.js'
 
-/** What the words of an export say, in the languages of Western, Northern and Central Europe and the Americas. */
+/** Keywords used in exports, in the languages of Western, Northern and Central Europe and the Americas. */
 
 /** `import` is energy that was consumed. `export` is energy that was fed in or generated. */
 export type Direction = 'import' | 'export'
 
-/** Returns a pattern for the result of `plainTitle`. In a list, `_` stands for a space, and `<` and `>` for the edges of a word. */
+/**
+ * Compiles a whitespace-separated list of alternatives into a pattern that matches the output of `plainTitle`. In the
+ * list, `_` stands for a space, and `<` and `>` stand for word boundaries.
+ */
 const anyOf = (list: string): RegExp =>
   new RegExp(
     list
@@ -40,7 +43,7 @@ const EXPORT =
 const TO_GRID = anyOf('<to_(?:the_)?(?:grid|net|utility) <(?:ins|ans|in_das)_netz <til_net <grid_out>')
 const FROM_GRID = anyOf('<from_(?:the_)?(?:grid|net|utility) <(?:vom|aus_dem)_netz <fra_net')
 
-/** Returns the groups C and D of an OBIS code of electricity: the quantity, and how it is processed. */
+/** Returns groups C and D of an electricity OBIS code: the measured quantity, and how it is processed. */
 function obisIn(text: string): readonly number[] {
   return /(?<![\d.])(\d\d?)[._]([4-9]|29)[._]\d(?![\d])/.exec(text)?.slice(1).map(Number) ?? []
 }
@@ -52,7 +55,7 @@ export function directionsIn(text: string): Direction[] {
   const sign = /(?<![\w-])(?:[AP]([+-])|([+-])[AP])(?![\w-])/.exec(text)?.slice(1).join('')
   const isToGrid = TO_GRID.test(plain) || sign === '-'
   const isFromGrid = FROM_GRID.test(plain) || sign === '+'
-  // A code, or the side of the grid, is more exact than a word such as "delivered".
+  // An OBIS code, a sign, or a phrase such as "to grid" is more reliable than a word such as "delivered".
   const [isImport, isExport] =
     isToGrid || isFromGrid || quantity === 1 || quantity === 2
       ? [isFromGrid || quantity === 1, isToGrid || quantity === 2]
@@ -64,7 +67,7 @@ export const POWER = anyOf('leistung> <power> potencia potenza puissance vermoge
 export const ENERGY = anyOf(`energ electri arbeit lastgang
   <(?:value|wert|messwert|valor|valore|valeur|waarde|varde|wartosc|maara|menge|mængde|quantity|volume?|reading)>`)
 
-/** Returns whether a text names a power, in words or by its OBIS code, and no energy. */
+/** Returns whether a text refers to power instead of energy, in words or by its OBIS code. */
 export const isPowerText = (text: string): boolean =>
   (says(POWER, text) && !/energ|arbeit|usage|consum/i.test(text)) || (obisIn(text)[1] ?? 8) < 8
 
@@ -75,7 +78,7 @@ const NOT_ACTIVE = anyOf(
 export const isNotActive = (text: string): boolean =>
   says(NOT_ACTIVE, text) || ((obisIn(text)[0] ?? 0) > 2 && (obisIn(text)[0] ?? 0) < 15)
 
-/** Titles of numbers that are no metered energy, even beside its unit. */
+/** Matches titles of columns that do not hold metered energy, even if they mention an energy unit. */
 export const NOT_METERED =
   anyOf(`cost price kosten preis preco precio prix prijs custo [$€£] forecast prognos vorjahr <co2>
   eigenverbrauch self_?consum auto_?cons <(?:eur|usd|brl|max\\w*|peak|demand|status)>`)
@@ -85,7 +88,7 @@ const REGISTER =
   <index> <counter> lifetime stan_licznika matarstallning malerstand lukema`)
 export const isRegisterText = (text: string): boolean => says(REGISTER, text) || obisIn(text)[1] === 8
 
-/** Titles of columns, and labels above the header, by what their values tell. */
+/** Patterns for column titles and for labels above the header, keyed by the kind of information they introduce. */
 export const LABELS = {
   unit: anyOf(
     '^(?!business|org)(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^(?:uom|me|dim|dimension)$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost',
@@ -104,7 +107,7 @@ export const LABELS = {
   ),
 } as const
 
-/** What a status says of a value. */
+/** The quality of a value, according to its status flag. */
 export type Status = 'measured' | 'substitute' | 'missing' | 'unknown'
 
 /** The worst status comes first, because "not valid" contains "valid". */
@@ -129,7 +132,7 @@ const STATUS_WORDS = [
 
 const SUBSTITUTE_CODE = /^(?:[es]\d{0,2}|l[23]|est|67)$/i
 
-/** @param isCode whether the text is in a column of statuses, where a single letter can be a status */
+/** @param isCode whether the text comes from a status column, where a short code such as `E` can be a status */
 export function statusIn(text: string, isCode = false): Status {
   if (isCode && SUBSTITUTE_CODE.test(text)) return 'substitute'
   return STATUS_WORDS.find(([, words]) => says(words, text))?.[0] ?? 'unknown'

@@ -9,18 +9,18 @@ import type { Problem } from '../../../metrology/formats/frozen/problem.js'
 import { type DecimalMark, possibleDecimals } from '../table/numbers.js'
 import { lostValue } from './damage.js'
 
-/** The billed energy in a cell of a list. */
+/** Parses the billed energy in a list cell. */
 
 const UNIT = /\s*\b(?<![a-z])([km]?wh)[\])]?$|(?<=\d)([km]?wh)$/i
 const UNITS: Readonly<Record<string, string>> = { wh: 'Wh', kwh: 'kWh', mwh: 'MWh' }
 const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 
 export interface Amount {
-  /** With its unit, as `parseBilled` reads it. */
+  /** The amount with its unit, in the format that `parseBilled` accepts. */
   readonly billed: string
   /** Absent if the number is too long. */
   readonly kWh: Decimal | undefined
-  /** Set if the mark in it may also separate thousands. */
+  /** The decimal mark in the number, if it could also be a thousands separator. */
   readonly doubtfulMark?: DecimalMark
 }
 
@@ -55,7 +55,10 @@ export function amountBetween(start: Amount, stop: Amount): Amount | Problem {
   return kWh.unscaled < 0n ? { problem: 'the stop value is below the start value' } : exactly(kWh)
 }
 
-/** Returns an amount without noise. If it has fewer decimal places than its list, `padded` has it with those, in kWh. */
+/**
+ * Returns an amount without floating-point noise. If it has fewer than `places` decimal places, `padded` is the amount
+ * in kWh, padded with zeros to that many places.
+ */
 export function atPlaces(amount: Amount, places: number): { readonly billed: string; readonly padded?: string } {
   if (amount.kWh === undefined || amount.doubtfulMark !== undefined) return { billed: amount.billed }
   const kWh = cleanAmount(amount.kWh)
@@ -65,6 +68,9 @@ export function atPlaces(amount: Amount, places: number): { readonly billed: str
 
 export const paddedNote = (padded: string): string => `At the precision of its list, the amount is ${padded} kWh.`
 
-/** Returns the places in such a note. The mismatches of a run can then be checked again without the rest of their list. */
+/**
+ * Extracts the number of decimal places from a `paddedNote`, or returns 0. This allows a run's mismatched bills to be
+ * rechecked without the rest of their list.
+ */
 export const placesInNote = (text: string): number =>
   /of its list, the amount is \d+\.(\d{1,9}) kWh/.exec(text)?.[1]?.length ?? 0

@@ -2,7 +2,7 @@ import { EtalonError, usage } from '../../../base/errors.js'
 import type { PartOptions } from '../table/records.js'
 import { type Field, type Fields, type ListFile, openList, requireFields } from './list-file.js'
 
-/** The columns of a table of bills: its own, or those of an OCPP backend's export. */
+/** Maps the columns of a bill table, either in etalon's own layout or as exported by an OCPP backend. */
 
 const COMMON: readonly Field[] = ['from', 'end', 'billed', 'bill', 'register', 'serial', 'user', 'outlet']
 const READINGS: readonly Field[] = ['start-value', 'stop-value']
@@ -15,7 +15,7 @@ const READING_TITLES = {
 
 const BY_METER: Fields = { found: ['instrument', ...COMMON], named: READINGS, lastResort: READING_TITLES }
 
-/** The titles of SteVe, and those of OCPP.Core in English and German. */
+/** Column titles used by SteVe, and by OCPP.Core in English and German. */
 const BY_CONNECTOR: Fields = {
   found: [...PLACE, ...COMMON],
   named: [...READINGS, 'tag'],
@@ -50,7 +50,7 @@ export async function openBillList(
   const list = await open(BY_METER).catch((error: unknown) =>
     error instanceof EtalonError ? error : Promise.reject(error),
   )
-  // SteVe calls the number of a connector `evse_id`, which elsewhere names a meter.
+  // SteVe uses the title `evse_id` for the connector number, whereas other lists use it for the meter.
   const isNumbered = (it: ListFile): boolean =>
     !mappings.some((mapping) => mapping.startsWith('instrument=')) &&
     !it.columns.has('billed') &&

@@ -13,26 +13,26 @@ import { lostValue } from './damage.js'
 import type { Field, ListFile } from './list-file.js'
 import { expandedDate, readListTime } from './times.js'
 
-/** An operator's table of bills: for each one a meter, a period and the billed energy. */
+/** Reads an operator's table of bills. Each bill has a meter, a period and the billed energy. */
 
 export interface Bill {
   readonly instrument: string
   readonly fromMs: number
   readonly toMs: number
-  /** With its unit, as `parseBilled` reads it. */
+  /** The amount with its unit, in the format that `parseBilled` accepts. */
   readonly billed: string
-  /** The amount in kWh with the decimal places of its list, if the cell has fewer. */
+  /** The amount in kWh, padded to the number of decimal places in its list. Set only if the cell has fewer. */
   readonly padded?: string
   readonly register: string | undefined
   readonly serial: string | undefined
   readonly user: string | undefined
   readonly outlet: string | undefined
-  /** Whether its begin and its end are days, without a time. */
+  /** Whether both the start and the end are dates without a time of day. */
   readonly isOfDays: boolean
 }
 
 export interface BillRow extends Row {
-  /** The number of the bill, or else its meter. */
+  /** The bill number, or else the meter, station or connector. */
   readonly name: string
   readonly bill: Bill | Problem
 }
@@ -40,34 +40,37 @@ export interface BillRow extends Row {
 export interface BillTable extends Pick<ListFile, 'titles' | 'separator'> {
   readonly count: number
   rows(): AsyncGenerator<BillRow>
-  /** The bills of each meter that has several, by their lines. */
+  /** For each meter that has several bills, those bills keyed by line number. */
   readonly shared: ReadonlyMap<string, ReadonlyMap<number, Bill>>
 }
 
 export interface BillTableOptions extends PartOptions {
   readonly columns: readonly string[] | undefined
   readonly zone: Zone | undefined
-  /** A date as the end is the first day after the period, and not its last one. */
+  /** Whether an end date is exclusive: the first day after the period instead of its last day. */
   readonly isEndExcluded: boolean
-  /** Each row is one charge, which may begin and end within one minute. */
+  /** Set if each row is one charging session, which may start and end within the same minute. */
   readonly isOfCharges?: true | undefined
   readonly order?: DateOrder | undefined
-  /** Path of the list that has the meter of each connector. */
+  /** Path of the list that maps each connector to its meter. */
   readonly meters?: string | undefined
 }
 
-/** How the table writes dates and numbers. Absent where none of its cells shows it. */
+/** How the table writes dates and numbers. A field is `undefined` if the cells leave it ambiguous. */
 interface Notation {
   readonly order: DateOrder | undefined
   readonly mark: DecimalMark | undefined
-  /** The most decimal places of an amount in kWh. */
+  /** The largest number of decimal places among the amounts, in kWh. */
   readonly places: number
 }
 
 /** OCPP.Core exports the name of a card instead of its id, if it has one. */
 const CARD_ID = /^[\da-f]{8,}$/i
 
-/** Reads the table to count its rows, and to learn its notation and which meters have several bills. @throws EtalonError as `openList` */
+/**
+ * Opens a table of bills, and scans it to count the rows, detect its notation and find meters with several bills.
+ * @throws EtalonError as `openList`
+ */
 export async function openBills(
   path: string,
   options: BillTableOptions,
@@ -153,7 +156,7 @@ function billOf(
   }
 }
 
-/** OCPP counts its start and stop values in Wh. */
+/** Returns the billed energy, or else the difference between the stop and start values, which OCPP gives in Wh. */
 function energyOf(list: ListFile, row: Row, mark: DecimalMark | undefined): Amount | Problem {
   const read = (field: Field, what: string, usualUnit: string): Amount | Problem => {
     const amount = amountOf(
@@ -179,14 +182,16 @@ async function finestPlaces(
   for await (const row of list.rows()) {
     const amount = energyOf(list, row, mark)
     if (isProblem(amount) || amount.kWh === undefined) continue
-    // A household may use 1.048 kWh in the German sense, but no charging session does.
+    // In a household's bill, 1.048 kWh may be German notation for 1048 kWh, but no charging session is that large.
     const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
     places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
   }
   return places
 }
 
-/** Removes the notations in which a cell cannot be read. If it cannot be read in any, it is damaged, and all stay. */
+/**
+ * Rules out the notations in which a cell cannot be read. If it fits none, the cell is damaged and none is ruled out.
+ */
 function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): void {
   const impossible = [...notations].filter((it) => !canRead(it))
   if (impossible.length < notations.size) for (const it of impossible) notations.delete(it)

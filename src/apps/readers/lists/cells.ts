@@ -13,7 +13,7 @@ import type { Defaults, Field, ListFile } from './list-file.js'
 import { readListKey } from './list-key.js'
 import { readListTime } from './times.js'
 
-/** Why a row cannot be read. It has no stack, because a list can have a million of them. */
+/** Thrown for a row that cannot be read. It has no stack trace, because a list can have a million bad rows. */
 export class BadRow {
   readonly reason: string
 
@@ -24,7 +24,7 @@ export class BadRow {
 
 /** Fields in which `-` or `N/A` means that there is no value. Elsewhere it could be a name or a text. */
 const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
-/** Fields with names that the network cannot check, because they are new to it. */
+/** Fields whose values the network cannot validate, because it has not seen them before. */
 const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
 
 const ID = 'an id has letters, digits and . _ : -, and begins with a letter or digit'
@@ -53,7 +53,10 @@ interface CellOptions {
   readonly verbatim: readonly string[]
 }
 
-/** Returns a function for the values of a row, which throws `BadRow`. @throws EtalonError `cli/usage` */
+/**
+ * Returns a function that gives access to the values in a row. That function throws `BadRow`.
+ * @throws EtalonError `cli/usage`
+ */
 export function cellsReader(
   list: ListFile,
   defaults: Defaults,
@@ -135,10 +138,10 @@ export class Cells {
     return text
   }
 
-  /** Returns the values of a cell that can have several. */
+  /** Splits a cell that can hold several values. */
   several(field: Field): readonly string[] | undefined {
     const text = this.#cell(field)
-    // The comma in `4711,0` or `4,711` separates no values, but that in `101,102` does.
+    // The comma in `4711,0` or `4,711` is part of a number, but the one in `101,102` separates two values.
     if (field === 'seal' && text !== undefined && /^\d\d?,|,0+$/.test(text)) this.#refuseConverted(field, text)
     return text
       ?.split(/[,;|\n]/)
@@ -184,7 +187,7 @@ export class Cells {
 const bad = (field: Field, cell: string, why: string): BadRow =>
   new BadRow(`${field} ${quoted(cell).replace(INVISIBLE, '?')} ${why}`)
 
-/** Names of curves in lower case and without hyphens, with those of OpenSSL and SEC 2. */
+/** Accepted curve names, in lower case and without hyphens, including the OpenSSL and SEC 2 names. */
 const CURVE_NAMES = new Map<string, KeyCurve>([
   ...KEY_CURVES.map((curve) => [curve.toLowerCase(), curve] as const),
   ['secp256r1', 'p256'],

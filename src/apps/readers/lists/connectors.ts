@@ -15,7 +15,10 @@ export type MeterAt = (station: string, connector: string) => ConnectedMeter | P
 
 const NEEDED = ['instrument', 'connectors'] as const
 
-/** Splits `CP1:2`. A name without a number is a whole station, or the name that a backend displays. */
+/**
+ * Splits a name such as `CP1:2` into station and connector number. A name without a number is either a whole station or
+ * a backend's display name.
+ */
 function partsOf(name: string): { readonly station: string; readonly number: string | undefined } {
   const [, station = name, number] = /^(.*):(\d+)(?:\.0)?$/.exec(name) ?? []
   return { station, number }

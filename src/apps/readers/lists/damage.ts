@@ -2,18 +2,24 @@ import { isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 
 /**
- * Recognizes cells that a spreadsheet or the clipboard has damaged. Their true value is lost, so the messages advise to
- * enter it again, and never to convert the cell back.
+ * Detects cells that a spreadsheet or the clipboard has damaged. The original value is lost, so the messages tell the
+ * user to enter it again instead of converting the cell back.
  */
 
 const RESTORE = 'take the value from its source again, into a column of text'
 
-/** Returns whether a cell is an error. Unlike `isSpreadsheetError`, it also knows `#Н/Д`, `#YOK` and the errors of databases. */
+/**
+ * Returns whether a cell holds an error value. Unlike `isSpreadsheetError`, it also recognizes `#Н/Д`, `#YOK` and
+ * database errors.
+ */
 export const isErrorCell = (cell: string): boolean =>
   isSpreadsheetError(cell) ||
   /^#(?:#+|\p{Lu}[\p{Lu}/_. ]{2,}|\p{L}+(?:\/0)?[!?]|Error|Fehler|Deleted|Gelöscht)$/u.test(cell)
 
-/** Returns why a cell of any field has lost its value. `12E34` passes: it can be a serial number, and no spreadsheet rounds to it. */
+/**
+ * Returns why a cell has lost its value, or `undefined` if it has not. This applies to all fields. `12E34` is accepted:
+ * it can be a serial number, and no spreadsheet writes a rounded number that way.
+ */
 export function lostValue(cell: string): string | undefined {
   if (cell === MERGED_NUMBER) return 'is a number that is merged over several rows; write it into each row'
   if (isErrorCell(cell)) return `is an error of a spreadsheet; ${RESTORE}`
@@ -23,7 +29,7 @@ export function lostValue(cell: string): string | undefined {
 
 export const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu
 
-/** Returns why a text differs from what a person sees: it has an invisible character, or a wrong encoding. */
+/** Describes damage that is hard to see (an invisible character or a wrong encoding), or returns `undefined`. */
 export function hiddenDamage(cell: string): string | undefined {
   const code = cell.match(INVISIBLE)?.[0]?.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')
   if (code !== undefined) return `has the invisible character U+${code}; type the value again`
@@ -46,8 +52,9 @@ const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
 export const hasAllDigits = (cell: string): boolean => /^[1-9]\d{14}0*[1-9]\d*$/.test(cell)
 
 /**
- * Returns why a spreadsheet seems to have converted an id or a serial number. A few correct ones look the same.
- * @param keepsDigits whether another cell shows that the column keeps long numbers
+ * Returns why an id or serial number appears to have been auto-converted by a spreadsheet, or `undefined` if it does
+ * not. A few genuine values look the same.
+ * @param keepsDigits whether another cell shows that the column preserves long numbers
  */
 export function conversionOf(cell: string, keepsDigits: boolean): string | undefined {
   const isRounded = !keepsDigits && /^[1-9]\d{14}0+$/.test(cell)

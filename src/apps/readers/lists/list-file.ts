@@ -5,7 +5,7 @@ import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../tabl
 import { TableFile } from '../table/table-file.js'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 
-/** A list of instruments: a table whose columns have the names of the options of the single commands. */
+/** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 
 /**
  * Rows in an instrument list.
@@ -18,7 +18,7 @@ export const LIST_ROWS_MAX = 1_048_576
  */
 export const DRY_RUN_KEYS_MAX = 65_536
 
-/** The titles of each field besides its name, as `plainTitle` returns them. */
+/** Alternative column titles for each field, as normalized by `plainTitle`. The field's own name always matches. */
 const TITLES = {
   instrument: ['instrument id', 'meter', 'meter id', 'id'],
   'public-key': ['publickey', 'pubkey', 'key', 'pem'],
@@ -33,7 +33,7 @@ const TITLES = {
   seal: ['seals'],
   usage: ['usages'],
   'valid-until': [],
-  // Not `number`, which is a running number in many lists.
+  // `number` is not accepted, because many lists use it for a row number.
   'key-number': [],
   reason: [],
   since: [],
@@ -45,7 +45,7 @@ const TITLES = {
   bill: ['bill number', 'bill id', 'invoice', 'invoice number'],
   from: ['begin', 'start', 'period from', 'period start'],
   end: ['to', 'until', 'period to', 'period end'],
-  // Not `amount`, which is the price in many tables.
+  // `amount` is not accepted, because many tables use it for the price.
   billed: [],
   register: ['obis'],
   user: ['card', 'rfid'],
@@ -69,7 +69,9 @@ const TITLES = {
 
 export type Field = keyof typeof TITLES
 
-/** Titles that count if a field has none of those above, as `looseTitle` returns them. Most are German or Portuguese. */
+/**
+ * Fallback titles for fields that match none of `TITLES`, as normalized by `looseTitle`. Most are German or Portuguese.
+ */
 const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   instrument:
     /^(?:(?:zahler|(?:mess)?gerate?)(?:id|nummer|nr|kennung)?|alterzahler|meter(?:id|number|no)|(?:evse|device|instrument)id|(?:(?:id|numero)do)?medidor|instrumento)$/,
@@ -98,21 +100,24 @@ const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
 }
 
-/** Returns a plain title without spaces, without the form of a key, and with `a` for `ae`. */
+/**
+ * Further normalizes a plain title: removes spaces and key format hints such as `(pem)`, and reduces the transliterated
+ * umlauts `ae`, `oe` and `ue` to their first letter.
+ */
 const looseTitle = (plain: string): string => plain.replace(/ |\((?:pem|hex|base64)\)|(?<=[ao]|(?<!e)u)e/g, '')
 
-/** Values of the options, for the rows whose cell is empty. Times are ISO 8601. */
+/** Default values for empty cells, taken from the command's options. Times are in ISO 8601. */
 export type Defaults = Readonly<Partial<Record<Field, string | undefined>>>
 
 /** The fields that a command reads. */
 export interface Fields {
-  /** Found by their titles. */
+  /** Fields that are detected by their column titles. */
   readonly found: readonly Field[]
-  /** Read only if `--column` names them. */
+  /** Fields that are read only if `--column` maps them. */
   readonly named?: readonly Field[]
-  /** The header has one of these. By default, the instrument. */
+  /** The header row must contain at least one of these fields. Defaults to `instrument`. */
   readonly keys?: readonly Field[]
-  /** Titles, as `looseTitle` returns them, for fields that have no column otherwise. The first that fits counts. */
+  /** Title patterns, matched against `looseTitle`, for fields that still have no column. The first match wins. */
   readonly lastResort?: Readonly<Partial<Record<Field, RegExp>>>
 }
 
@@ -171,8 +176,9 @@ export async function openList(
 }
 
 /**
- * Returns why a line is no row of the list. Unlike `whyNoData`, it keeps a row that begins with an error such as `#YOK`,
- * which looks like a comment, and the row of a meter whose operator is called `total`, which looks like a sum.
+ * Returns why a line is not a data row, or `undefined` if it is one. Unlike `whyNoData`, it keeps a row that starts
+ * with an error such as `#YOK`, which looks like a comment. It also keeps the row of a meter whose operator is called
+ * `total`, which looks like a summary row.
  */
 function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
   const reason = whyNoData(row, header)
@@ -206,7 +212,7 @@ function readMapping(mapping: string, { found, named = [] }: Fields): readonly [
   throw usage(`--column cannot be ${mapping}`, `Write FIELD=TITLE, with one of these fields: ${all.join(', ')}.`)
 }
 
-/** Returns the indexes of the cells that are titles of a field. Its own name wins over other titles. */
+/** Returns the indexes of the cells that match a field's titles. The field's own name wins over alternative titles. */
 function matches(cells: readonly string[], field: Field, title: string | undefined): readonly number[] {
   const plain = cells.map((cell) =>
     plainTitle(
@@ -222,7 +228,7 @@ function matches(cells: readonly string[], field: Field, title: string | undefin
   return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
 }
 
-/** Returns the first row with the most titles of fields, or nothing for a bare column of ids. */
+/** Returns the row with the most field titles (the first in a tie), or `undefined` for a headerless column of ids. */
 function headerOf(
   head: readonly Row[],
   { found, keys = ['instrument'] }: Fields,

@@ -8,7 +8,7 @@ import { isProblem, type Problem } from '../../../metrology/formats/frozen/probl
 import { type CurveKey, type KeyCurve, publicKeyOf } from '../../../metrology/formats/frozen/public-key.js'
 import { certifiedKey } from './certified-key.js'
 
-/** Reads the public key in a cell, in every form that a file of `--public-key` can have as text. */
+/** Parses the public key in a cell. It accepts every text format that a `--public-key` file may use. */
 export function readListKey(cell: string, curve: KeyCurve | undefined): CurveKey | Problem {
   const text = (cell.includes('BEGIN CERTIFICATE') ? certifiedKey(cell) : undefined) ?? cell
   const key = expandedKey(text, curve) ?? parseKeyText(text, curve)
@@ -22,7 +22,7 @@ const OPENSSL_NAMES: Readonly<Partial<Record<EcdsaCurve, string>>> = {
   secp192r1: 'prime192v1',
 }
 
-/** What stands before a compressed point in a `did:key`, in hexadecimal. */
+/** The multicodec prefix that precedes a compressed point in a `did:key`, in hexadecimal. */
 const MULTICODEC: Readonly<Partial<Record<EcdsaCurve, string>>> = {
   secp256k1: 'e701',
   p256: '8024',
@@ -33,8 +33,9 @@ const MULTICODEC: Readonly<Partial<Record<EcdsaCurve, string>>> = {
 const SPKI = new Map(ECDSA_CURVES.map((curve) => [curve, toHex(CURVES[curve].spki.compressed)]))
 
 /**
- * Reads the usual forms of a compressed point with OpenSSL, which is many times faster at it than `parseKeyText`.
- * Returns nothing for any other text, and for a bad point, so that `parseKeyText` decides and explains.
+ * Fast path that decompresses a point in one of the common formats with OpenSSL, which is many times faster than
+ * `parseKeyText`. Returns `undefined` for any other text or an invalid point, so that the caller falls back to
+ * `parseKeyText` and its error messages.
  */
 function expandedKey(text: string, given: KeyCurve | undefined): CurveKey | Problem | undefined {
   const isDid = text.startsWith('did:key:z')

@@ -3,16 +3,18 @@ import type { Problem } from '../../../metrology/formats/frozen/problem.js'
 import { expandCompactDate, readDate } from '../table/dates.js'
 import { instantsOf, type Zone } from '../table/zones.js'
 
-/** The time in a cell of a list. */
+/** Parses the time in a list cell. */
 
 const ISO = 'write it like 2026-03-01T12:00:00Z'
 const COMPACT = /^((?:19|2\d)\d\d|9999)(\d\d)(\d\d)(?:[T _-]?(\d\d)(\d\d)(\d\d)?(Z|[+-]\d\d(?::?\d\d)?)?)?$/
-/** Twelve digits that can be read as YYMMDDhhmmss. They are refused, because they may also begin with a year of four digits. */
+/**
+ * Twelve digits that can be read as YYMMDDhhmmss. They are rejected, because they could also start with a 4-digit year.
+ */
 const SHORT_YEAR = /^\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])(?:[01]\d|2[0-3])(?:[0-5]\d){2}$/
 /** Milliseconds since 1970 for the years from 1982 to 2286, and for the end of 9999, which lists use for "never". */
 const MILLISECONDS = /^(?:[4-9]\d{11}|[1-9]\d{12}|253402\d{9})$/
 
-/** Returns a date such as 20341231235959 with its separators, or nothing for any other text. */
+/** Converts a compact date such as 20341231235959 to ISO 8601, or returns `undefined` for any other text. */
 export function expandedDate(text: string): string | undefined {
   const iso = expandCompactDate(text, COMPACT)
   return iso !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined

@@ -1,7 +1,7 @@
 import { usage } from '../../../base/errors.js'
 import { VALUE_LENGTH_MAX } from './numbers.js'
 
-/** Dates in cells, as ISO 8601, Germany, Brazil and the US write them. */
+/** Parses dates in cells, in ISO 8601 and in the German, Brazilian and US formats. */
 
 /** Order of day and month in a date such as 03/04/2026. */
 export type DateOrder = 'dmy' | 'mdy'
@@ -15,18 +15,18 @@ export function dateOrderOption(text: string | undefined): DateOrder | undefined
 export interface Moment {
   /** ISO 8601, with a time and an offset only if the cell has them. */
   readonly iso: string
-  /** Time for comparisons, ms. A cell without an offset counts as UTC. */
+  /** Time in ms since 1970, for comparisons. A cell without an offset is treated as UTC. */
   readonly ms: number
 }
 
-/** Beginnings of the names of months in English, German, Portuguese, Spanish, French, Italian and Dutch. */
+/** Prefixes of the month names in English, German, Portuguese, Spanish, French, Italian and Dutch. */
 const MONTHS =
   'j[aä]n|ene|gen f[eé][bv] m(?:aa?r|är|r[zt]) a[pbv]r m(?:a[yig]|ei) jui?n|giu jui?l|lug a(?:ug|go|o[uû]) se[pt] o[ckut]t nov d[eéi][cz]'
     .split(' ')
     .map((start) => new RegExp(`^(?:${start})`, 'i'))
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
-/** Denmark and Finland write `13.45` after a date. A cell with only `13.45` is a number, so `readClock` does not take it. */
+/** Denmark and Finland write times as `13.45` after a date. On its own that is a number, so `readClock` rejects it. */
 const DOTTED_CLOCK = /(?<=\d\d )(?<!^1970-01-01 )\d\d?\.\d\d(?:\.\d\d)?$/
 const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d)(?::?(\d\d))?|Z|GMT|UTC)/
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i
@@ -38,7 +38,7 @@ const DATES = [
   /^(?<m>\p{L}{3,9})\.? (?<d>\d\d?),? (?<y>\d{4})$/u,
 ]
 
-/** Returns the moment that a cell names, or `undefined` if it is no date or does not exist in that order. */
+/** Parses a date with an optional time. Returns `undefined` if the cell is not a valid date in the given order. */
 export function readDate(cell: string, order: DateOrder): Moment | undefined {
   if (cell.length > VALUE_LENGTH_MAX) return undefined
   const text = cell
@@ -61,8 +61,8 @@ export function readDate(cell: string, order: DateOrder): Moment | undefined {
 export const readDateInAnyOrder = (cell: string): Moment | undefined => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
 
 /**
- * Writes a date without separators, such as `202603010015`, as ISO 8601. It does not check that the date exists.
- * @param form the spellings that the caller accepts, with groups for year, month, day, hour, minute, second and offset
+ * Converts a compact date such as `202603010015` to ISO 8601. It does not check that the date exists.
+ * @param form the accepted formats, with capture groups for year, month, day, hour, minute, second and offset
  */
 export function expandCompactDate(cell: string, form: RegExp): string | undefined {
   const [, year, month, day, hour, minute, second = '00', offset = ''] = form.exec(cell) ?? []
@@ -76,7 +76,10 @@ export function readClock(cell: string): number | undefined {
   return readDate(`1970-01-01 ${cell}`, 'dmy')?.ms
 }
 
-/** Returns the orders in which all dates of a column exist. With two, the caller must not choose one silently. */
+/**
+ * Returns the day/month orders in which all dates in a column are valid, or only `dmy` if the order makes no
+ * difference. If it returns both, the caller must not choose one silently.
+ */
 export function dateOrdersOf(cells: readonly string[]): DateOrder[] {
   const orders = new Set<DateOrder>(['dmy', 'mdy'])
   let differs = false

@@ -1,8 +1,8 @@
 import type { Dropped } from './table.js'
 
-/** The report on the lines that a reader has dropped. */
+/** Summarizes the lines that a reader has dropped. */
 
-/** Lines that are listed for each reason to drop them. */
+/** Maximum number of line numbers that are listed per reason. */
 export const LISTED_LINES_MAX = 10
 
 /** Lines that were skipped for the same reason. `lines` lists the first ten. */

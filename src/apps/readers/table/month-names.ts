@@ -1,14 +1,14 @@
 import { groupBy } from '../../../base/group-by.js'
 import { badTable, quoted } from './records.js'
 
-/** Month names in all languages that Node knows, as the apps on a phone write them. */
+/** Translates month names as phone apps write them, in all languages that Node supports. */
 
 const ENGLISH = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')
 const NAMED_DATE = /^(\d\d?)\.?[-/ ](.{0,9}\p{L}.{0,19}?)[-/ ](\d{4}|\d\d)$/u
-/** Locales that two letters do not name, and that have month names of their own. */
+/** Locales that have their own month names but no plain two-letter code. */
 const VARIANTS = 'fil de-AT en-GB es-MX fr-CA pt-PT sr-Latn zh-Hant'.split(' ')
 
-/** The month of each name, from 0. */
+/** Maps each month name in one language to its zero-based month. */
 type Language = ReadonlyMap<string, number>
 let languages: readonly Language[] | undefined
 
@@ -46,7 +46,7 @@ function allLanguages(): readonly Language[] {
   return languages
 }
 
-/** Keeps the languages that know all the names, if there are any. */
+/** Keeps the languages that contain all recognized names. If no language does, it keeps them all. */
 function narrowed(some: readonly Language[], names: readonly string[]): readonly Language[] {
   const known = names.filter((name) => some.some((it) => it.has(name)))
   const fitting = some.filter((it) => known.every((name) => it.has(name)))
@@ -54,13 +54,16 @@ function narrowed(some: readonly Language[], names: readonly string[]): readonly
 }
 
 /**
- * Translates the months in one person's files. `lis` is November in Polish and October in Croatian, so the other names in
- * the same file decide, and then those in the earlier files.
+ * Translates the month names in one person's files. A name can be ambiguous: `lis` is November in Polish and October in
+ * Croatian. The language is then inferred from the other names in the same file, and next from those in earlier files.
  */
 export class MonthNames {
   readonly #seen = new Set<string>()
 
-  /** Returns the dates of one file with English months. One with an unknown month is unreadable. @throws EtalonError `cli/bad-table` */
+  /**
+   * Returns one file's dates with English month names. A date with an unknown month remains unparseable.
+   * @throws EtalonError `cli/bad-table`
+   */
   inEnglish(dates: readonly string[]): string[] {
     const parts = dates.map((it) => NAMED_DATE.exec(it) ?? [])
     const names = [...new Set(parts.flatMap(([, , name]) => (name === undefined ? [] : keyOf(name))))]
@@ -77,7 +80,8 @@ export class MonthNames {
         throw badTable(`the month ${quoted(name)} has different meanings in different languages`, remedy)
       }
       if (month !== undefined) return `${day}-${ENGLISH[month]}-${year}`
-      // `readDate` knows some more abbreviations, such as `Mrz`, but would judge a longer name by its first letters.
+      // `readDate` accepts a few more abbreviations, such as `Mrz`, but it would match a longer name by its prefix
+      // alone.
       return key.length > 3 ? '' : (dates[i] as string)
     })
   }

@@ -12,7 +12,7 @@ export const VALUE_LENGTH_MAX = 64
 
 const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i
 
-/** Returns whether a cell is empty, has a sign for a missing value such as `-` or `N/A`, or is below a merged number. */
+/** Returns whether a cell is empty, has a placeholder such as `-` or `N/A`, or is covered by a merged number. */
 export const isBlank = (cell: string): boolean => NO_VALUE.test(cell) || cell === MERGED_NUMBER
 
 const SPREADSHEET_ERROR =
@@ -26,14 +26,16 @@ const FORMS = {
   ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,
 } as const
 
-/** Returns a number with a decimal point and without separators of thousands. It stays text, so that no digit is lost. */
+/** Normalizes a number to use a decimal point and no thousands separators. It stays a string, so no digit is lost. */
 function exactWith(cell: string, mark: DecimalMark): string | undefined {
   if (cell.length > VALUE_LENGTH_MAX || !FORMS[mark].test(cell)) return undefined
   const plain = cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.')
   return plain.replace(/(?<!\d)\./, '0.').replace(/\.(?!\d)/, '')
 }
 
-/** Returns the numbers that a cell can mean as exact texts such as `1234.50`. With a mark, there is at most one. */
+/**
+ * Returns the possible values of a cell as exact strings such as `1234.50`. If `mark` is given, there is at most one.
+ */
 export function possibleDecimals(cell: string, mark?: DecimalMark): string[] {
   const marks = mark === undefined ? (['.', ','] as const) : [mark]
   return [...new Set(marks.flatMap((it) => exactWith(cell, it) ?? []))]
@@ -44,13 +46,13 @@ function withMark(cell: string, mark: DecimalMark): number | undefined {
   return Number.isFinite(value) ? value : undefined
 }
 
-/** Returns the values that a cell can mean, ascending: none for text, and two for a number such as `1.234`. */
+/** Returns the possible values of a cell, by increasing magnitude: none for text, and two for a number like `1.234`. */
 export function possibleNumbers(cell: string): number[] {
   const values = new Set([withMark(cell, '.'), withMark(cell, ',')])
   return [...values].filter((it) => it !== undefined).sort((a, b) => Math.abs(a) - Math.abs(b))
 }
 
-/** Returns the decimal mark that some cells prove and none contradicts. */
+/** Returns the decimal mark if exactly one fits all numeric cells, and `undefined` otherwise. */
 export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined {
   const possible = (['.', ','] as const).filter((mark) =>
     cells.every((cell) => withMark(cell, mark) !== undefined || possibleNumbers(cell).length === 0),
@@ -58,7 +60,7 @@ export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined
   return possible.length === 1 ? possible[0] : undefined
 }
 
-/** Returns the values that a cell can mean in a column whose decimal mark may be known. */
+/** Returns the possible values of a cell, using the column's decimal mark if that is known and fits the cell. */
 export function possibleNumbersWith(cell: string, mark: DecimalMark | undefined): number[] {
   const value = mark === undefined ? undefined : withMark(cell, mark)
   return value === undefined ? possibleNumbers(cell) : [value]

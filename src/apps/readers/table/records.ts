@@ -8,7 +8,7 @@ import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
 import { unwrap } from '../unwrap/unwrap.js'
 import { possibleNumbers } from './numbers.js'
 
-/** From the bytes of a file to rows of cells: encoding, separator and quotes. */
+/** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
 
 /**
  * Table, even inside a ZIP archive or workbook, and any table read from a pipe.
@@ -32,7 +32,7 @@ export const LINE_LENGTH_MAX = 65_536
 export const HEAD_LINES_MAX = 100
 
 export interface Row {
-  /** Line of the file on which the row begins, from 1. */
+  /** The line on which the row starts (1-based). */
   readonly line: number
   /** Cells without the spaces around them. */
   readonly cells: readonly string[]
@@ -42,7 +42,7 @@ export function badTable(why: string, remedy: string, line?: number): EtalonErro
   return new EtalonError('cli/bad-table', line === undefined ? why : `line ${line}: ${why}`, { remedy })
 }
 
-/** Returns a cell for a message: in quotes, on one line, and short. */
+/** Formats a cell for a message: quoted, on one line, and truncated if it is long. */
 export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 ? `${cell.slice(0, 60)}…` : cell)
 
 const SPLIT = 'Split the file, or export fewer columns.'
@@ -73,7 +73,10 @@ const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : pa
 /** Stands for a line break in a cell of a sheet, so that each row remains one line. */
 const CELL_BREAK = '\u2028'
 
-/** Returns the table in a wrapper, or else the file itself. @throws EtalonError `cli/bad-table` */
+/**
+ * Extracts the table from a workbook, ZIP archive or PDF document. Any other file is returned unchanged.
+ * @throws EtalonError `cli/bad-table`
+ */
 export async function unwrapTable(
   file: Uint8Array,
   name: string,
@@ -97,7 +100,7 @@ export function tableText(bytes: Uint8Array): string {
   }
 }
 
-/** Returns the kind of UTF-16 that the first bytes of a file show, with or without a byte order mark. */
+/** Detects UTF-16 and its byte order from the first bytes of a file, with or without a byte order mark. */
 export function encodingOfStart(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const marked = encodingOf(bytes)
   if (marked !== 'utf-8') return marked
@@ -107,7 +110,7 @@ export function encodingOfStart(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | un
 
 export const LINE_BREAK = /\r{0,2}\n|\r/
 
-/** Options of the parser, for a text whose line breaks are `\n`. */
+/** CSV parser options, for text whose line breaks are `\n`. */
 export const CSV_DIALECT = {
   record_delimiter: '\n',
   relax_column_count: true,
@@ -116,7 +119,10 @@ export const CSV_DIALECT = {
   skip_empty_lines: true,
 } as const
 
-/** Returns the row of a record that has a filled cell. @param last line on which the record ends */
+/**
+ * Converts a CSV record to a row, or returns `undefined` if all its cells are empty.
+ * @param last the line on which the record ends
+ */
 export function rowOf(record: readonly string[], last: number): Row | undefined {
   const cells = record.map((cell) => {
     const text = cell.trim()
@@ -136,7 +142,10 @@ export const badQuotes = (line: number): EtalonError =>
 const MARKUP =
   /^\s*(?:<(?:\?xml|!doctype|!--|(?:html|head|meta|body|style|div|table|(?:ss:)?workbook)[\s>])|MIME-Version:)/i
 
-/** Refuses a file that is no delimited text. @throws EtalonError `cli/bad-table` */
+/**
+ * Rejects a file that is binary, HTML or XML instead of delimited text.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function refuseBinary(text: string): void {
   if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
   if (MARKUP.test(text.slice(0, 1_024))) {
@@ -145,7 +154,10 @@ export function refuseBinary(text: string): void {
   }
 }
 
-/** Returns the rows that have a filled cell. @throws EtalonError `cli/bad-table` */
+/**
+ * Parses delimited text into rows, skipping empty ones.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function rowsOf(text: string): Row[] {
   refuseBinary(text)
   const lines = text.split(LINE_BREAK, TABLE_LINES_MAX + 2)
@@ -177,7 +189,9 @@ const SEPARATORS = ['\t', ';', '|', ','] as const
 
 const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
 
-/** Returns the separator that the file declares, or else one that most lines have, preferably also the header. */
+/**
+ * Returns the separator declared in a `sep=` line, or else one found on most lines, preferably including the header.
+ */
 export function separatorOf(lines: readonly string[]): string {
   const head = lines
     .filter((line) => line.trim() !== '')
@@ -198,7 +212,7 @@ export function separatorOf(lines: readonly string[]): string {
   return isOneColumn ? ';' : (common[0] ?? ';')
 }
 
-/** Runs a reader, and puts the path before the messages about the file's content. */
+/** Runs `read`, and prefixes the path to any error about the file's content. */
 export function withPathInErrors<Result>(path: string, read: () => Result): Result {
   try {
     return read()
@@ -207,7 +221,7 @@ export function withPathInErrors<Result>(path: string, read: () => Result): Resu
   }
 }
 
-/** Returns a handler that throws an error again, with the path before a message about the file's content. */
+/** Returns a handler that rethrows an error, prefixing the path if the error is about the file's content. */
 export const inFile =
   (path: string) =>
   (error: unknown): never => {

@@ -22,16 +22,19 @@ import {
   unwrapTable,
 } from './records.js'
 
-/** A table of any size, which is read from its file in pieces as often as needed. Its rows are those of `rowsOf`. */
+/**
+ * Streams a table of any size from its file in chunks, in as many passes as needed. It yields the same rows as
+ * `rowsOf`.
+ */
 
-/** Bytes that are read at once. The first piece shows the separator. */
+/** Chunk size for reading. The separator is detected from the first chunk. */
 const PIECE_BYTES = 256 * 1024
 const LINE_BREAKS = new RegExp(LINE_BREAK, 'g')
 
 export class TableFile {
   readonly path: string
   readonly #stats: Stats
-  /** The table of a workbook or a ZIP archive, which stays in memory. */
+  /** The table extracted from a workbook or a ZIP archive. It is kept in memory. */
   #unwrapped: Uint8Array | undefined
   #encoding = 'utf-8'
   #separator = ','
@@ -71,14 +74,17 @@ export class TableFile {
     return head
   }
 
-  /** Yields the rows that have a filled cell. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  /**
+   * Yields the non-empty rows.
+   * @throws EtalonError `cli/unreadable`, `cli/bad-table`
+   */
   async *rows(): AsyncGenerator<Row> {
     const texts = this.#texts()
     let linesRead = 0
     let rest = ''
     try {
-      // Lines are split quickly while each is a whole row. The parser then continues with the same iterator, which a
-      // `for await` would have closed.
+      // Fast path, used as long as each line is a complete row. The CSV parser then continues with the same iterator,
+      // which a `for await` loop would have closed.
       for (let next = await texts.next(); next.done !== true; next = await texts.next()) {
         rest += next.value
         const lines = rest.split('\n')
@@ -112,7 +118,7 @@ export class TableFile {
       },
     })
     try {
-      // An error of the source destroys the parser, and so arrives here.
+      // An error in the source stream destroys the parser, so it is caught here too.
       yield* pipeline(Readable.from(texts, { highWaterMark: 1 }), parser, () => undefined)
     } catch (error) {
       if (!(error instanceof CsvError)) throw error
@@ -128,7 +134,7 @@ export class TableFile {
     for await (const bytes of this.#pieces()) {
       const utf16 = isFirst ? encodingOfStart(bytes) : undefined
       if (utf16 !== undefined) return utf16
-      // The search for the encoding reads the whole file, which can be spared if it is no table.
+      // Detecting the encoding can read the whole file, so reject a file that is not a table first.
       if (isFirst) refuseBinary(Buffer.from(bytes).toString('latin1'))
       isFirst = false
       if (!succeeds(() => strict.decode(bytes, { stream: true }))) return 'windows-1252'

@@ -3,16 +3,18 @@ import { readDateInAnyOrder } from './dates.js'
 import { isSpreadsheetError, possibleNumbers } from './numbers.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
 
-/** Tables as people, spreadsheets and loggers save them. Cells stay text; numbers.ts and dates.ts read them. */
+/**
+ * Parses tables saved by people, spreadsheets and loggers. Cells remain strings, for numbers.ts and dates.ts to parse.
+ */
 
 export interface Table {
   /** Titles of the columns. A table without a header has `column 1`, `column 2` and so on. */
   readonly header: readonly string[]
-  /** Line of the header, or 0. */
+  /** Line number of the header, or 0 if there is none. */
   readonly headerLine: number
   /** Rows below the header. None has a filled cell beyond the header. */
   readonly rows: readonly Row[]
-  /** Filled lines that are neither the header nor rows. */
+  /** Non-empty lines that are neither the header nor data rows. */
   readonly dropped: readonly Dropped[]
 }
 
@@ -26,8 +28,9 @@ export interface Dropped {
 const SUMMARY = /^(?:totals?|sum|summe|gesamt|soma|average|mean|mittelwert|durchschnitt|média):?$/i
 
 /**
- * Reads a table.
- * @param isExpected whether a title is one that the caller looks for; tells the header from title rows of its width
+ * Parses a table.
+ * @param isExpected whether the caller is looking for a title. This distinguishes the header from other text rows of
+ * the same width.
  * @throws EtalonError `cli/bad-table`
  */
 export function parseTable(text: string, isExpected: (title: string) => boolean): Table {
@@ -68,10 +71,13 @@ export function plainTitle(title: string): string {
     .trim()
 }
 
-/** Returns some titles for a message. */
+/** Formats up to 40 titles for a message. */
 export const titleList = (titles: readonly string[]): string => titles.slice(0, 40).map(quoted).join(', ')
 
-/** Returns the index of the column with a title, or with a number from 1. @throws EtalonError `cli/usage` */
+/**
+ * Returns the index of the column that `name` identifies, by title or by 1-based number.
+ * @throws EtalonError `cli/usage`
+ */
 export function columnNamed(titles: readonly string[], name: string): number {
   const indexes = (isSame: (title: string) => boolean) => titles.flatMap((title, i) => (isSame(title) ? [i] : []))
   const exact = indexes((title) => title === name)
@@ -109,7 +115,7 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
   return best
 }
 
-/** Returns why a row that is not the header has no data, or nothing if it has. */
+/** Returns why a row other than the header is not a data row, or `undefined` if it is one. */
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
   const [first = ''] = cells

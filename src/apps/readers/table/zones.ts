@@ -1,11 +1,14 @@
 import { DAY_MS } from '../../../base/units.js'
 
-/** Time zones, by the tables of the runtime. A local time is a number of ms that reads as that time in UTC. */
+/**
+ * Time zones, based on the runtime's zone data. A local time is represented as the ms timestamp that shows the same
+ * wall-clock time in UTC.
+ */
 
-/** Returns the offset from UTC at an instant, ms. */
+/** Returns the UTC offset at an instant, in ms. */
 export type Zone = (ms: number) => number
 
-/** Returns the offset in a text such as `UTC`, `+01:00` or `GMT-3`, ms. */
+/** Parses an offset such as `UTC`, `+01:00` or `GMT-3` into ms. */
 export function offsetIn(text: string): number | undefined {
   const match = /^(?:(?:UTC|GMT)? ?([+-])(\d\d?)(?::?([0-5]\d))?(?::(\d\d))?|UTC|GMT|Z)$/i.exec(text)
   if (match === null) return undefined
@@ -14,7 +17,9 @@ export function offsetIn(text: string): number | undefined {
   return sign === '-' ? 0 - ms : ms
 }
 
-/** Returns the zone with a name such as `Europe/Berlin`, or with a fixed offset. Abbreviations have several meanings. */
+/**
+ * Returns the zone for a name such as `Europe/Berlin` or for a fixed offset. Abbreviations are rejected as ambiguous.
+ */
 export function zoneNamed(name: string): Zone | undefined {
   const fixed = offsetIn(name)
   if (fixed !== undefined) return Math.abs(fixed) <= 14 * 3_600_000 ? () => fixed : undefined
@@ -43,8 +48,8 @@ function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {
 }
 
 /**
- * Returns the instants of a local time, ascending: none in the hour that clocks skip, two in the one that they repeat.
- * @param isEnd whether the time ends an interval; at a change it may then be written with the earlier offset
+ * Returns the instants that match a local time, in ascending order: none in a skipped hour, two in a repeated hour.
+ * @param isEnd whether the time ends an interval. At a clock change, it may then be written with the earlier offset.
  */
 export function instantsOf(local: number, zone: Zone, isEnd: boolean): number[] {
   return [...new Set([zone(local - DAY_MS), zone(local + DAY_MS)])]

@@ -4,7 +4,10 @@ import { isBlank } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, type Table, titleList } from '../table/table.js'
 
-/** The quantities of a log. In the wide layout each has a column. In the long one, each row names its quantity. */
+/**
+ * Finds the quantities (channels) in a log. In the wide layout, each has its own column. In the long layout, each row
+ * names its quantity.
+ */
 
 export interface Channel {
   readonly name: string
@@ -42,14 +45,15 @@ const UNITS = {
 /** Unit of the levels in a log. Percent and ppm are relative to the tank's capacity. */
 export type LevelUnit = '%' | 'ppm' | 'L' | 'US gal' | 'imp gal'
 
-/** Returns whether levels are volumes, and not shares of the tank. */
+/** Returns whether levels are volumes instead of fractions of the tank's capacity. */
 export const isVolume = (unit: LevelUnit): boolean => unit !== '%' && unit !== 'ppm'
 
 const GALLON = /\b(us|uk|imp)?gal(?:s|lons?|lonen?|ao|oes)?(us|uk|imp)?\b/
 const GALLONS = { us: 'US gal', imperial: 'imp gal' } as const
 
 /**
- * Returns the gallon of a channel that is in gallons. The two differ by a fifth, so neither is assumed.
+ * Returns which gallon a channel uses, or `undefined` if it is not in gallons. The US and imperial gallons differ by a
+ * fifth, so neither is assumed.
  * @param option `us` or `imperial`
  * @throws EtalonError `cli/bad-table`, `cli/usage`
  */
@@ -121,13 +125,19 @@ export type Quantity = Pick<Channel, 'name' | 'unit'>
 
 const listOf = (channels: readonly Quantity[]): string => titleList(channels.map(({ name }) => name))
 
-/** Returns the channel with a name, or with a number from 1. @throws EtalonError `cli/usage` */
+/**
+ * Returns the channel that `name` identifies, by name or by 1-based number.
+ * @throws EtalonError `cli/usage`
+ */
 export function namedChannel(channels: readonly Channel[], name: string): Channel {
   const names = channels.map((it) => it.name)
   return channels[columnNamed(names, name)] as Channel
 }
 
-/** Returns the channel whose title says that it is the level. @throws EtalonError `cli/bad-table` if several do */
+/**
+ * Returns the channel whose title identifies it as the fuel level.
+ * @throws EtalonError `cli/bad-table` if several channels match
+ */
 export function levelChannel<T extends Quantity>(channels: readonly T[], option = '--column'): T | undefined {
   const clear = channels.filter(({ name }) => isLevel(name, LEVEL))
   const named = clear.length > 0 ? clear : channels.filter(({ name }) => isLevel(name, VAGUE_LEVEL))
@@ -152,7 +162,7 @@ export const noLevelChannel = (channels: readonly Channel[]): Error =>
 const VEHICLE =
   /^(?:(?:vehicle|veh|car|truck|bus|asset|object|device|tracker|logger|terminal|fahrzeug|kfz|gera?e?te?|veiculo|dispositivo|rastreador) ?(?:id|name|number|no|nr|nummer|serial|#)?|(?:unit|fleet) ?(?:id|number|no|#)|id (?:d[eo] )?(?:veiculo|dispositivo)|(?:\w+ )?(?:vin|imei|plate|kennzeichen|placa|registration|reg)(?: id| name| number| no)?)$/
 
-/** Refuses a log of several vehicles, in which a change of the vehicle looks like a refuel. */
+/** Rejects a log that covers several vehicles, because a change of vehicle can look like a refuel. */
 export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): void {
   for (const [index, title] of header.entries()) {
     if (!VEHICLE.test(plainTitle(title))) continue
@@ -167,11 +177,11 @@ export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): 
   }
 }
 
-/** Titles of what changes at a stop of one vehicle. */
+/** Titles of columns that can change during a stop although the vehicle stays the same. */
 const OF_A_STOP =
   /fuel|level|tank|trip|journey|session|segment|fahrt|viagem|ignition|engine|motor|state|event|mode|gear|phase|mov|lat|lon|alt|gps|location|address|\bkm\b|mile|date|day|note|comment/
 
-/** Returns the text that most filled cells of a column have, unless it is a measured number or a time. */
+/** Returns the text in over two thirds of a column's non-blank cells, unless it is a decimal number or a time. */
 function usualName(rows: readonly Row[], index: number): string | undefined {
   const texts = rows.map(({ cells }) => cells[index] ?? '').filter((it) => !isBlank(it))
   const usual = texts.toSorted()[texts.length >> 1] ?? ''
@@ -180,7 +190,7 @@ function usualName(rows: readonly Row[], index: number): string | undefined {
   return isUsual && isName ? usual : undefined
 }
 
-/** Returns why a rise may be a change of the vehicle: a column that has one value before it, and another one after it. */
+/** Returns a message if a column's usual value changes across a rise, which suggests a change of vehicle. */
 export function otherVehicleIn(
   { header }: Table,
   level: string,

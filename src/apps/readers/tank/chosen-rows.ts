@@ -11,7 +11,7 @@ import { type MeasuredRefuel, measureRefuel, UNSEEN_SHARE_MAX } from './measure.
 import { stuckCheck } from './stuck-sensor.js'
 import { type Timeline, timelineOf } from './timeline.js'
 
-/** The refuel between two ranges of rows that the user has chosen. */
+/** Measures the refuel between two row ranges that the user has chosen. */
 
 export type RefuelLevels = MeasuredRefuel & Pick<Log, 'unit'>
 
@@ -89,7 +89,10 @@ export function refuelInRows(text: string, rows: string, options: TankLogOptions
   return { ...measured, unit: log.unit, notes: [...log.notes, ...endNote, ...measured.notes, ...warning] }
 }
 
-/** Returns `undefined` if a reader refuses the file. With `--rows`, the table may be irregular, and its times out of order. */
+/**
+ * Returns `undefined` if `read` throws an `EtalonError`. With `--rows`, the table may be irregular and its times may be
+ * out of order.
+ */
 function unlessRefused<Result>(read: () => Result): Result | undefined {
   try {
     return read()

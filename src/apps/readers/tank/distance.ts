@@ -4,7 +4,7 @@ import { plainTitle } from '../table/table.js'
 import { type Channel, namedChannel } from './channels.js'
 import type { Log } from './log.js'
 
-/** The odometer of a log, or the distance of its trips. */
+/** Reads the odometer or the trip distance from a log. */
 
 export const ODOMETER = /odomet|\bodo\b|kilometerstand|km ?stand|tachostand|laufleistung|quilometragem|mileage|^km km$/
 const DISTANCE = /^(?=.*(?:distan|strecke))(?=.*\b(?:km|mi|miles)\b)/
@@ -12,19 +12,19 @@ const DISTANCE = /^(?=.*(?:distan|strecke))(?=.*\b(?:km|mi|miles)\b)/
 const OTHER_DISTANCE = /empty|remaining|\bmil\b|\brest|\//
 export const KM_PER_MILE = 1.609_344
 
-/** Distances in km by the lines of the file. Each method throws `cli/bad-table` for a cell that is no number. */
+/** Looks up distances in km by line number. Each method throws `cli/bad-table` for a cell that is not a number. */
 export interface Distances {
-  /** Returns the reading on a line, or else the next one. */
+  /** Returns the reading on a line, or else the next reading, or else the previous one. */
   at(line: number): number | undefined
-  /** Returns the range of the readings from one line down to another. */
+  /** Returns the difference between the highest and the lowest reading on the lines from `first` to `last`. */
   over(first: number, last: number): number
   /** Returns the distance from an earlier to a later sample, unless a reading is missing or the counter may have restarted. */
   between(earlier: number, later: number): number | undefined
 }
 
 /**
- * Returns the distances of a log that has some.
- * @param name column of the distance; by default, the one whose name says so
+ * Returns the distances in a log, or `undefined` if it has none.
+ * @param name the distance column. By default, it is detected by its title.
  * @throws EtalonError `cli/usage`
  */
 export function distancesOf({ channels, samples }: Log, name: string | undefined): Distances | undefined {
@@ -40,7 +40,7 @@ export function distancesOf({ channels, samples }: Log, name: string | undefined
   const reading = (index: number): number | undefined => {
     const { line, text } = cells[index] ?? {}
     if (text === undefined) return undefined
-    // If nothing tells whether `48.030` has decimals, the larger value is used. At worst, that drops a good refuel.
+    // If `48.030` is ambiguous, the larger value is used. At worst, that drops a good refuel.
     const value = possibleNumbersWith(text, mark).at(-1)
     if (value === undefined) throw badTable(`the row has no distance, but ${quoted(text)}`, 'Correct the cell.', line)
     return value * factor

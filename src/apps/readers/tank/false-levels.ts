@@ -4,7 +4,7 @@ import { type LogContext, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } f
 
 /** Drops samples that do not show the true level in the tank. Otherwise, the return to that level would look like a refuel. */
 
-/** Shortest time in which a vehicle burns a full tank. A faster fall is no consumption. */
+/** Shortest time in which a vehicle can burn a full tank. A faster fall cannot be consumption. */
 const EMPTYING_MS = 2 * 3_600_000
 /** Share of the tank within which two levels count as the same. */
 const SAME_SHARE = 0.02
@@ -17,8 +17,8 @@ const PARKED = 'fixed value while the ignition is off'
 type Segment = readonly Sample[]
 
 /**
- * Returns a log with its false samples among the dropped lines, or the log itself if it has none.
- * @param samples those of the log with the oldest first
+ * Returns a copy of the log with its false samples moved to `dropped`, or the log itself if it has none.
+ * @param samples the log's samples, oldest first
  */
 export function withoutFalseLevels<T extends Pick<Log, 'samples' | 'dropped'>>(
   log: T,
@@ -27,7 +27,7 @@ export function withoutFalseLevels<T extends Pick<Log, 'samples' | 'dropped'>>(
 ): T {
   const withoutParked = withoutValues(samples, parkedLevels(samples, context), context.full)
   const varying = withoutValues(withoutParked, recurringLevel(excursionsIn(withoutParked, context)), context.full)
-  // A short trip between two peaks looks like a dip. Once it is removed, a second pass finds the peaks as one.
+  // A short trip between two peaks looks like a dip. Once it is removed, a second pass sees the peaks as one.
   const once = without(varying, excursionsIn(varying, context))
   const kept = new Set(without(once, excursionsIn(once, context)))
   if (kept.size === samples.length) return log
@@ -54,7 +54,7 @@ function segmentsOf(samples: Segment, isApart: (earlier: Sample, later: Sample) 
   return segments
 }
 
-/** Returns the values to which the level jumps when the ignition goes off, and which it leaves when it comes on. */
+/** Returns the fixed values that the sensor reports only while the ignition is off. */
 function parkedLevels(samples: Segment, { full, motion }: LogContext): Set<number> {
   const segments = segmentsOf(samples, (a, b) => Math.abs(a.level - b.level) > SAME_SHARE * full)
   const isOn = (sample: Sample): boolean => !motion.isIgnitionOff(sample)
@@ -74,8 +74,8 @@ const usualLevel = (segment: Segment): number => segment[segment.length >> 1]?.l
 const levelOf = (segment: Segment): number => median(segment.map(({ level }) => level))
 
 /**
- * Returns the level that most excursions share, if there is one. It is the sensor's fault value, so it is also false
- * where the levels around it do not prove that.
+ * Returns the level that most excursions share, if any. This is the sensor's fault value, so it is treated as false
+ * even where the surrounding levels do not prove it.
  */
 function recurringLevel(excursions: readonly Segment[]): Set<number> {
   const counts = new Map<number, number>()
@@ -83,7 +83,9 @@ function recurringLevel(excursions: readonly Segment[]): Set<number> {
   return new Set([...counts].filter(([, count]) => count > Math.max(1, excursions.length / 2)).map(([level]) => level))
 }
 
-/** Leaves out the segments at some fixed values, except where the true level arrives at such a value or leaves it. */
+/**
+ * Removes the segments that stay at one of `values`. A segment is kept if the real level only passes through the value.
+ */
 function withoutValues(samples: Segment, values: ReadonlySet<number>, full: number): Segment {
   const segments = segmentsOf(samples, (a, b) => Math.abs(a.level - b.level) > SAME_SHARE * full)
   const isFixed = (segment: Segment): boolean => {
@@ -94,15 +96,16 @@ function withoutValues(samples: Segment, values: ReadonlySet<number>, full: numb
 }
 
 /**
- * Returns the excursions, in which the level jumps away and back. Fuel does not vanish, so a sudden fall has a false level
- * on one side: a peak before it, or a dip after it. The false one is that whose neighbours agree better with each other.
+ * Returns the excursions, in which the level jumps away and back. Fuel does not vanish, so a sudden fall has a false
+ * level on one side: a peak before it, or a dip after it. The false segment is the one whose two neighbours agree
+ * better with each other.
  */
 function excursionsIn(samples: Segment, { full, timeline }: LogContext): Segment[] {
   const segments = segmentsOf(samples, (a, b) => Math.abs(a.level - b.level) >= RISE_SHARE_MIN * full)
   const starts = segments.map((segment) => levelOf(segment.slice(0, SIDE_SAMPLES_MAX)) / full)
   const ends = segments.map((segment) => levelOf(segment.slice(-SIDE_SAMPLES_MAX)) / full)
   const stepTo = (i: number): number => (starts[i] ?? Number.NaN) - (ends[i - 1] ?? Number.NaN)
-  /** Returns by how much the levels around a run differ, or infinity if the run may be true. */
+  /** Returns how much the levels around segment `i` differ, or infinity if the segment may be genuine. */
   const mismatchAround = (i: number, jump: number): number => {
     const across = (starts[i + 1] ?? 0) - (ends[i - 1] ?? 0)
     const offsets = (segments[i] ?? []).map(({ level }) => Math.abs(level / full - (starts[i] ?? 0)))
@@ -117,14 +120,14 @@ function excursionsIn(samples: Segment, { full, timeline }: LogContext): Segment
     const higher = segments[i - 1] ?? []
     const [last, next] = [higher.at(-1), lower[0]]
     if (last === undefined || next === undefined || -stepTo(i) < RISE_SHARE_MIN) continue
-    // The return from a dip is no peak.
+    // The return from a dip must not count as a peak.
     const peak = excursions.at(-1) === segments[i - 2] ? Number.POSITIVE_INFINITY : mismatchAround(i - 1, stepTo(i - 1))
     const dip = mismatchAround(i, stepTo(i + 1))
     const order = peak === dip ? higher.length - lower.length : peak - dip
     if (order === 0 || Math.min(peak, dip) === Number.POSITIVE_INFINITY) continue
     const segment = order < 0 ? higher : lower
     const stepMs = timeline?.longestStepMs(last, next)
-    // Without times, a level that lasts may be the next visit of a log that is recorded only at the pump.
+    // Without timestamps, a lasting level may just be the next visit in a log that is recorded only at the pump.
     const isSudden = stepMs === undefined ? segment.length < SIDE_SAMPLES_MAX : stepMs < -stepTo(i) * EMPTYING_MS
     if (isSudden) excursions.push(segment)
   }

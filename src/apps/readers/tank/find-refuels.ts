@@ -14,7 +14,9 @@ import {
 
 /** Finds the refuels among the levels of a log. */
 
-/** Samples and time on each side over which a rise must last, as far as the log reaches. */
+/**
+ * A rise must last for this many samples or `LASTING_MS` on each side, or up to the end of the log if that is closer.
+ */
 const LASTING_SAMPLES = 300
 const LASTING_MS = 1_800_000
 /** Share of the tank by which a wave can raise the level for half a minute. */
@@ -31,18 +33,18 @@ interface LevelCurve {
   readonly levels: readonly number[]
   /** The levels without spikes. */
   readonly smooth: readonly number[]
-  /** Time from the sample before. */
+  /** Time since the previous sample. */
   readonly stepsMs: readonly (number | undefined)[]
   readonly isStationary: readonly (boolean | undefined)[]
 }
 
-/** The indexes of the samples before and after a rise, each from the rise outwards. */
+/** The indexes of the samples before and after a rise, each ordered from the rise outwards. */
 type Sides = readonly [before: readonly number[], after: readonly number[]]
 
 /**
- * Returns each lasting rise with the samples at rest before and after it, or else with the steady ones. Samples taken
- * while filling belong to neither side.
- * @param samples the oldest first
+ * Finds each lasting rise, with the samples before and after it. It prefers samples taken while the vehicle was
+ * stationary, and falls back to those with a steady level. Samples taken while filling belong to neither side.
+ * @param samples oldest first
  */
 export function findRefuels(samples: readonly Sample[], context: LogContext): Rises {
   const curve = curveOf(samples, context)
@@ -114,7 +116,7 @@ function edgeOfRise(levels: readonly number[], settled: number, jump: number): n
   return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE) ? jump : settled
 }
 
-/** The samples on one side over which a level must last. */
+/** The samples on one side of a rise over which the level must persist. */
 interface Window {
   readonly indexes: readonly number[]
   /** Whether there are enough samples that a single wave cannot shift their median. */
@@ -139,7 +141,7 @@ function windowOf({ stepsMs }: LevelCurve, edge: number, step: 1 | -1, minIndex:
   return { indexes, isLong }
 }
 
-/** Returns the indexes before the first one that fails a test, but no more than a side may have. */
+/** Returns the leading indexes that pass a test, up to `SIDE_SAMPLES_MAX`. */
 function takeWhile(indexes: readonly number[], passes: (index: number) => boolean): readonly number[] {
   const end = indexes.findIndex((index, i) => i === SIDE_SAMPLES_MAX || !passes(index))
   return end < 0 ? indexes : indexes.slice(0, end)
@@ -149,7 +151,7 @@ function takeWhile(indexes: readonly number[], passes: (index: number) => boolea
 const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): readonly number[] =>
   takeWhile(side, (i) => isStationary[i] === true)
 
-/** Returns the sides of a rise, unless it is a wave, the end of a dip, or the start of a peak. */
+/** Returns the sides of a rise, or `undefined` if it is only a wave, the end of a dip, or the start of a peak. */
 function sidesOf(curve: LevelCurve, start: number, end: number, minIndex: number): Sides | undefined {
   const { smooth, stepsMs } = curve
   const windows = windowsAt(curve, start, end, minIndex)
@@ -180,7 +182,7 @@ function steadySide(smooth: readonly number[], edge: number, step: 1 | -1, minIn
   return takeWhile(indexes, (i) => i >= minIndex && Math.abs((smooth[i] ?? -1) - (smooth[edge] ?? 0)) <= DRIFT_SHARE)
 }
 
-/** Returns the first index of the higher level among the samples of two windows, if their levels differ. */
+/** Returns the index at which the level steps up between two windows, or `undefined` if it rises too little. */
 function crossingIn({ levels }: LevelCurve, [earlier, later]: Sides): number | undefined {
   const [low = 0, high = 0] = [earlier, later].map((indexes) => median(pick(levels, indexes)))
   const [first = 0, last = 0] = [earlier.at(-1), later.at(-1)]
@@ -202,7 +204,7 @@ function sidesAmongWaves(curve: LevelCurve, windows: Sides, minIndex: number): S
   const after = roadSide(curve, crossing, 1, minIndex)
   if (Math.min(before.indexes.length, after.indexes.length) < SIDE_SAMPLES_MIN) return undefined
   if (after.usual - before.usual < (before.isLong && after.isLong ? RISE_SHARE_MIN : WAVE_SHARE)) return undefined
-  // A few equal levels may be chance on one side, so they show a stop only if both sides have them.
+  // A few equal levels on one side may be a coincidence, so they indicate a stop only if both sides have them.
   const isQuiet = [before, after].every(({ indexes }) => quietCount(pick(curve.levels, indexes)) > 0)
   const [lower, upper] = [before, after].map((side) => calmestPart(curve, side, isQuiet))
   return lower && upper && [lower, upper]
@@ -222,8 +224,8 @@ function roadSide(curve: LevelCurve, edge: number, step: 1 | -1, minIndex: numbe
 }
 
 /**
- * Returns the best samples of a side: those at which the speed shows a stop, or else those with a constant level, or else
- * those beyond the wave next to the refuel.
+ * Returns the most reliable samples of a side. In order of preference, these are the ones where the speed shows a stop,
+ * the ones with a constant level, or the ones beyond the wave next to the refuel.
  */
 function calmestPart(curve: LevelCurve, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
   const { levels } = curve

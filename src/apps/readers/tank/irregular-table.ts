@@ -2,8 +2,8 @@ import { LINE_BREAK } from '../table/records.js'
 import { isLogTitle } from './channels.js'
 
 /**
- * `--rows` also takes a file that is no regular table, as release 0.1.0 did: the level is the last cell of a line, and
- * other columns count from the left.
+ * For compatibility with release 0.1.0, `--rows` also accepts a file that is not a regular table. The level is then the
+ * last cell on each line, and the other columns are counted from the left.
  */
 
 /**

@@ -2,7 +2,7 @@ import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
 import { FULL_PPM, LEVEL_PPM_MIN } from './log.js'
 
-/** The levels before and after one refuel, as two lists in JSON. */
+/** Reads the levels before and after one refuel from two JSON arrays. */
 
 export const isJson = (text: string): boolean => /^(?:\{|\[\s*[\d[\]{"])/.test(text.trimStart())
 

@@ -9,7 +9,7 @@ import { FULL_PPM, type TankLogOptions } from './log.js'
 import { refuelsOfLog } from './log-refuels.js'
 import { measureLevels } from './measure.js'
 
-/** The tank levels of one refuel from a file: lists in JSON, or a table. */
+/** Reads the tank levels for one refuel from a file, which holds either JSON arrays or a table. */
 
 export interface LevelOptions extends TankLogOptions {
   /** Rows of a table before and after the refuel, such as `1-60,300-360`. */
@@ -30,7 +30,10 @@ export function readLevels(path: string, text: string, options: LevelOptions): R
   })
 }
 
-/** Returns levels in ppm of a tank. @throws EtalonError `cli/bad-arguments` if they do not fit into it */
+/**
+ * Converts levels to ppm of the tank's capacity.
+ * @throws EtalonError `cli/bad-arguments` if a level exceeds the capacity
+ */
 export function toPpmOfTank(path: string, levels: RefuelLevels, tankMicrolitre: number): TankLevels {
   if (!isVolume(levels.unit)) return levels
   const inPpm = (level: number) => {
@@ -41,10 +44,13 @@ export function toPpmOfTank(path: string, levels: RefuelLevels, tankMicrolitre: 
   return { before: levels.before.map(inPpm), after: levels.after.map(inPpm) }
 }
 
-/** Characters at the start of a log in which its date is searched. */
+/** Number of characters at the start of a log that are searched for its date. */
 const HEAD_LENGTH = 2_048
 
-/** Returns what the first date of a log can mean. Apps that count seconds state the start of the trip above the header. */
+/**
+ * Returns the possible values of the first date in a log, in ms since 1970. Apps that log elapsed seconds put the start
+ * of the trip above the header.
+ */
 function firstDateIn(text: string): number[] {
   const [date = ''] =
     /\b(?:\d{4}([-/.])\d\d?\1\d\d?|\d\d?([-/.])\d\d?\2\d{4})(?!\d)/.exec(text.slice(0, HEAD_LENGTH)) ?? []

@@ -16,12 +16,12 @@ import { type Timeline, timelineOf } from './timeline.js'
 
 export interface LogRefuels extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
   readonly refuels: readonly (MeasuredRefuel & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
-  /** The rises among the dropped lines whose volume is not known. */
+  /** The rises of unknown volume. They are also listed in `dropped`. */
   readonly unknown: readonly Dropped[]
 }
 
 /**
- * Finds the refuels of a log. One next to a stuck sensor is dropped, or refused if the log has no other.
+ * Finds the refuels in a log. A refuel next to a stuck sensor is dropped. If that applies to all of them, it throws.
  * @throws EtalonError `cli/bad-table`, `cli/bad-arguments`, `cli/usage`
  */
 export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolitre?: number): LogRefuels {

@@ -16,10 +16,10 @@ import {
   refuseSeveralVehicles,
 } from './channels.js'
 
-/** The levels in a table that a diagnostic device has recorded (OBD). */
+/** Reads the fuel levels from a table recorded by an on-board diagnostics (OBD) device. */
 
 export const FULL_PPM = 1_000_000
-/** Levels that all stay below this are per cent, litres or raw bytes, and not ppm. */
+/** If all levels are below this value, they must be percentages, litres or raw bytes instead of ppm. */
 export const LEVEL_PPM_MIN = 1_000
 /**
  * Largest tank capacity that the contract registers.
@@ -55,7 +55,7 @@ export interface Log {
   readonly unit: LevelUnit
   readonly samples: readonly Sample[]
   readonly dropped: readonly Dropped[]
-  /** Assumptions that the user must be told. */
+  /** Assumptions that must be shown to the user. */
   readonly notes: readonly string[]
 }
 
@@ -64,8 +64,8 @@ const highest = (unit: LevelUnit): number =>
   Math.floor((isVolume(unit) ? TANK_LITRES_MAX * SCALE.L : FULL_PPM) / SCALE[unit])
 
 /**
- * Reads the levels of a log.
- * @param isChosen lines that the user chose; a bad level on another line is dropped and not refused
+ * Reads the levels in a log.
+ * @param isChosen whether the user chose a line. A bad level on any other line is dropped instead of causing an error.
  * @throws EtalonError `cli/bad-table`, `cli/usage`
  */
 export function parseLog(text: string, options: TankLogOptions, isChosen?: (line: number) => boolean): Log {
@@ -82,7 +82,8 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   )
   const cells = channel.rows.map((row) => ({ ...row, ...splitUnit(row.cells[channel.index] ?? '') }))
   const used = cells.filter(({ line }) => isUsed(line))
-  // With `--rows`, release 0.1.0 accepted a title such as `Level (sensor 1)`. So brackets that name no unit are ignored then.
+  // Release 0.1.0 accepted titles such as `Level (sensor 1)` with `--rows`, so in that mode bracketed text is ignored
+  // unless it names a unit.
   const isRemark = isChosen !== undefined && levelUnitOf(channel.unit) === undefined && !OTHER_UNIT.test(channel.unit)
   const unit = unitOf(isRemark ? { ...channel, unit: '' } : channel, used, options, notes)
   const mark = decimalMarkOf(cells.map((it) => it.text))
@@ -102,7 +103,7 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   return { table, channels, column: channel.name, unit, samples, dropped, notes }
 }
 
-/** Brackets in a title that name a unit, or say that the numbers are not yet levels. */
+/** Matches bracketed text in a title that names a unit, or indicates raw sensor values. */
 const OTHER_UNIT = /^\S{1,3}$|gal|lit(?:er|re|ro)|raw|byte|ohm|volt|inch|miles|gram|count/
 
 const OTHER_COLUMN = 'Check the file, or choose another column with --column.'

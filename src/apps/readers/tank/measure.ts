@@ -18,32 +18,32 @@ export const UNSEEN_SHARE_MAX = 0.01
  * @limit ms: The refuel is dropped.
  */
 export const PAUSE_MS_MAX = 900_000
-/** Distance that a vehicle is taken to drive with a full tank. */
+/** The distance that a vehicle is assumed to drive on a full tank. */
 const RANGE_KM = 600
-/** Distance within one side up to which the vehicle counts as stationary. */
+/** The vehicle counts as stationary if it moves at most this far within one side of a refuel. */
 const STATIONARY_KM = 0.2
-/** Share of the refuel up to which a correction for burnt fuel is negligible, so that the plain medians are used. */
+/** If the correction for burnt fuel is at most this fraction of the refuel, the plain medians are used instead. */
 const NEGLIGIBLE_SHARE = 0.001
 
 export interface MeasuredRefuel extends TankLevels {
-  /** Difference of the medians of the levels, which are those at the pump. */
+  /** The median of `after` minus the median of `before`. Both hold the estimated levels at the pump. */
   readonly rise: number
   /** Two standard errors of the rise. */
   readonly scatter: number
   /** Whether the samples show that the vehicle moved. */
   readonly isMoving: boolean
   readonly notes: readonly string[]
-  /** The moments that the time after the refuel can mean, ms since 1970. */
+  /** The possible times of the first sample after the refuel, in ms since 1970. An ambiguous date has several. */
   readonly momentsMs?: readonly number[] | undefined
-  /** Why the rise may not be the volume. A user who knows better can overrule a doubt that is not proven. */
+  /** Why the rise may differ from the refuelled volume. The user can override a doubt that is not proven. */
   readonly doubt?: { readonly why: string; readonly isProven: boolean } | undefined
 }
 
 const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 
 /**
- * Returns the levels at the pump.
- * @param levels the oldest first
+ * Estimates the levels at the pump, correcting for fuel that was burnt while the samples were taken.
+ * @param levels oldest first
  * @param motions how the vehicle moved before and after the refuel
  */
 export function measureLevels(levels: TankLevels, full: number, motions: readonly SideMotion[] = []): MeasuredRefuel {
@@ -86,7 +86,7 @@ export function measureLevels(levels: TankLevels, full: number, motions: readonl
   }
 }
 
-/** Returns the levels at the pump, and judges what lies between the two sides. */
+/** Estimates the levels at the pump, and checks whether the vehicle may have driven between the two sides. */
 export function measureRefuel(refuel: Refuel, context: LogContext): MeasuredRefuel {
   const measured = measureAcross(refuel, context)
   const sides = [refuel.before, refuel.after]
@@ -112,7 +112,7 @@ function measureAcross({ before, after }: Refuel, context: LogContext): Measured
   const isFar = (kilometres: number): boolean => (kilometres / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
   if (km !== undefined) return isFar(km) ? { ...measured, doubt: { why, isProven: true } } : measured
   const speed = Math.max(...[last, next].map((it) => (motion.isStationary(it) ? 0 : (motion.kmPerHour(it) ?? 0))))
-  // The vehicle is taken to have driven for half of the pause.
+  // Assume that the vehicle drove for half of the pause.
   if (pauseMs !== undefined && isFar((speed * pauseMs) / 2 / 3_600_000)) {
     const driving = `the vehicle drives at ${Math.round(speed)} km/h next to a pause of ${durationText(pauseMs)}`
     return { ...measured, doubt: { why: driving, isProven: false } }

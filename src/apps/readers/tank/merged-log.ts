@@ -10,8 +10,8 @@ import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SA
 import { stuckCheck } from './stuck-sensor.js'
 
 /**
- * Finds the refuels in readings that were merged from several files. Their quantities belong together by time and not
- * by row, so a sample's `line` is its position among the levels.
+ * Finds the refuels in readings that were merged from several files. The quantities are matched by time instead of by
+ * row, so a sample's `line` is its index in the list of levels.
  */
 
 export interface Timed {
@@ -30,7 +30,7 @@ export interface Rise<T> {
   readonly levels: { readonly rise: number; readonly level: number } | string
 }
 
-/** A speed reading says nothing about a level that is further from it. */
+/** A speed reading applies only to levels that were sampled within this time of it. */
 const SPEED_AGE_MS_MAX = 60_000
 /** Time on each side over which an unsteady rise must last to be a refuel. */
 const LASTING_MS = 30 * 60_000
@@ -44,7 +44,7 @@ export function risesOf<T extends Timed>(log: MergedLog<T>, full: number): Rise<
     ({ value }, line): Sample => ({ line, level: Math.round(value * scale), cells: NO_CELLS, text: '' }),
   )
   const { samples } = withoutFalseLevels({ samples: all, dropped: [] }, all, contextOf(log))
-  // The time of the false samples now counts as a pause.
+  // The time covered by the removed samples counts as a pause in the log.
   const kept = { ...log, level: samples.map(({ line }) => log.level[line] as T) }
   const renumbered = samples.map((it, line) => ({ ...it, line }))
   const context = contextOf(kept)
@@ -105,7 +105,7 @@ function contextOf(log: MergedLog<Timed>): LogContext {
   }
 }
 
-/** Returns the last reading up to a time, and the first one from that time on. */
+/** Returns the last reading at or before a time, and the first reading at or after it. */
 function around(readings: readonly Timed[], timeMs: number): [Timed | undefined, Timed | undefined] {
   let [low, high] = [0, readings.length]
   while (low < high) {

@@ -23,7 +23,7 @@ export const isIgnition = ({ name }: Quantity): boolean => IGNITION.test(plainTi
 
 export const ignitionIn = (cell: string): number | undefined => (OFF.test(cell) ? 0 : ON.test(cell) ? 1 : undefined)
 
-/** Returns the km/h that one unit of a speed stands for. */
+/** Returns the factor that converts a channel's speeds to km/h. */
 export function speedFactorOf({ name, unit }: Quantity): number {
   const words = `${plainTitle(name)} ${unit}`
   return /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? KM_PER_MILE : 1
@@ -31,7 +31,7 @@ export function speedFactorOf({ name, unit }: Quantity): number {
 
 export interface Motion {
   kmPerHour(sample: Sample): number | undefined
-  /** Returns whether the vehicle is stationary. Without a speed, that is not known. */
+  /** Returns whether the vehicle is stationary, or `undefined` if its speed is unknown. */
   isStationary(sample: Sample): boolean | undefined
   isIgnitionOff(sample: Sample): boolean
 }
@@ -79,8 +79,8 @@ function speedsOf(channel: Channel): Reading[] {
 }
 
 /**
- * Returns the value that belongs to the level on a line. In the long layout, it has a row of its own, either above or below
- * that line. The first rows of the log show which.
+ * Returns the reading that belongs to the level on a line. In the long layout, the reading has its own row, either
+ * above or below that line. The order of the log's first rows determines which.
  */
 function valueAt(readings: readonly Reading[], line: number, firstLine: number): number | undefined {
   const isAbove = (readings[0]?.line ?? 0) <= firstLine

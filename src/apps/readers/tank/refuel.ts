@@ -17,7 +17,9 @@ export const RISE_SHARE_MIN = 0.1
  * @limit samples: The refuel is not detected.
  */
 export const SIDE_SAMPLES_MIN = 3
-/** Most samples that are used on each side of a refuel. The contract counts a reading from this number on. */
+/**
+ * Maximum number of samples used on each side of a refuel. By default, the contract needs this many to count a reading.
+ */
 export const SIDE_SAMPLES_MAX = 31
 
 export interface Refuel {
@@ -26,7 +28,7 @@ export interface Refuel {
   readonly after: readonly Sample[]
 }
 
-/** What a log has besides its levels. */
+/** The information in a log apart from its levels. */
 export interface LogContext {
   /** Level of a full tank. */
   readonly full: number

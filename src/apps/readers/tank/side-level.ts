@@ -1,15 +1,15 @@
 import { median } from '../../../base/median.js'
 
 /**
- * Estimates the level at the pump from the samples on one side of a refuel. Their median serves only while no fuel is
- * burnt. Otherwise a line is fitted through them.
+ * Estimates the level at the pump from the samples on one side of a refuel. Their median is accurate only while no fuel
+ * is being burnt. Otherwise a line is fitted through them.
  */
 
-/** Share of the tank by which a sample differs from its neighbours if it is a spike. */
+/** A sample is a spike if it differs from the local median by more than this fraction of the tank. */
 const SPIKE_SHARE = 0.02
-/** Standard errors from which a slope is consumption and not noise. */
+/** A slope counts as consumption instead of noise if it exceeds this many standard errors. */
 const SIGNIFICANT = 3
-/** Share of the tank by which samples scatter if the fuel sloshes. A line through them would follow a wave. */
+/** Scatter above this fraction of the tank means that the fuel is sloshing. A fitted line would then follow a wave. */
 const SLOSH_SCATTER_SHARE = 0.015
 /** A side is divided into this many parts. The fit lets the vehicle start or stop at each of their boundaries. */
 const PARTS = 8
@@ -18,15 +18,15 @@ export interface SideLevel {
   readonly level: number
   /** Standard error of the level, from the noise of the sensor. */
   readonly error: number
-  /** Mean change from one sample to the next. It is 0 if the level is the median, or is at rest next to the pump. */
+  /** Mean change per sample. It is 0 if `level` is the median, or if the level is constant next to the refuel. */
   readonly step: number
   /** Set if waves show that the vehicle moved. The level is then the median. */
   readonly sloshes?: true
 }
 
-/** What a log says about the vehicle during one side. */
+/** How the vehicle moved during one side of a refuel, according to the log. */
 export interface SideMotion {
-  /** Distance of each sample from the first, if the odometer runs. */
+  /** Distance of each sample from the first one, if the odometer advances. */
   readonly kilometres?: readonly number[] | undefined
   /** Whether the speed shows that it was stationary all the time. */
   readonly isStationary?: boolean | undefined
@@ -52,7 +52,7 @@ export function sideLevel(
   const [first = 0] = levels
   const centre = mean(levels)
   const deviation = Math.sqrt(mean(levels.map((it) => (it - centre) ** 2)))
-  // The median of normal noise scatters a quarter more than its mean.
+  // For normally distributed noise, the median's standard error is about 1.25 times that of the mean.
   const error = (1.25 * deviation) / Math.sqrt(count)
   const atRest = { level: median(samples), error, step: 0 }
   if (count < 3 || (isStationary === true && kilometres === undefined)) return atRest
@@ -63,7 +63,7 @@ export function sideLevel(
     return isResting || new Set(levels).size > 2 ? { level: first, error: 0, step } : atRest
   }
   const fit = bestFit(levels, kilometres)
-  // An odometer that runs is evidence of consumption by itself.
+  // An advancing odometer is itself evidence of consumption, so a less significant slope is enough.
   const isFalling = fit !== undefined && fit.significance > (kilometres === undefined ? SIGNIFICANT : 1)
   const scatter = isFalling ? Math.sqrt(fit.squares) : deviation
   if (scatter > SLOSH_SCATTER_SHARE * full) return { ...atRest, sloshes: true }
@@ -75,7 +75,10 @@ interface Fit extends SideLevel {
   readonly squares: number
 }
 
-/** Tries a fall with the distance, a steady fall, and one that begins or ends within the side. */
+/**
+ * Returns the best of several fits: a fall proportional to the distance driven, a steady fall, and falls that start or
+ * end within the side.
+ */
 function bestFit(levels: readonly number[], kilometres: readonly number[] | undefined): Fit | undefined {
   const count = levels.length
   const fits = kilometres === undefined ? [] : [lineThrough(kilometres, levels, 0)]

@@ -12,9 +12,9 @@ import type { Refuel } from './refuel.js'
 export const STUCK_KM_MAX = 50
 
 /**
- * Returns a check whether the sensor was stuck before or after a refuel. The level is unknown then, and the difference
- * would be an invented volume. The check returns the error, or `undefined`.
- * @param rowZeroLine line of row 0
+ * Returns a function that checks whether the sensor was stuck before or after a refuel. The true level is then unknown,
+ * so the computed volume would be meaningless. The function returns an error, or `undefined` if all is well.
+ * @param rowZeroLine the line number of row 0
  * @throws EtalonError `cli/bad-table`
  */
 export function stuckCheck(
@@ -40,7 +40,7 @@ export function stuckCheck(
   }
 }
 
-/** Returns the first and the last line around a sample that have the same level. */
+/** Returns the first and last line of the run of equal levels that contains sample `at`. */
 function unchangedAround(samples: readonly Sample[], at: number): readonly [first: number, last: number] {
   let first = at
   let last = at

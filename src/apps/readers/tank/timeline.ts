@@ -17,11 +17,14 @@ export interface Timeline {
   /** Samples with the oldest first. */
   readonly samples: readonly Sample[]
   readonly notes: readonly string[]
-  /** Returns the time as it is written, and in ISO 8601 if it is a date with one meaning. */
+  /** Returns a sample's time as written, and also in ISO 8601 if it is an unambiguous date. */
   timeOf(sample: Sample): { readonly time: string | null; readonly timeText: string | null }
-  /** Returns the moments that the time of a sample can mean, ms since 1970. A local time counts as UTC. */
+  /** Returns the possible times of a sample, in ms since 1970. A local time is treated as UTC. */
   momentsOf(sample: Sample): number[]
-  /** Returns the longest time without a sample between two samples, unless one has no time or the clock restarts. */
+  /**
+   * Returns the longest gap between consecutive samples in a range, or `undefined` if fewer than two of them have a
+   * time or the clock restarts.
+   */
   longestStepMs(earlier: Sample, later: Sample): number | undefined
 }
 
@@ -98,7 +101,7 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   }
 }
 
-/** Returns the unit of times that are numbers. Without other evidence, they are seconds. */
+/** Returns the unit of numeric timestamps, in ms. The default is seconds. */
 function unitMsOf(title: string, times: readonly (number | undefined)[]): number {
   const known = times.filter((it) => it !== undefined)
   if (/\b(?:ms|milli\w+)\b/.test(title) || known.every((it) => it > 1e11)) return 1
@@ -111,7 +114,9 @@ function unitMsOf(title: string, times: readonly (number | undefined)[]): number
 
 const isDate = (cell: string): boolean => readDateInAnyOrder(cell) !== undefined
 
-/** Returns the title of the time, and a function that finds it in a row. Date and time of day may have a column each. */
+/**
+ * Returns the time column's title, and a function that extracts a row's time. Date and time may be separate columns.
+ */
 function timeReader(
   header: readonly string[],
   samples: readonly Sample[],

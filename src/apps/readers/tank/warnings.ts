@@ -1,7 +1,7 @@
 import { DAY_MS } from '../../../base/units.js'
 import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
 
-/** What the user must know before a reading is committed. The contract accepts it all the same. */
+/** Warnings to show before a reading is committed. The contract accepts the reading regardless. */
 
 /**
  * Time between a refuel and its commitment.
@@ -24,7 +24,10 @@ export interface CountingLimits {
   readonly volumeMinMicrolitre: number
 }
 
-/** Warns of a refuel that is not the one that the dispenser has just sold. @param momentsMs what its time can mean */
+/**
+ * Warns if a refuel's time is too far from now for it to be the one that the dispenser has just sold.
+ * @param momentsMs the possible times of the refuel, in ms since 1970
+ */
 export function ageWarnings(momentsMs: readonly number[], nowMs: number): ReadingWarning[] {
   const [nearest] = momentsMs.toSorted((a, b) => Math.abs(a - nowMs) - Math.abs(b - nowMs))
   if (nearest === undefined || Math.abs(nearest - nowMs) <= REFUEL_AGE_MS_MAX) return []
@@ -35,7 +38,7 @@ export function ageWarnings(momentsMs: readonly number[], nowMs: number): Readin
   return [{ reason: isOld ? 'old-refuel' : 'future-refuel', message }]
 }
 
-/** Returns each reason in a reading itself for which the contract will not count it. */
+/** Returns a warning for each property of the reading that will stop the contract from counting it. */
 export function countingWarnings(reading: FuelReading, limits: CountingLimits): ReadingWarning[] {
   const { stationary, samples, levelAfterPpm = 0, volumeMicrolitre } = reading
   const { samplesMin, levelMaxPpm, volumeMinMicrolitre } = limits

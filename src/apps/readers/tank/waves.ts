@@ -2,8 +2,8 @@ import { median } from '../../../base/median.js'
 import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 
 /**
- * The level next to a refuel while the fuel sloshes. Braking at the station makes the highest waves. A side has
- * its levels as shares of the tank, with the sample next to the refuel first.
+ * Helpers for finding the level next to a refuel while the fuel sloshes. Braking at the station causes the highest
+ * waves. A `side` argument lists levels as fractions of the tank, starting with the sample closest to the refuel.
  */
 
 /** Share of the tank by which the level may drift within one side. */
@@ -14,7 +14,9 @@ const SLOSH_RISES = 8
 /** Share of the tank by which a level at the pump may differ from the usual one on the road. */
 export const USUAL_SHARE = 0.05
 
-/** Returns whether smoothed levels rise again and again. Unlike a side, each list has the oldest level first. */
+/**
+ * Returns whether smoothed levels rise repeatedly, which indicates sloshing. Unlike a side, each list is oldest first.
+ */
 export function sloshes(lists: readonly (readonly number[])[]): boolean {
   return lists.flatMap((list) => list.filter((it, i) => it - (list[i - 1] ?? it) > SLOSH_SHARE)).length >= SLOSH_RISES
 }
@@ -58,7 +60,7 @@ export function fillingCount(side: readonly number[], usual: number, direction: 
   })
 }
 
-/** Returns the number of samples at the start that show one level, or 0 if they are too few to be at rest. */
+/** Returns how many leading samples have the same level, or 0 if they are too few to show that the fuel is at rest. */
 export function quietCount(side: readonly number[]): number {
   const [first = 0] = side
   const end = side.findIndex((level) => Math.abs(level - first) > SLOSH_SHARE / 4)

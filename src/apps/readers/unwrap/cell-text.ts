@@ -2,17 +2,20 @@ import { format, getFormatDateInfo, getFormatInfo, isValidFormat, tokenize } fro
 import { DAY_MS } from '../../../base/units.js'
 
 /**
- * Writes the numbers of a workbook as text that means the same in every language. A cell's format tells whether its
- * number is a date, an id or a quantity. The decimal places of the format are ignored, so that no digit is lost.
+ * Formats a workbook's numbers as locale-independent text. A cell's format determines whether its number is a date, an
+ * id or a quantity. The format's decimal places are ignored, so that no digit is lost.
  */
 
 export type NumberText = (value: number) => string
 
-/** Day 0 of both date systems. The system of 1900 counts a 29 February 1900, so this is right only from March 1900 on. */
+/**
+ * Day 0 in each date system. The 1900 system includes the nonexistent 29 February 1900, so its epoch is correct only
+ * from March 1900 on.
+ */
 const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
 const END_MS = Date.UTC(10_000, 0, 1)
 
-/** Returns the writer for a number format, such as `0.00` or `dd.mm.yyyy`. */
+/** Returns the formatter for a number format such as `0.00` or `dd.mm.yyyy`. */
 export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
   if (!isValidFormat(pattern)) return () => '#UNKNOWN_FORMAT!'
   const { isDate, isPercent, scale } = getFormatInfo(pattern)
@@ -45,10 +48,10 @@ const EXACT_END = 1e15
 const PLACES = 9
 
 function decimalText(value: number): string {
-  // With an exponent, the readers of lists recognize that the spreadsheet has lost digits.
+  // Exponent notation lets the list readers detect that the spreadsheet has lost digits.
   if (Math.abs(value) >= EXACT_END) return value.toExponential(14).toUpperCase()
   const text = String(Number(Number(value.toFixed(PLACES)).toPrecision(15)))
-  // The point of 1.234 could also separate thousands. That of 1.2340 cannot.
+  // The point in 1.234 could be a thousands separator, but the one in 1.2340 cannot.
   return /^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ? `${text}0` : text
 }
 
@@ -56,7 +59,7 @@ function timeText(pattern: string, epochMs: number): NumberText {
   const { year, month, day, hours, minutes } = getFormatDateInfo(pattern)
   const isDuration = tokenize(pattern).some(({ type }) => type === 'DURATION')
   const stepMs = /s\]?\.0/i.test(pattern) ? 1 : 1_000
-  // A zone can only be literal text of the format.
+  // A time zone can appear in a format only as literal text.
   const zone = /(?:Z|(?:UTC|GMT)?[+-]\d\d:?\d\d|UTC|GMT)$/.exec(pattern.replaceAll(/["\\]|;@$/g, ''))?.[0] ?? ''
   return (days) => {
     const ms = Math.round((days * DAY_MS) / stepMs) * stepMs

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { wrapperFormatOf } from './unwrap.js'
 
-/** Returns whether a file begins like a wrapper, which has a higher limit than its content. */
+/** Returns whether a file starts like a wrapper (a ZIP archive, workbook or PDF), which has a higher size limit. */
 export function isWrapperFile(path: string): boolean {
   const head = headOf(path, 64)
   return head !== undefined && wrapperFormatOf(head) !== undefined
@@ -16,7 +16,7 @@ export function headOf(path: string, length: number): Uint8Array | undefined {
     const head = new Uint8Array(length)
     return head.subarray(0, readSync(descriptor, head, 0, length, 0))
   } catch {
-    // The attempt to read the whole file reports the cause.
+    // The caller gets the actual error when it tries to read the whole file.
     return undefined
   } finally {
     if (descriptor !== undefined) closeSync(descriptor)

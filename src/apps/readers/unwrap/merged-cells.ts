@@ -1,6 +1,8 @@
 import { overLimit } from './part.js'
 
-/** A workbook stores the value of merged cells only in the first of them, although people read it in all. */
+/**
+ * Fills in merged cells. A workbook stores the value only in the first cell, but it visually applies to all of them.
+ */
 
 /**
  * Merged cells in a sheet.
@@ -8,10 +10,10 @@ import { overLimit } from './part.js'
  */
 const MERGED_CELLS_MAX = 8_000_000
 
-/** Fills the other cells of a merged number. The number may be the total of its rows, so it must not be repeated in each. */
+/** Placeholder for the remaining cells of a merged number. The number may be a total, so it must not be repeated. */
 export const MERGED_NUMBER = '#MERGED!'
 
-/** Rows and columns, from 0. */
+/** Zero-based, inclusive row and column indexes. */
 export interface Range {
   readonly top: number
   readonly left: number
@@ -26,10 +28,10 @@ const QUANTITY = /^"?[+-]?\d[\d.,']*(?:E[+-]?\d+)?(?: ?%| \p{L}{1,5})?"?$/u
 const isTitle = (cell: string | undefined): boolean => /^"?[\p{L}([%]/u.test(cell ?? '')
 
 /**
- * Copies the value of merged cells down into each of their rows that is not empty. Only the title of a group of columns
- * is also copied to the right.
- * @param rows the rows of a sheet, of which the empty ones are holes
- * @param spend is told the length of each text that is added
+ * Copies the value of merged cells down into each non-empty row that they cover. Only the title of a column group is
+ * also copied to the right.
+ * @param rows the rows of a sheet, as a sparse array without the empty ones
+ * @param spend called with the length of each string that is added
  */
 export function fillMerged(rows: string[], ranges: readonly Range[], spend: (length: number) => void): void {
   const areaOf = ({ top, left, bottom, right }: Range): number =>
@@ -43,7 +45,7 @@ export function fillMerged(rows: string[], ranges: readonly Range[], spend: (len
     return cells
   }
   const firstColumn = rows.reduce((first, row) => Math.min(first, row.search(/[^\0]/)), Number.POSITIVE_INFINITY)
-  // Titles are judged first, while the cells below them have only their own values.
+  // Group titles are detected first, before the cells below them are filled in.
   const spans = ranges.map((range) =>
     isGroupTitle(range, cellsOf(range.top), cellsOf(range.bottom + 1), firstColumn)
       ? range
@@ -65,8 +67,8 @@ export function fillMerged(rows: string[], ranges: readonly Range[], spend: (len
 }
 
 /**
- * Returns whether merged cells are a title above the titles of several columns. The heading of a whole table is not:
- * it is alone in its row, and begins at the left edge.
+ * Returns whether a merged range is a group title above several column titles. A heading for the whole table does not
+ * count: it is alone in its row and starts at the left edge.
  */
 function isGroupTitle(
   { left, right }: Range,

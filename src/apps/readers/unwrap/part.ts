@@ -1,4 +1,7 @@
-/** What ZIP archives, workbooks and PDF documents have in common: named parts, and limits on them. */
+/**
+ * Types and limits shared by the wrapper formats (ZIP archives, workbooks and PDF documents), which all have named
+ * parts.
+ */
 
 /**
  * ZIP archive, workbook or PDF document.
@@ -24,7 +27,7 @@ export interface Part {
   read(): Promise<Uint8Array>
 }
 
-/** Why a wrapper is not opened. `unwrap` adds the name of the file and the code of the error. */
+/** Thrown if a wrapper cannot be opened. `unwrap` adds the file name and the error code. */
 export class Refusal extends Error {
   readonly remedy: string
 
@@ -40,7 +43,7 @@ export const overLimit = (limit: number, what: string): Refusal =>
 export const encrypted = (): Refusal =>
   new Refusal('it is encrypted', 'Open it with its password, and save its content without one.')
 
-/** The bytes that may still be unpacked from a file and the wrappers in it. */
+/** Tracks how many more bytes may be unpacked from a file, including the wrappers nested in it. */
 export class Budget {
   left = UNPACKED_BYTES_MAX
 

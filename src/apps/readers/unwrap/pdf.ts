@@ -18,7 +18,7 @@ interface Attached {
 export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attached> {
   const pdf = await load(bytes, budget)
   if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
-  // The library reads what it finds in a document that is cut off, which may be an older revision or a part of a file.
+  // The library reads whatever it finds in a truncated document, which may be an older revision or a partial file.
   if (isCutOff(bufferOf(bytes))) throw new Error('its end is missing')
   return withinLimits(budget, () => attachedTo(pdf, budget))
 }
@@ -48,7 +48,7 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
   const resolve = (ref: PdfRef): PdfObject | null => pdf.getObject(ref)
   const parts = new Map<PdfStream, Part>()
   let isSigned = false
-  // The loop also visits what it adds, and each object only once.
+  // The loop also visits the objects that it adds to the set, and visits each object only once.
   const objects = new Set<PdfObject | undefined>([pdf.getCatalog()])
   for (const object of objects) {
     if (objects.size > PDF_OBJECTS_MAX) throw overLimit(PDF_OBJECTS_MAX, 'objects')
@@ -70,8 +70,9 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
 const { getDecodedData } = PdfStream.prototype
 
 /**
- * Runs a synchronous call of the library within the limits. The library has none, and returns a part of a damaged
- * stream. So each stream is checked before the library decodes it, and package.json pins the version.
+ * Runs a synchronous library call with our resource limits enforced. The library has no limits of its own, and returns
+ * partial data for a damaged stream. This therefore patches `getDecodedData` to check each stream before the library
+ * decodes it, and package.json pins the library's version.
  */
 function withinLimits<Result>(budget: Budget, call: () => Result): Result {
   let failure: unknown
@@ -98,7 +99,7 @@ function withinLimits<Result>(budget: Budget, call: () => Result): Result {
   }
 }
 
-/** Returns the number of entries of a stream of objects or of cross-references. */
+/** Returns the number of entries in an object stream or a cross-reference stream. */
 function objectsListedBy(stream: PdfStream): number {
   const index = stream.getArray('Index')
   const counts = index ? [...index].filter((_, i) => i % 2 === 1) : [stream.get('Size')]

@@ -3,12 +3,14 @@ import { CELL_END, fillMerged, type Range } from './merged-cells.js'
 import { overLimit } from './part.js'
 import { type Element, eachElement } from './xml-elements.js'
 
-/** One sheet of a workbook as CSV with semicolons. Empty rows stay, so that a line has the number of its row. */
+/**
+ * Converts one sheet of a workbook to semicolon-separated CSV. Empty rows are kept, so line numbers match row numbers.
+ */
 
 export interface SheetOptions {
-  /** Limit of the text. */
+  /** Maximum size of the resulting text. */
   readonly bytesMax: number
-  /** Stands for a line break within a cell. */
+  /** The replacement for a line break within a cell. */
   readonly cellBreak?: string
 }
 
@@ -24,11 +26,11 @@ interface Cell {
   isFormula: boolean
 }
 
-/** The format has no more rows. */
+/** The highest row number that xlsx allows. */
 const LAST_ROW = 1_048_576
 const GENERAL = numberText('General', 1900)
 
-/** Returns whether an element is text of a cell, and not a guide to its pronunciation. */
+/** Returns whether an element holds cell text, as opposed to a phonetic guide. */
 export const isTextRun = ({ name, parent }: Element): boolean => name === 't' && parent?.name !== 'rPh'
 
 export function sheetText(xml: Uint8Array, workbook: Workbook, { bytesMax, cellBreak = '\n' }: SheetOptions): string {

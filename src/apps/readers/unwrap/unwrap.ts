@@ -3,7 +3,9 @@ import { EtalonError } from '../../../base/errors.js'
 import { Budget, bufferOf, encrypted, overLimit, type Part, Refusal, WRAPPER_BYTES_MAX } from './part.js'
 import type { SheetOptions } from './sheet.js'
 
-/** Takes one file out of a ZIP archive or a PDF document, or one sheet out of a workbook. Each library loads only for its files. */
+/**
+ * Extracts one file from a ZIP archive or PDF document, or one sheet from a workbook. Libraries are loaded on demand.
+ */
 
 /**
  * Wrappers around a file. A workbook in a ZIP archive has two.
@@ -21,21 +23,21 @@ export interface Wrapper {
 }
 
 export interface UnwrapOptions extends SheetOptions {
-  /** Name of the file in messages. */
+  /** The file name to use in messages. */
   readonly name: string
-  /** Code of all errors. */
+  /** The code to use for all errors. */
   readonly code: ErrorCode
-  /** Name of the part. A slash joins the names in nested wrappers. */
+  /** The name of the part to read. For nested wrappers, the names are joined with slashes. */
   readonly part?: string | undefined
 }
 
 export interface Unwrapped {
   readonly bytes: Uint8Array
-  /** From the outside in. */
+  /** The outermost wrapper comes first. */
   readonly wrappers: readonly Wrapper[]
 }
 
-/** Returns the format that the first bytes of a file show. `ole` is that of old and of encrypted office documents. */
+/** Detects the wrapper format from a file's first bytes. `ole` is used by legacy and encrypted Office documents. */
 export function wrapperFormatOf(bytes: Uint8Array): 'zip' | 'pdf' | 'ole' | undefined {
   const head = bufferOf(bytes).subarray(0, 64)
   if (/^504b(?:0304|0506)/.test(head.toString('hex'))) return 'zip'
@@ -43,7 +45,10 @@ export function wrapperFormatOf(bytes: Uint8Array): 'zip' | 'pdf' | 'ole' | unde
   return head.toString().trimStart().startsWith('%PDF-') ? 'pdf' : undefined
 }
 
-/** Returns the content of a wrapper, and any other file as it is. @throws EtalonError with the code of the options */
+/**
+ * Returns the selected part of a wrapper. Any other file is returned unchanged.
+ * @throws EtalonError with `options.code`
+ */
 export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<Unwrapped> {
   const wrappers: Wrapper[] = []
   const budget = new Budget()
@@ -65,7 +70,7 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
     if (wrappers.length > 0 && bytes.length > options.bytesMax) throw overLimit(options.bytesMax, 'bytes')
     return { bytes, wrappers }
   } catch (cause) {
-    // A library that is not installed says nothing about the file.
+    // A missing library does not mean that the file is damaged.
     if ((cause as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND') throw cause
     const damage = `it is damaged or cut off (${(cause as Error).message.slice(0, 200)})`
     const { message, remedy } = cause instanceof Refusal ? cause : new Refusal(damage, 'Get the file again.')
@@ -76,7 +81,7 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
 
 interface Opened extends Pick<Wrapper, 'format'> {
   readonly parts: readonly Part[]
-  /** What it has besides its parts. */
+  /** Descriptions of any contents other than the parts. */
   readonly rest?: readonly string[]
 }
 
@@ -124,7 +129,7 @@ const NOUNS = { zip: 'file', xlsx: 'sheet', pdf: 'attachment' } as const
 const COMPANION =
   /(?:^|\/)(?:(?:readme|liesmich)(?:\.\w+)?|(?:factur-x|zugferd-invoice|xrechnung)\.xml)$|public[_-]?key\.\w+$|\.(?:png|jpe?g|svg|pem|pub|crt|cer|xsd|xslt?|css)$/i
 
-/** Returns the part that is meant, and the name that is left for a wrapper within it. */
+/** Returns the requested part, and the remainder of the name, which selects a part in a nested wrapper. */
 function choose(
   parts: readonly Part[],
   wanted: string | undefined,

@@ -5,7 +5,7 @@ import { bufferOf, overLimit, PARTS_MAX, type Part } from './part.js'
 import { isTextRun, type SheetOptions, sheetText } from './sheet.js'
 import { eachElement } from './xml-elements.js'
 
-/** The sheets of a workbook in the format xlsx (ECMA-376, part 1, section 18). */
+/** Reads the sheets of an xlsx workbook (ECMA-376, part 1, section 18). */
 
 /**
  * Cell styles in a workbook.
@@ -17,8 +17,8 @@ const isTrue = (flag: string | undefined): boolean => flag === '1' || flag === '
 const VALUE = /<(?:\w{1,32}:)?(?:v|is|f)[\s>]/
 
 /**
- * Returns the sheets that have a value, also hidden ones. Each is read as CSV.
- * @param wanted name of a sheet. If it exists, the others are not unpacked.
+ * Returns the non-empty sheets, including hidden ones. Each is read as CSV.
+ * @param wanted the name of a sheet. If it exists, no sheet is unpacked in advance, and empty sheets are listed too.
  */
 export async function sheetParts(
   files: readonly Part[],

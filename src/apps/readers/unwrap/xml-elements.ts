@@ -2,7 +2,7 @@ import { Parser } from 'saxen'
 import { fileText } from '../../../base/file-text.js'
 
 export interface Element {
-  /** Without its prefix, like the names of the attributes. */
+  /** The name without its namespace prefix. Prefixes are also stripped from attribute names. */
   readonly name: string
   readonly attributes: Readonly<Record<string, string | undefined>>
   readonly parent: Element | undefined
@@ -24,7 +24,7 @@ const withAstral = (text: string): string =>
     return code > 0xffff ? String.fromCodePoint(code) : reference
   })
 
-/** Visits each element at its end. It builds no tree, because a sheet can have millions of elements. */
+/** Visits each element at its closing tag. It builds no tree, because a sheet can have millions of elements. */
 export function eachElement(xml: Uint8Array, visit: (element: Element) => void): void {
   const open: Element[] = []
   const append = (text: string): void => {

@@ -8,7 +8,7 @@ const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\
 const STORED = 0
 const DEFLATED = 8
 const UTF8_FLAG = 0x800
-/** Length of the record that ends an archive, without its comment. */
+/** Length of the end-of-central-directory record, without its comment. */
 const END_BYTES = 22
 
 /** Returns the files of a ZIP archive. Nothing is written to disk, so their names are only labels. */
@@ -23,7 +23,7 @@ export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<reado
   for await (const entry of zip.eachEntry()) {
     const { fileNameRaw: raw, generalPurposeBitFlag: flags, extraFields } = entry
     const stated = yauzl.getFileNameLowLevel(flags, raw, extraFields, false)
-    // Programs of Linux and macOS write UTF-8 without saying so.
+    // Linux and macOS programs write UTF-8 names without setting the UTF-8 flag.
     const decoded = isUtf8(raw) ? yauzl.getFileNameLowLevel(flags | UTF8_FLAG, raw, extraFields, false) : stated
     const name = decoded.replace(/^\/+/, '')
     if (NO_CONTENT.test(name)) continue
@@ -33,12 +33,12 @@ export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<reado
   return parts
 }
 
-/** Servers and transfers append padding or a line break to an archive, which the library takes for damage. */
+/** Strips the padding or line break that servers may append to an archive, which the library would treat as damage. */
 function withoutTail(bytes: Buffer): Buffer {
   const at = bytes.lastIndexOf('PK\x05\x06', -END_BYTES, 'latin1')
   if (at < 0) return bytes
   const end = at + END_BYTES + bytes.readUInt16LE(at + END_BYTES - 2)
-  // In a file that is cut off, the record may be that of an archive within it.
+  // In a truncated file, the record may belong to a nested archive.
   const isOwn = bytes.readUInt32LE(at + 12) + bytes.readUInt32LE(at + 16) === at
   return isOwn ? bytes.subarray(0, end) : bytes
 }

@@ -32,21 +32,21 @@ export interface AppRow {
 export interface App {
   readonly name: string
   readonly titles: Titles<Role>
-  /** A column that tells its export from a home-made table, beside `REQUIRED_ROLES`. */
+  /** A column that, together with `REQUIRED_ROLES`, distinguishes this app's export from a home-made table. */
   readonly mark: Role
-  /** Returns a product, or a name to look up. That is empty if the export has none. */
+  /** Returns the product, or a product name to look up. The name is empty if the row does not specify one. */
   product(row: AppRow): { readonly kind: Product } | { readonly name: string }
   isFull(row: AppRow): boolean
   /** Whether the driver marked the distance since the previous refuel as unusable. */
   followsGap(row: AppRow): boolean
 }
 
-/** A table with all these columns of an app is its export. */
+/** A table counts as an app's export if it has that app's columns for these roles and for its `mark`. */
 export const REQUIRED_ROLES = ['date', 'odometer', 'volume', 'fill'] as const
 
 const POSITION = { latitude: 'latitude, breitengrad', longitude: 'longitude, langengrad' } as const
 
-/** Columns of these apps that say nothing about a refuel's fuel, volume, distance or station, as plain text. */
+/** Matches normalized titles of app columns that are irrelevant to a refuel's fuel, volume, distance and station. */
 export const UNNEEDED_TITLE =
   /price|cost|currency|payment|discount|consumption|\bmpg|100 ?km|km l\b|notes?\b|tags|tank calc|weather|added|model|percentage|tires|roads|driv|reason|country|area|^(?:km|miles|distance|third fuel)$|(?:\b|station|unique|gu)id\b|^bc |kosten|wahrung|verbrauch|bemerkung|reifen|strecken|fahrweise|land$|raum$/
 
@@ -64,8 +64,9 @@ function coded(app: string, text: string, codes: Codes): ReturnType<App['product
 const range = (first: number, last: number): number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
 /**
- * The hundreds are only the app's menus: AdBlue is listed under diesel, and the blends E5 to E27 under ethanol.
- * Electricity counts as `gas`, because it moves the car and is not sold by the litre.
+ * Fuelio's codes are grouped in hundreds by menu, which does not always match the product: AdBlue is listed under
+ * diesel, and the blends E5 to E27 under ethanol. Electricity counts as `gas`, because it powers the car and is not
+ * sold by the litre.
  */
 const FUELIO_PRODUCTS: Codes = [
   ['gasoline', [...range(100, 119), 301, 302, 303, 309, 310]],
@@ -74,7 +75,7 @@ const FUELIO_PRODUCTS: Codes = [
   ['gas', [400, 401, ...range(500, 503), ...range(600, 602)]],
   ['other', [216, 217]],
 ]
-/** In the column `Full`: a partial fill, for which the driver estimated the level. */
+/** The value in Fuelio's `Full` column for a partial fill whose level the driver estimated. */
 const FUELIO_ESTIMATED = 2
 
 const FUELIO: App = {

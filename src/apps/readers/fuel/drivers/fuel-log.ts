@@ -16,31 +16,33 @@ import { APPS, type App, type AppRow, REQUIRED_ROLES, type Role, UNNEEDED_TITLE 
 const IMPERIAL_GALLON_LITRES = 4.546_09
 
 export interface LoggedRefuel extends Refuel {
-  /** If this is false, `product` means nothing. */
+  /** If this is false, `product` is only a placeholder. */
   readonly hasProduct: boolean
   /** The name or code of a product whose kind is unknown. */
   readonly unknownProduct?: string
   readonly position: Position | undefined
-  /** As the driver typed it, or empty. */
+  /** The station name as the driver typed it, or an empty string. */
   readonly stationName: string
 }
 
 export interface FuelLog extends FileRefuels {
   readonly app: string
-  /** Names of the cars in it, if the app exports them. */
+  /** The names of the cars in the log, if the app exports them. */
   readonly cars: readonly string[]
   readonly refuels: readonly LoggedRefuel[]
 }
 
 export interface FuelLogOptions {
-  /** Applies only if the dates allow both orders, because each member's phone has its own. */
+  /**
+   * Used only if the dates fit both day-first and month-first order, because members' phones may use different orders.
+   */
   readonly order: DateOrder | undefined
   readonly months: MonthNames
-  /** Also gets the empty name, for a row without a product. */
+  /** Looks up a product by name. It is called with an empty name for a row without a product. */
   readonly productOf: (name: string) => Product | undefined
 }
 
-/** Returns the app that has written a table, and its columns. */
+/** Identifies the app that exported a table, and maps its columns. Returns `undefined` if no known app matches. */
 export function appOf(head: readonly Row[]): { readonly app: App; readonly columns: Columns<Role> } | undefined {
   return APPS.map((app) => ({ app, columns: new Columns(head, app.titles, []) })).find(({ app, columns }) =>
     [...REQUIRED_ROLES, app.mark].every((role) => columns.has(role)),
@@ -50,7 +52,10 @@ export function appOf(head: readonly Row[]): { readonly app: App; readonly colum
 /** Fuelio and Drivvo write several tables into one file, each below a line such as `## Costs`. */
 const isSection = (row: Row): boolean => widthOf(row) === 1 && /^#+ ?\p{L}+$/u.test(row.cells[0] ?? '')
 
-/** Returns `undefined` if no known app has written the text. @throws EtalonError `cli/bad-table` */
+/**
+ * Parses a fuel-log export. Returns `undefined` if the text does not come from a known app.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function readFuelLog(path: string, text: string, options: FuelLogOptions): FuelLog | undefined {
   // Spritmonitor escapes the quotes in a note with a backslash.
   const all = rowsOf(text.replaceAll(/\\"(?![;,\r\n]|$)/g, "'"))
@@ -73,7 +78,9 @@ export function readFuelLog(path: string, text: string, options: FuelLogOptions)
   return { file, app: app.name, cars: [...cars].filter((it) => it !== ''), refuels, stepLitres: 0.01 }
 }
 
-/** A column whose title is translated or new may have the fuel type or the station. */
+/**
+ * Returns a warning about unrecognized titles, because a translated or new column may hold the fuel type or station.
+ */
 function unknownTitles({ header, used }: Columns<Role>): string[] {
   // Drivvo repeats its titles for a second and a third fuel.
   const stemOf = (title: string): string => plainText(title).replace(/ \d$/, '')
@@ -144,7 +151,7 @@ function refuelsOf(
       file.leftOut.add(line, Number.isNaN(timeMs) ? 'no date' : 'no fuel')
       return []
     }
-    // Two fuels in one stop say nothing about either pump.
+    // If two fuels were bought in one stop, the refuel cannot be used to judge either pump.
     const isMixed = text('second-fuel') !== ''
     return {
       file,

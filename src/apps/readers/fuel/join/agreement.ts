@@ -4,14 +4,16 @@ import { badTable, quoted } from '../../table/records.js'
 import { type FileRefuels, fileName, hasClock, hasFixedTime, type Refuel } from '../refuel.js'
 import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from './pairs.js'
 
-/** Stops a join whose files disagree on the refuels, and names the likely cause. Every error is `cli/bad-table`. */
+/**
+ * Rejects a join if the files disagree about the refuels, and reports the likely cause. All errors are `cli/bad-table`.
+ */
 
 const FORCE = 'To join the files anyway, add --force-join.'
-/** Fewest refuels with two different volumes that are more than corrections. */
+/** Minimum number of refuels with conflicting volumes needed to reject a join. Fewer are treated as corrections. */
 const CONFLICTS_MIN = 3
-/** The same, as a share of the refuels that two files have in common. */
+/** The conflicts must also make up at least this fraction of the refuels that the two files have in common. */
 const CONFLICT_SHARE_MIN = 0.01
-/** Two clocks that record the same events typically agree this well, apart from their offset. */
+/** Typical maximum difference between two files' timestamps for one event, after removing their clock offset. */
 const SAME_EVENT_MS = 15 * 60_000
 
 export function refuseDailyTotals(measurements: readonly FileRefuels[], statements: readonly FileRefuels[]): void {
@@ -26,7 +28,7 @@ export function refuseDailyTotals(measurements: readonly FileRefuels[], statemen
   }
 }
 
-/** Returns the rows that fall in the period of other rows. */
+/** Returns the rows that fall within the period covered by `others`, extended by half a day at each end. */
 function inPeriodOf(rows: readonly Entry[], others: readonly Pick<Refuel, 'timeMs'>[]): Entry[] {
   const firstMs = others.reduce((first, it) => Math.min(first, it.timeMs), Number.POSITIVE_INFINITY)
   const lastMs = others.reduce((last, it) => Math.max(last, it.timeMs), Number.NEGATIVE_INFINITY)
@@ -40,7 +42,10 @@ function sharedCount(rows: readonly Entry[], others: readonly Entry[]): number {
   return inPeriodOf(rows, others).filter(({ refuel }) => vehicles.has(refuel.vehicle)).length
 }
 
-/** @param repeats the rows that both statements have with the same volume */
+/**
+ * Throws if two statements list the same refuels with different volumes.
+ * @param repeats the rows that appear in both statements with the same volume
+ */
 export function refuseOtherVolumes(bills: readonly Entry[], entries: readonly Entry[], repeats: readonly Pair[]): void {
   const { fits, aheadMs } = align(bills, entries)
   const pairs = uniquePairs(fits).filter(
@@ -61,7 +66,10 @@ export function refuseOtherVolumes(bills: readonly Entry[], entries: readonly En
   )
 }
 
-/** A vehicle may use two cards on the same days, but then neither its times nor its volumes track each other. */
+/**
+ * Returns whether the pairs really are the same refuels. A vehicle may use two cards on the same days, but then neither
+ * the times nor the volumes in the two statements are correlated.
+ */
 function areSameRefuels(pairs: readonly Pair[], aheadMs: number): boolean {
   const offsetsMs = pairs.filter(isTimed).map(({ apartMs }) => Math.abs(apartMs - aheadMs))
   if (2 * offsetsMs.length > pairs.length && median(offsetsMs) <= SAME_EVENT_MS) return true
@@ -87,7 +95,7 @@ export function refuseFewPartners(
   const measured = measurements.flatMap(({ refuels }) => refuels)
   const [billed, equipped] = [vehiclesOf(bills), new Set(measured.map(({ vehicle }) => vehicle))]
   const stranger = measured.find(({ vehicle }) => !billed.has(vehicle))
-  // If the statement knows every measured vehicle, its other vehicles just have no telematics.
+  // If every measured vehicle appears in the statement, its other vehicles simply have no telematics.
   const expected = inPeriodOf(bills, measured).filter(
     ({ refuel }) => stranger !== undefined || equipped.has(refuel.vehicle),
   )

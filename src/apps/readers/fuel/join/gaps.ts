@@ -7,11 +7,14 @@ import { type Alignment, type Entry, reachMsOf } from './pairs.js'
  * fuel would make the next station look generous, and the others short by comparison.
  */
 
-/** Share of a vehicle's remaining intervals that may hide such a refuel. Up to here, the survey rejects them as outliers. */
+/**
+ * Maximum fraction of a vehicle's remaining intervals that may contain an undetected refuel of this kind. Up to this
+ * fraction, the survey rejects such intervals as outliers.
+ */
 const HIDDEN_SHARE_MAX = 0.2
 
 export class Gaps {
-  /** Bills whose refuel a measurement shows too. */
+  /** The billed refuels that also appear in the measurements. */
   readonly confirmed = new Set<Entry>()
   readonly #afterGap = new Set<Entry>()
   readonly #billsOf: ReadonlyMap<string, readonly Entry[]>
@@ -24,7 +27,7 @@ export class Gaps {
   add(measurements: readonly Entry[], { fits, aheadMs }: Alignment): void {
     const billed = new Set<Entry>()
     for (const [bill, [only, rival]] of groupBy(fits, ({ known }) => known)) {
-      // One refuel may be paid in parts, but one bill does not explain two refuels.
+      // One refuel may be paid with several bills, but one bill cannot account for two refuels.
       if (only === undefined || rival !== undefined) continue
       this.confirmed.add(bill)
       billed.add(only.added)
@@ -41,7 +44,10 @@ export class Gaps {
     }
   }
 
-  /** Sets `followsGap` in the bills. */
+  /**
+   * Sets `followsGap` on each bill that follows an unbilled refuel. If too many such refuels may have gone undetected,
+   * it marks all of the vehicle's bills but the first.
+   */
   mark(): void {
     for (const bills of this.#billsOf.values()) {
       const intervals = bills.slice(1)

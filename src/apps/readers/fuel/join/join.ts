@@ -19,10 +19,10 @@ import {
 } from './pairs.js'
 
 /**
- * Finds the rows of several files that are one refuel, and merges them. The order of the files does not matter.
+ * Finds rows in different files that describe the same refuel, and merges them. The order of the files does not matter.
  *
- * Files about a vehicle must agree on its refuels. Where they disagree on a few, the affected intervals are not used.
- * Where they disagree on most, the join stops. Reading 2 lacks this rule.
+ * Files that cover the same vehicle must agree on its refuels. If they disagree on a few, the affected intervals are
+ * not used. If they disagree on most, the join fails. Reader versions before 3 (see `READING`) do not apply this rule.
  */
 
 export interface JoinOptions {
@@ -99,7 +99,10 @@ function mergeAll(entries: readonly Entry[], pairs: readonly Pair[], aheadMs: nu
   return entries.filter((it) => !paired.has(it))
 }
 
-/** Returns a text that sorts bills first, and of those the most precise one. Where two files have a value, the first one counts. */
+/**
+ * Returns a sort key that puts billing files first, starting with the most precise one. If two files both have a value
+ * for a refuel, the file that sorts first wins.
+ */
 function precedenceOf({ file, refuels, stepLitres }: FileRefuels): string {
   const hasSeconds = refuels.some(({ timeMs }) => timeMs % 60_000 !== 0)
   const sums = (['timeMs', 'litres', 'odometer', 'counter', 'rise'] as const).map((field) =>
@@ -108,7 +111,7 @@ function precedenceOf({ file, refuels, stepLitres }: FileRefuels): string {
   return [!file.isBill, !hasClock(refuels), !hasSeconds, stepLitres.toFixed(4), ...sums].join()
 }
 
-/** Leaves out the rows that a file repeats, because each of them would need a partner. */
+/** Converts a file's refuels to sorted entries. Duplicate rows are dropped, because each would need its own partner. */
 function entriesOf({ file, refuels, stepLitres }: FileRefuels): Entry[] {
   const isTimed = hasClock(refuels)
   const entries = refuels

@@ -3,33 +3,33 @@ import type { Refuel } from '../refuel.js'
 
 /** Pairs the rows of two files by vehicle and time, although their clocks differ. */
 
-/** No two time zones of one fleet are further apart. */
+/** Largest time zone difference that is considered between the files of one fleet. */
 const ZONES_MS = 14.5 * HOUR_MS
 /**
- * Difference between one refuel's times in two files, beyond their clock offset.
+ * Difference between one refuel's times in two files, after removing their clock offset.
  *
- * It allows for summer time.
+ * It allows for daylight saving time.
  * @limit ms: The rows count as two refuels.
  */
 export const JOINED_APART_MS_MAX = 90 * 60_000
-/** Fewest pairs of rows that show a difference of two clocks. */
+/** Minimum number of row pairs needed to establish a clock offset between two files. */
 const CLOCK_PAIRS_MIN = 3
-/** Rows with which one is compared. No vehicle refuels so often in two days. */
+/** Maximum number of rows that one row is compared with. No vehicle refuels this often in two days. */
 const CANDIDATES_MAX = 64
-/** How far a refuel may be from the noon of its date. The extra hour allows for summer time. */
+/** How far a refuel may be from noon on its date. The extra hour allows for daylight saving time. */
 const DAY_REACH_MS = DAY_MS / 2 + HOUR_MS
-/** Offsets that are tried against dates, the smallest first. */
+/** The time zone offsets to try when a file has only dates, starting with those closest to zero. */
 const ZONE_OFFSETS_MS = Array.from({ length: 29 }, (_, i) => (i - 14) * HOUR_MS).sort(
   (a, b) => Math.abs(a) - Math.abs(b),
 )
-/** Pairs on which the offsets are tried. */
+/** Maximum number of pairs that are sampled to choose an offset. */
 const ZONE_PAIRS_MAX = 30_000
 
 export interface Entry {
   refuel: Refuel
   stepLitres: number
   readonly hasClock: boolean
-  /** Noon, in a file without times of day. */
+  /** The time of the refuel, or noon on its date if the file has no times of day. */
   readonly timeMs: number
 }
 
@@ -51,7 +51,10 @@ export const isSameSale = ({ known, added }: Pair): boolean =>
 /** Returns how far the true time of a row may be from its `timeMs`. */
 export const reachMsOf = ({ hasClock }: Entry): number => (hasClock ? JOINED_APART_MS_MAX : DAY_REACH_MS)
 
-/** Returns the pairs of one vehicle that are at most `reachMs` apart. Both lists are sorted by vehicle and time. */
+/**
+ * Returns all pairs of rows that belong to the same vehicle and are at most `reachMs` apart. Both lists must be sorted
+ * by vehicle and time.
+ */
 export function candidatesOf(all: readonly Entry[], entries: readonly Entry[], reachMs = ZONES_MS): Pair[] {
   const pairs: Pair[] = []
   let first = 0
@@ -67,7 +70,10 @@ export function candidatesOf(all: readonly Entry[], entries: readonly Entry[], r
   return pairs
 }
 
-/** Returns the middle of the hour in which most differences lie, or 0 if too few do. */
+/**
+ * Estimates the clock offset between two files, in ms. It finds the one-hour window that contains the most time
+ * differences and returns their median, or 0 if the window contains too few.
+ */
 export function clockDifference(pairs: readonly Pair[]): number {
   const timed = pairs.filter(isTimed)
   const differences = Float64Array.from(timed, ({ apartMs }) => apartMs).sort()
@@ -83,7 +89,7 @@ export function clockDifference(pairs: readonly Pair[]): number {
 export const nearPairs = (pairs: readonly Pair[], aheadMs: number, dayReachMs = DAY_MS / 2): Pair[] =>
   pairs.filter((it) => Math.abs(it.apartMs - aheadMs) <= (isTimed(it) ? JOINED_APART_MS_MAX : dayReachMs))
 
-/** Returns the pairs in which each row is the other's only fit. */
+/** Returns the pairs whose rows appear in no other pair. */
 export function uniquePairs(pairs: readonly Pair[]): Pair[] {
   const uses = new Map<Entry, number>()
   for (const { known, added } of pairs) {
@@ -106,9 +112,9 @@ export function closestPairs(pairs: readonly Pair[], aheadMs: number): Pair[] {
 }
 
 export interface Alignment {
-  /** How far the clock of the added file is ahead. */
+  /** How far the added file's clock is ahead of the known rows' clock. */
   readonly aheadMs: number
-  /** Every pair that may be one refuel. */
+  /** All pairs whose rows may describe the same refuel. */
   readonly fits: readonly Pair[]
 }
 
@@ -122,7 +128,7 @@ export function align(all: readonly Entry[], entries: readonly Entry[]): Alignme
   return { aheadMs: fits.length < byDay.fits.length ? byDay.aheadMs : aheadMs, fits: fits.concat(byDay.fits) }
 }
 
-/** Chooses the time zone that gives the most partners. If several do, a row fits the dates of all of them. */
+/** Chooses the time zone offset that yields the most unique pairs. In a tie, a pair fits if it fits any tied offset. */
 function alignDays(pairs: readonly Pair[]): Alignment {
   const sample = pairs.slice(0, ZONE_PAIRS_MAX)
   const counts = ZONE_OFFSETS_MS.map((offsetMs) => uniquePairs(nearPairs(sample, offsetMs, DAY_REACH_MS)).length)

@@ -18,14 +18,14 @@ import { FORMS, TITLES as STATEMENT_TITLES } from '../statement-columns.js'
 import { cachedByText, numbersOf } from '../values.js'
 import { LogClock } from './log-clock.js'
 
-/** Reads one file of periodic samples from a telematics service or an OBD app. It may have several vehicles. */
+/** Reads one file of periodic samples from a telematics service or an OBD app. The file may cover several vehicles. */
 
 /**
  * Level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
  * @limit readings: `cli/bad-table`
  */
 const LOG_READINGS_MAX = 20_000_000
-/** No vehicle usually refuels this often. */
+/** A log counts as periodic if its samples are at most this far apart, because vehicles rarely refuel this often. */
 const PERIODIC_STEP_MS_MAX = 2 * HOUR_MS
 
 /** The device's time is preferred, because a server stamps buffered samples when they arrive. */
@@ -46,7 +46,7 @@ export type Kind = keyof MergedLog<Timed>
 /** The readings of one quantity of one vehicle. */
 export interface LogChannel extends Quantity {
   readonly kind: Kind
-  /** As the file names it, or empty. */
+  /** The vehicle's name in the file, or an empty string. */
   readonly vehicle: string
   readonly lines: Uint32Array
   readonly timesMs: Float64Array
@@ -57,9 +57,9 @@ export interface LevelLog {
   readonly file: StatementFile
   readonly name: string
   readonly channels: readonly LogChannel[]
-  /** Traccar names no units, and counts metres and knots. */
+  /** Traccar exports state no units. Their distances are in metres and their speeds in knots. */
   readonly isTraccar: boolean
-  /** Usual time between two levels. */
+  /** Median time between two level readings, or between other readings if the log has no level. */
   readonly stepMs: number
   readonly isPeriodic: boolean
 }
@@ -70,14 +70,14 @@ interface LogOptions {
   /** Options such as `level=Tank 1`. */
   readonly named?: readonly string[]
   readonly order?: DateOrder | undefined
-  /** Applies only if the dates allow both orders. */
+  /** Used only if the dates fit both day-first and month-first order. */
   readonly usualOrder?: DateOrder | undefined
   readonly months?: MonthNames
-  /** Logs that count towards the limit. */
+  /** The logs that were already read. Their readings count towards `LOG_READINGS_MAX`. */
   readonly earlier: readonly LevelLog[]
 }
 
-/** Returns `FOLDER/FILE`, which may be all that names the vehicle or the date of a log. */
+/** Returns `FOLDER/FILE`. These two names may be the only indication of a log's vehicle or date. */
 export const logNameOf = (path: string): string => `${basename(dirname(resolve(path)))}/${basename(path)}`
 
 const columnsOf = (head: readonly Row[], named: readonly string[]): Columns<Role> =>
@@ -106,7 +106,7 @@ export function isLevelLog(head: readonly Row[], named: readonly string[] = []):
 
 function kindOf(quantity: Quantity, level: string | undefined): Kind | undefined {
   const title = plainTitle(quantity.name)
-  // Apps also estimate a level from the volumes that the driver typed, and a distance from the trips that they saw.
+  // Apps also estimate a level from the volumes that the driver typed, and a distance from the trips they recorded.
   const isEstimate = /calculated|profile|trip|adjustment/.test(title)
   if (level === undefined ? isLevelTitle(quantity.name) && !isEstimate : title === plainTitle(level)) return 'level'
   if (!isEstimate && (ODOMETER.test(title) || quantity.name === 'totalDistance')) return 'odometer'
@@ -114,7 +114,10 @@ function kindOf(quantity: Quantity, level: string | undefined): Kind | undefined
   return isIgnition(quantity) ? 'ignition' : undefined
 }
 
-/** Yields each filled quantity of a row, as its name and unit on two lines, and its value. */
+/**
+ * Yields each quantity in a row with its value, which may be blank. The key is the quantity's name, followed by a
+ * newline and the unit if the table has one row per quantity.
+ */
 function* quantitiesIn(row: Row, columns: Columns<Role>): Generator<[key: string, text: string]> {
   if (hasRowPerQuantity(columns)) {
     yield [`${columns.cell(row, 'quantity')}\n${columns.cell(row, 'unit')}`, columns.cell(row, 'value')]
@@ -126,7 +129,7 @@ function* quantitiesIn(row: Row, columns: Columns<Role>): Generator<[key: string
   }
 }
 
-/** Traccar does not quote the commas in an address. */
+/** Realigns a row with the header by dropping surplus address cells. Traccar does not quote commas in an address. */
 function withWholeAddress(row: Row, columns: Columns<Role>): Row {
   const extra = row.cells.length - columns.header.cells.length
   return extra > 0 && columns.has('address')

@@ -6,10 +6,10 @@ import { DateColumn, numbersOf } from '../values.js'
 
 /** The start of a trip in a file name, such as `2026-03-01 08-34-54.csv` or `trackLog-2026-Mar-01_08-34-54.csv`. */
 const START_IN_NAME = /(\d{4})-(\d\d|\p{L}{3,4})\.?-(\d\d)[ _T](\d\d)[-_.:](\d\d)[-_.:](\d\d)[^/]*$/u
-/** A number is a Unix time from 2001 on. */
+/** Numbers from this value upwards (September 2001) are treated as Unix times. */
 const UNIX_SECONDS_MIN = 1e9
 
-/** The times of a log: dates, Unix times, or times within a trip whose start is in the name of the file. */
+/** Parses a log's timestamps: dates, Unix times, or times within a trip whose start is given in the file name. */
 export class LogClock {
   readonly #name: string
   readonly #months: MonthNames | undefined

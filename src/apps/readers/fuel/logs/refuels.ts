@@ -22,10 +22,10 @@ const LOG_STEP_MS_MAX = 120_000
  */
 const VEHICLE_READINGS_MAX = 4_000_000
 const KMH_PER_KNOT = 1.852
-/** Without a unit, this quantile of the levels counts as a full tank, so that a sensor's error code does not. */
+/** If the levels are not percentages, this quantile counts as a full tank. The maximum could be a sensor error code. */
 const FULL_QUANTILE = 0.98
 
-/** What one file has about one vehicle. */
+/** The readings for one vehicle in one file. */
 interface Track {
   readonly log: LevelLog
   readonly vehicle: string
@@ -37,8 +37,8 @@ type Point = Timed & Pick<Refuel, 'file' | 'line'>
 type VehicleOf = (log: LevelLog, cell: string) => string
 
 /**
- * Returns the name of a vehicle in a log. OBD apps name none, and Traccar has only its internal number, so the name of the
- * worksheet, the file or its folder may stand in.
+ * Returns the name of a vehicle in a log. OBD apps do not record one, and Traccar exports only its internal device id,
+ * so the name of the worksheet, the file or its folder may be used instead.
  * @throws EtalonError `cli/bad-table`
  */
 export function vehicleInLog({ file, name, channels }: LevelLog, cell: string, known: ReadonlySet<string>): string {
@@ -52,7 +52,11 @@ export function vehicleInLog({ file, name, channels }: LevelLog, cell: string, k
   throw badTable('the log does not say which vehicle it belongs to', remedy)
 }
 
-/** Returns the refuels for each kind of export, because each may have its own time zone. @throws EtalonError `cli/bad-table` */
+/**
+ * Returns the refuels grouped by export type, because each type may use its own time zone. The type is identified by
+ * the title of the date column.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function refuelsOfLogs(logs: readonly LevelLog[], vehicleOf: VehicleOf): FileRefuels[] {
   const tracks = logs.flatMap((log) => withPathInErrors(log.file.path, () => tracksOf(log, vehicleOf)))
   for (const own of groupBy(tracks, ({ vehicle }) => vehicle).values()) refuseMixedUnits(own)
@@ -112,7 +116,7 @@ function refuelsOf(tracks: readonly Track[]): Refuel[] {
   return risesOf(log, full ?? 0).map((rise) => refuelOf(rise, first.vehicle))
 }
 
-/** Returns the readings of one quantity in the order of time. Where files overlap, only one of them counts. */
+/** Returns the readings of one quantity, sorted by time. If several files have the same timestamp, only one is used. */
 function merged(tracks: readonly Track[], kind: Kind): Point[] {
   // A speed or an ignition that is always 0 comes from an input that is not connected.
   const least = kind === 'speed' ? STATIONARY_KMH : 1
@@ -155,7 +159,10 @@ function factorOf(channel: LogChannel, isTraccar: boolean): number {
   return isMetres ? 0.001 : 1
 }
 
-/** A rise without a volume is a refuel too, because it ends an interval if no bill explains it. */
+/**
+ * Converts a level rise to a refuel. A rise that could not be measured is kept too, because it ends an interval if no
+ * bill accounts for it.
+ */
 function refuelOf({ before, after, levels }: Rise<Point>, vehicle: string): Refuel {
   const { file, line, timeMs } = after
   const isPaused = timeMs - before.timeMs > JOINED_APART_MS_MAX
