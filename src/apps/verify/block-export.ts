@@ -16,7 +16,7 @@ export type BlockLine = Omit<ProvenBlockDocument, 'format'> & {
   readonly format: 'etalon-block-1' | 'etalon-archived-block-1'
 }
 
-/** A line that proves the next view. It stands before the first block that needs it. */
+/** A line that proves the next view. It precedes the first block that needs it. */
 export interface LinkLine {
   readonly format: 'etalon-view-1'
   readonly link: ViewLinkDocument
@@ -35,8 +35,10 @@ export interface ExportSummary {
 }
 
 /**
- * @param readLines returns the lines. They are read twice, because a later link may be a recovery that left blocks behind
- * @param name name of the file in messages
+ * Verifies an export, stopping at the first problem.
+ * @param readLines returns the file's lines. They are read twice, because a later view link may be a recovery that
+ * abandoned some earlier blocks.
+ * @param name the file name to use in messages
  * @throws EtalonError `release/newer`
  */
 export async function verifyExport(
@@ -75,7 +77,7 @@ export async function verifyExport(
 
 type Line = BlockLine | LinkLine | StateLine | UnprovenLine | undefined
 
-/** @param height of the next block */
+/** @param height the expected height of the next block */
 function lineProblem(
   light: LightClient,
   archive: ArchiveCheck | undefined,
@@ -92,13 +94,16 @@ function lineProblem(
     : archive.blockProblem(line, height)
 }
 
-/** Adds links to further views. Returns the problem of the first invalid one. */
+/** Adds view links to the light client. Returns the problem with the first invalid link, or `undefined`. */
 export function linksProblem(light: LightClient, documents: readonly ViewLinkDocument[]): string | undefined {
   const { links, problem } = readViewLinks(nativeSuite.sha256, documents)
   return problem ?? light.follow(links)
 }
 
-/** The cast is unchecked. `lineProblem` verifies the content. Each of several concatenated files may have a mark. */
+/**
+ * The cast is unchecked, because `lineProblem` verifies the content. Any line may start with a byte order mark, since
+ * the input may be several concatenated files.
+ */
 function parsed(text: string): Line {
   try {
     return (parseExactJson(withoutMark(text)) ?? undefined) as Line

@@ -13,7 +13,7 @@ import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 export interface CheckedRecord {
   readonly signed: SignedRecord
   readonly curve: string
-  /** The key whose signature on the record is good. Absent for all other records. */
+  /** The key that signed the record, or `undefined` unless the signature is good. */
   readonly signer: string | undefined
 }
 
@@ -22,14 +22,15 @@ export interface Quality {
   readonly notes: readonly string[]
 }
 
-/** Findings about a record that the file lacks. */
+/** Findings that report a record missing from the file. */
 const ABSENCES: readonly RecordFinding[] = ['counter-gap', 'begin-missing', 'end-missing']
 
 /**
- * Returns the quality of each record. The order of the file does not matter, because only the counters are signed. A
- * record is compared only with good records of the same key. One that is not good is never evidence against another, but
- * it is not missing either.
- * @param latestMs latest possible time
+ * Returns the quality findings for each record. The order in the file is ignored, because only the counters are signed.
+ *
+ * A record is compared only with records that have a good signature from the same key. A record without a good
+ * signature is never used as evidence against another, but it does not count as missing either.
+ * @param latestMs the latest time that a record can plausibly have
  */
 export function qualitiesOf(records: readonly CheckedRecord[], latestMs: number): ReadonlyMap<CheckedRecord, Quality> {
   const seriesOf = ({ signed }: CheckedRecord): unknown => [signed.stream, signed.serials]
@@ -68,7 +69,7 @@ const judgeGroups = (
 ): ReadonlyMap<CheckedRecord, Quality> =>
   new Map(groupsOf(records, keyOf).flatMap((series) => [...judgeSeries(series, latestMs)]))
 
-/** Logs repeat records. All copies of one have its quality. */
+/** Judges the records of one series. Logs may repeat a record, and all copies get the same findings. */
 function judgeSeries(series: readonly CheckedRecord[], latestMs: number): ReadonlyMap<CheckedRecord, Quality> {
   const copies = groupsOf(series, ({ signed }) => signed.seals.map(({ bytes }) => toHex(bytes)))
   const ordered = copies.toSorted(([a], [b]) => byCounter(a.signed, b.signed))
@@ -76,9 +77,9 @@ function judgeSeries(series: readonly CheckedRecord[], latestMs: number): Readon
   let last: SeriesState | undefined
   for (const [{ signed, curve }] of ordered) {
     const { findings, gap, interrupts, state } = assess(signed, { curve, serial: null, last, latestMs })
-    // The file shows which transaction lacks its end, so the finding goes to its last record.
+    // The file shows which transaction has no end, so the finding is attached to that transaction's last record.
     if (interrupts) judged.at(-1)?.findings.add('end-missing')
-    // A driver holds only the own transactions of a station.
+    // A driver has only their own transactions from a station, so a gap between two transactions is normal.
     const isBetween = gap > 0 && signed.readings.some(isBegin) && !endsEarlier(signed.readings)
     const kept = findings.filter((it) => it !== 'end-missing' && !(it === 'counter-gap' && isBetween))
     const notes = isBetween ? [`the file lacks ${gap === 1 ? 'the record' : `the ${gap} records`} before this one`] : []
@@ -95,6 +96,6 @@ function judgeSeries(series: readonly CheckedRecord[], latestMs: number): Readon
   )
 }
 
-/** Records without a counter, or with the same one, are in the order of their times. */
+/** Sorts by counter. Records without a counter, or with the same one, are sorted by time. */
 const byCounter = (a: SignedRecord, b: SignedRecord): number =>
   (a.counter ?? -1) - (b.counter ?? -1) || (a.timeMs ?? 0) - (b.timeMs ?? 0)

@@ -20,7 +20,7 @@ const { sha256 } = nativeSuite
 type Finding = Omit<DivergenceVerdict, 'valid' | 'signers'>
 
 /**
- * Judges the evidence of an observer, who may be lying.
+ * Verifies an observer's evidence of divergence, without trusting the observer.
  * @throws EtalonError `proof/other-network`, `proof/not-proven`
  */
 export async function verifyDivergence(genesis: Genesis, text: string): Promise<DivergenceVerdict> {
@@ -34,7 +34,7 @@ export async function verifyDivergence(genesis: Genesis, text: string): Promise<
   } else if (blocks.length === 0) {
     found = undecided(height, 'the two chains are of different views, and a recovery may have left one behind')
   } else if (base.header.view !== toHex(viewHash(sha256, view))) {
-    // No header binds the statement of a recovery, and it changes the state.
+    // A recovery changes the state, but no header commits to its statement, so the block cannot be re-executed.
     found = undecided(height + 1, 'the block below names another view, as it does before a recovery')
   } else found = forgery(view, blocks) ?? (await execution(genesis, excerpt))
   return { valid: found.finding === 'quorum-right', ...found, signers }
@@ -74,7 +74,7 @@ async function execution(genesis: Genesis, excerpt: Excerpt): Promise<Finding> {
   if (field === undefined) return undecided(height, 'the header has content that this verifier does not know')
   // A vote may have added a trusted module at this very height, which the verifier would not know of.
   if (field === 'contracts') return undecided(height, 'this verifier lacks the contracts that the header names')
-  // The list of duplicates is the observer's word, unless it leads to the certified transactions.
+  // The list of duplicates is only the observer's claim, unless it yields the certified transaction root.
   if (field !== 'timeMs' && own.transactionRoot !== certified.transactionRoot)
     return undecided(height, 'other transactions were executed, and only earlier blocks show which are duplicates')
   const reason = `executing the block gives the ${field} ${own[field]}, but the certified header has ${certified[field]}`
@@ -99,7 +99,7 @@ function read(light: LightClient, text: string) {
   }
 }
 
-/** Returns the content of a file. A certificate covers all of it, except the duplicates. */
+/** Decodes an evidence file and checks its certificates, which cover everything except the list of duplicates. */
 function authenticate(light: LightClient, file: DivergenceDocument) {
   const { networkId } = light
   if (file.network !== toHex(networkId))

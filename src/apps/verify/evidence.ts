@@ -64,7 +64,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   const asksAge = checkOptions(KINDS[kind], given, spell)
   if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options) }
   if (kind === 'certificate') {
-    // Only certificates and time stamps need the parsers of XML and ASN.1, which are large.
+    // Loaded on demand, because the XML and ASN.1 parsers are large and only certificates and time stamps need them.
     const { verifyCertificate } = await import('./dcc/verdict.js')
     return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
   }

@@ -3,9 +3,9 @@ import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
 import { isSignedData, isSmartMeterExport, isTrudiExport } from './smart-meter/container.js'
 
-/** Finds out from its content what a file is. Nothing is verified here, and the name of the file does not count. */
+/** Detects a file's kind from its content, ignoring its name. Nothing is verified here. */
 
-/** The kinds of files of evidence. */
+/** The kinds of evidence file. */
 export type EvidenceKind =
   | 'receipt'
   | 'state'
@@ -44,7 +44,7 @@ const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
 /** The options for a line of a bill. */
 const LINE = ['billed', 'register', 'serial', 'session', 'user', 'outlet'] as const
 
-/** Each kind in words, and the options that apply to it. */
+/** The display name of each kind, and the options that apply to it. */
 export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
   {
     receipt: { name: 'a receipt', options: ['genesis', 'proof', ...AGE] },
@@ -87,7 +87,7 @@ const BY_FORMAT = new Map<unknown, EvidenceKind>([
   ['etalon-divergence-1', 'divergence'],
 ])
 
-/** Bytes at the start of a file that show an export of blocks, and most series and certificates. */
+/** Number of leading bytes that are enough to recognize a block export, and most series and certificates. */
 export const HEAD_BYTES = 64 * 1024
 
 /**
@@ -109,7 +109,7 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
   if (own !== undefined && document === undefined) throw unknownKind(name, `it names ${own}, but is not valid JSON`)
   if (own !== undefined && own === document?.format) throw unknownKind(name, `it has the format ${own}`)
   if (text.trim() === '') throw unknownKind(name, 'it is empty')
-  // Only these files need the readers of all formats of records.
+  // Loaded on demand, because only these files need the parsers for all record formats.
   const { recordsProblem } = await import('./record-file.js')
   const problem = recordsProblem(bytes, name)
   if (problem === undefined) return 'records'
@@ -137,7 +137,7 @@ export function kindOfHead(
   return beginsExport(text) ? 'block-export' : undefined
 }
 
-/** A tool that sorts members puts the long list of closings before the format. */
+/** Also recognizes a series whose members a tool has sorted, which puts the long `closings` list before `format`. */
 function beginsSeries(text: string): boolean {
   if (!SERIES_MEMBER.test(text)) return false
   return OWN_FORMAT.exec(text)?.[1]?.startsWith('etalon-series-') ?? CLOSINGS.test(text)
@@ -149,7 +149,7 @@ const CLOSINGS = /"closings"\s*:\s*\[\s*\{\s*"(?:root|timeMs|proof|entries)"/
 function beginsExport(text: string): boolean {
   const [line = ''] = text.trimStart().split(/[\r\n]/, 1)
   if (!line.startsWith('{')) return false
-  // A block may be longer than the head. Its own format comes before any that its transactions contain.
+  // The first line may be cut off by the end of the head. Its own `format` precedes any inside its transactions.
   const format = parsed(line)?.format ?? OWN_FORMAT.exec(line)?.[1]
   return typeof format === 'string' && EXPORT_LINE.test(format)
 }

@@ -45,16 +45,18 @@ import { Replay, type SelectedBlock } from './replay.js'
 const { sha256 } = nativeSuite
 
 /**
- * Checks of a ledger that need the keys and rules of the network: certificates with their signatures, and the bodies of
- * blocks. Blocks must come in ascending order.
+ * Runs the ledger checks that need the network's keys and rules: it verifies certificates and their signatures, and
+ * block bodies. Blocks must be passed in ascending order.
  */
 export class LedgerAudit {
   readonly networkId: Uint8Array
-  /** Blocks with their own certificate. */
+  /** Number of blocks checked so far that have their own certificate. */
   certified = 0
-  /** A header names contracts that the runtime lacks. From that block on, the checks that need them are left out. */
+  /**
+   * Set once a header names contracts that the runtime lacks. From that block on, checks that need them are skipped.
+   */
   lacksContracts = false
-  /** The height of that header, if its hash differs although the runtime has every version that the state names. */
+  /** The height of that header, if its contract hash differs even though the runtime has every version in the state. */
   otherContractsAt: Height | undefined
   readonly #genesis: Genesis
   readonly #genesisHash: Digest
@@ -62,22 +64,22 @@ export class LedgerAudit {
   readonly #runtime: Runtime
   readonly #replay: Replay | undefined
   readonly #suite: CryptoSuite
-  /** Executed transactions that are still valid, by the time of their expiry. They must not be executed again. */
+  /** The expiry time of each executed transaction that is still valid. These must not be executed again. */
   readonly #seen = new Map<Digest, TimeMs>()
   /** Position of the last batch of each lane. */
   readonly #heads = new Map<ReplicaId, LanePlace>()
   #state: StateReader = { get: () => undefined }
   #deployments = new DeploymentHistory(this.#state)
   #timeMs: TimeMs
-  /** For a pruned chain: the end of the time in which transactions of missing blocks may still be valid. */
+  /** For a pruned chain: the time until which transactions from the missing blocks may still be valid. */
   #blindUntilMs: TimeMs | undefined
   /** Height of the last block that was checked. */
   #height: Height = 0
 
   /**
-   * @param genesisHash hash of the header at height 0 that follows from the genesis document
+   * @param genesisHash the hash of the header at height 0, as derived from the genesis document
    * @param runtime computes the costs of transactions
-   * @param replays whether all blocks are executed again
+   * @param replays whether to re-execute all blocks
    * @param suite verifies signatures
    */
   constructor(
@@ -97,19 +99,22 @@ export class LedgerAudit {
     this.#timeMs = genesis.createdMs
   }
 
-  /** Results of measuring programs that the replay has passed so far. */
+  /** Number of results from measuring programs that the replay has encountered so far. */
   get attestedResults(): number {
     return this.#replay?.attestedResults ?? 0
   }
 
-  /** Takes the newest state, which records the views and the contracts of every height. Headers must match them. */
+  /** Loads the newest state, which records the view and the contracts for every height. Headers must match these. */
   useState(state: StateReader): void {
     this.#state = state
     this.#deployments = new DeploymentHistory(state)
     this.#views.load(state, 1)
   }
 
-  /** Reads the recoveries of the ledger (rule T3), after the state. @returns the first problem */
+  /**
+   * Loads and verifies the ledger's recoveries (rule T3). Call it after `useState`.
+   * @returns the first problem, or `undefined` if there is none
+   */
   recoveriesProblem(links: readonly ViewLink[]): string | undefined {
     this.#views.load(this.#state, 1, links)
     for (const link of links.filter(isRecovery)) {
@@ -129,7 +134,7 @@ export class LedgerAudit {
     }
   }
 
-  /** Returns the problem of a certificate or its signatures. */
+  /** Returns the problem with a certificate or its signatures, or `undefined` if it is valid. */
   certificateProblem(certificate: FinalityCertificate): string | undefined {
     this.certified += 1
     return this.#problemOf(certificate)
@@ -141,13 +146,13 @@ export class LedgerAudit {
     return problem && `the certificate: ${problem}`
   }
 
-  /** Returns the problem of a body, as far as header and receipts follow from it. */
+  /** Checks that a block's header and receipts are consistent with its body. Returns the problem, or `undefined`. */
   bodyProblem(record: BlockRecord, receipts: readonly Uint8Array[]): string | undefined {
     const block = this.#selected(record, receipts)
     return typeof block === 'object' ? this.#replay?.problem(block) : block
   }
 
-  /** The same, with workers for the transactions that are executed again. */
+  /** Like `bodyProblem`, but uses workers to re-execute the transactions. */
   async bodyProblemInStages(
     record: BlockRecord,
     receipts: readonly Uint8Array[],
@@ -157,7 +162,10 @@ export class LedgerAudit {
     return typeof block === 'object' ? await this.#replay?.problemInStages(block, firstStage) : block
   }
 
-  /** Returns the problem of a body, else its transactions if they can be executed again. */
+  /**
+   * Checks a body and returns its problem. Otherwise returns the block to replay, or `undefined` if it cannot be
+   * replayed.
+   */
   #selected(record: BlockRecord, receipts: readonly Uint8Array[]): SelectedBlock | string | undefined {
     const { header } = record.sealed
     const inUse = this.#contractsOf(header)
@@ -198,8 +206,8 @@ export class LedgerAudit {
   }
 
   /**
-   * Accepts the time of the first block above a gap. For one dedup window, it also accepts the block's record of earlier
-   * transactions.
+   * Handles a gap in a pruned chain. The time of the first block after the gap is taken on trust. For one dedup window,
+   * so is each block's decision about which transactions were duplicates.
    */
   #begin({ sealed }: BlockRecord): void {
     const { height, timeMs } = sealed.header
@@ -266,7 +274,10 @@ export class LedgerAudit {
   }
 }
 
-/** The runtime lacks a version, or the state is damaged, which the checks of the state then report. */
+/**
+ * Returns whether an error means that the contracts cannot be determined: either the runtime lacks a version, or the
+ * state is damaged, which the state checks report.
+ */
 const hidesContracts = (error: unknown): boolean =>
   error instanceof StateUnreadable ||
   (error instanceof EtalonError && (error.code === 'runtime/contract-missing' || error.code === 'ledger/corrupt'))

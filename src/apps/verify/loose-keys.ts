@@ -8,33 +8,38 @@ import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-
  */
 const KEY_TRIALS_MAX = 4_096
 
-/** PEM, hexadecimal in groups, or a run of base64 or hexadecimal. */
+/** Matches anything that looks like a key: PEM, grouped hexadecimal, or a run of base64 or hexadecimal. */
 const KEY_LIKE =
   /-----BEGIN PUBLIC KEY-----[^-]{64,1024}-----END PUBLIC KEY-----|\b[\da-f]{2,4}(?:[ :][\da-f]{2,4}\b){23,160}|(?<![\w+/])[\w+/]{64,800}(?![\w+/])={0,2}/gi
 
-/** Reads a key that may be only a point. */
+/** Parses a key, assuming `curve` if it is a bare point. Returns `undefined` if it cannot be parsed. */
 export function parseKey(text: string, curve: KeyCurve | undefined): PublicKey | undefined {
   const own = parseKeyText(text)
   const key = isProblem(own) ? parseKeyText(text, curve) : own
   return isProblem(key) ? undefined : key
 }
 
-/** The keys anywhere in a file, such as in another member, column or line. Only a signature shows whose key one is. */
+/**
+ * Finds keys anywhere in a file, such as in another JSON member, column or line. Nothing links such a key to a record,
+ * so the keys are tried against the record's signature.
+ */
 export class LooseKeys {
   readonly #text: string
   readonly #isUnassigned: boolean
   readonly #byCurve = new Map<KeyCurve | undefined, readonly PublicKey[]>()
   #trials = 0
-  /** Keys mostly have the order of their records, so a search begins at the last match. */
+  /** Keys are usually in the same order as their records, so each search starts at the last match. */
   #last = 0
 
-  /** @param isUnassigned the file assigns no key to any record */
+  /** @param isUnassigned whether the file assigns no key to any record */
   constructor(text: string, isUnassigned: boolean) {
     this.#text = text
     this.#isUnassigned = isUnassigned
   }
 
-  /** Returns the key that made a signature. The only key of a file counts as that of all its records. */
+  /**
+   * Returns the key that made a signature. If the file assigns no keys and contains only one, it returns that untested.
+   */
   find(curve: KeyCurve | undefined, hasSigned: (key: PublicKey) => boolean): PublicKey | undefined {
     const keys = this.#byCurve.get(curve) ?? this.#keysOn(curve)
     this.#byCurve.set(curve, keys)
@@ -51,7 +56,7 @@ export class LooseKeys {
 
   #keysOn(curve: KeyCurve | undefined): readonly PublicKey[] {
     const texts = [...new Set(this.#text.replaceAll('\\/', '/').match(KEY_LIKE))].slice(0, KEY_TRIALS_MAX)
-    // Every second hash is also a bare point of Ed25519.
+    // About half of all hashes are also valid Ed25519 points, so bare points are not accepted for that curve.
     const keys = texts.flatMap((text) => parseKey(text, curve === 'ed25519' ? undefined : curve) ?? [])
     return [...new Map(keys.filter((it) => it.curve === (curve ?? 'rsa')).map((it) => [it.key, it])).values()]
   }

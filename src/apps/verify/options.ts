@@ -4,9 +4,9 @@ import { badOption } from './interface.js'
 const remedy = 'Add that option, or omit this one.'
 
 /**
- * Refuses an option that would have no effect, because its user would believe in a check that was not made.
- * @param given each option by its name in `EvidenceOptions`, and as its user wrote it
- * @param spell returns such a name as the user would write it
+ * Rejects an option that would have no effect, because the user would wrongly assume that its check was made.
+ * @param given each option's name in `EvidenceOptions`, paired with how the user wrote it
+ * @param spell formats an option name as the user would write it
  * @returns whether the options ask for the age of the file
  * @throws EtalonError `verify/bad-option`
  */

@@ -1,4 +1,4 @@
-/** The parts of a web page for a phone or for paper. It has no scripts, and loads nothing. */
+/** Building blocks for a web page that works on a phone and in print. It has no scripts and loads no resources. */
 
 const STYLE = `
 :root{--ink:#16232a;--soft:#52646d;--line:#d9e1e4;--page:#f4f7f8;--card:#fff;--accent:#0b5c6b;
@@ -35,7 +35,7 @@ td{display:flex;padding:0;border:0;overflow-wrap:anywhere}td::before{content:att
 @media print,(min-width:40rem){.compact dl{display:grid;grid-template-columns:8rem 1fr}.compact dd{margin-bottom:.25rem}}
 @media print{html{font-size:13px}body{font-size:1rem;background:none}table{font-size:.75rem}section:has(table){break-inside:auto}}`
 
-/** Text from a file stays text, and cannot change the direction of what follows it. */
+/** Escapes untrusted text for HTML, and replaces control characters, including those that change the text direction. */
 export const html = (text: string): string =>
   text.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, '\ufffd').replaceAll(/[&<>"]/g, (it) => `&#${it.charCodeAt(0)};`)
 
@@ -45,7 +45,7 @@ export const fields = (rows: readonly (readonly [string, string])[]): string =>
 export const list = (texts: readonly string[]): string =>
   `<ul>${texts.map((it) => `<li>${html(it)}</li>`).join('')}</ul>`
 
-/** The first row has the titles. On a phone, each further row becomes a list. */
+/** Renders a table whose first row is the header. On a narrow screen, each other row becomes a list. */
 export function table([titles = [], ...rows]: readonly (readonly string[])[]): string {
   const head = titles.map((it) => `<th>${html(it)}</th>`).join('')
   const cell = (text: string, i: number): string => `<td data-label="${html(titles[i] ?? '')}">${html(text)}</td>`
@@ -55,7 +55,7 @@ export function table([titles = [], ...rows]: readonly (readonly string[])[]): s
 
 export const section = (title: string, content: string): string => `<section><h2>${title}</h2>${content}</section>`
 
-/** @param sections HTML */
+/** @param sections HTML fragments, which are not escaped */
 export const webPage = (title: string, sections: readonly string[], language = 'en'): string => `<!doctype html>
 <html lang="${language}">
 <meta charset="utf-8">

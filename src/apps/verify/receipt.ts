@@ -2,6 +2,8 @@ import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { judgeAnchored, type LightClient, type ProvenState, readStateFile } from '../../client/index.js'
+import { judgeResult } from '../../client/measuring/result-verdict.js'
+import { resultSigner } from '../../client/records/anchored-key.js'
 import type { LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
 import type { Height } from '../../protocol/types/index.js'
 import { type ReceiptSummary, summarize } from './receipt-summary.js'
@@ -44,9 +46,19 @@ export function verifyReceipt(light: LightClient, text: string, proof?: NamedTex
   const read = light.readReceipt(text)
   if ('problem' in read) throw notProven(text, toHex(light.networkId), read.problem)
   const summary = summarize(light.genesis, light.networkId, read.proven)
-  const verdicts = anchoredVerdicts(summary, light, proof)
+  const verdicts = anchoredVerdicts(summary, light, proof) ?? resultVerdicts(summary, light, proof)
   const valid = verdicts === undefined || verdicts.legal.verdict === 'entitled'
   return { valid, ...summary, reformatted: read.isReformatted, ...(verdicts === undefined ? {} : { verdicts }) }
+}
+
+function resultVerdicts(
+  summary: ReceiptSummary,
+  light: LightClient,
+  proof: NamedText | undefined,
+): AnchoredVerdicts | undefined {
+  if (resultSigner(summary) === undefined) return undefined
+  const state = proof && readInstrumentState(light, proof, summary.height)
+  return judgeResult({ ...summary, timeMs: Date.parse(summary.time) }, state)
 }
 
 function anchoredVerdicts(
@@ -69,9 +81,9 @@ function anchoredVerdicts(
 }
 
 /**
- * Reads a file of `etalon meter proof` that is to judge an anchored record. An older one lacks events such as a
- * suspension, so it could make a record valid that is not.
- * @param anchored height of the record
+ * Verifies a file from `etalon meter proof` that will be used to judge an anchored record. A proof older than the
+ * record is rejected: it may lack an event such as a suspension, and so make an invalid record look valid.
+ * @param anchored the height at which the record was anchored
  * @throws EtalonError `proof/too-old`, and those of `readStateFile`
  */
 export function readInstrumentState(light: LightClient, { name, text }: NamedText, anchored: Height): ProvenState {
@@ -81,7 +93,7 @@ export function readInstrumentState(light: LightClient, { name, text }: NamedTex
   throw new EtalonError('proof/too-old', message)
 }
 
-/** @param text a JSON object, as `kindOf` has found */
+/** @param text a JSON object, which `kindOf` has already checked */
 function notProven(text: string, networkId: string, problem: string): EtalonError {
   const { network } = JSON.parse(text) as { readonly network?: unknown }
   if (network === networkId) return new EtalonError('receipt/not-proven', problem)

@@ -25,7 +25,10 @@ export interface RecordsVerdict {
   readonly chargeDetails?: readonly ChargeDetailVerdict[]
 }
 
-/** Returns why a file is not one of signed records. @throws EtalonError `receipt/not-a-receipt` beyond a limit */
+/**
+ * Returns why a file does not hold signed records, or `undefined` if it does.
+ * @throws EtalonError `receipt/not-a-receipt` if the file exceeds a limit
+ */
 export function recordsProblem(bytes: Uint8Array, name: string): string | undefined {
   const text = recordFileText(bytes)
   const contained = readContainer(text)
@@ -39,8 +42,8 @@ export function recordsProblem(bytes: Uint8Array, name: string): string | undefi
 }
 
 /**
- * Verifies the records of a file with the given key, or else with the keys that the file states.
- * @param line its amount `billed`, such as `30 kWh`, is compared with the charges that it selects
+ * Verifies the records in a file with the given key, or else with the keys that the file states.
+ * @param line a bill line. Its `billed` amount, such as `30 kWh`, is compared with the charges that it selects.
  */
 export function verifyRecords(
   bytes: Uint8Array,

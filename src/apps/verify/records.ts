@@ -5,7 +5,7 @@ import { type Checked, check, checkAll, type GivenKey, isContainer, type Offline
 
 /** The verdicts on signed records, with the findings on their quality. */
 
-/** Verifies all records of a container. Returns `undefined` if the text is none. */
+/** Verifies all records in a container. Returns `undefined` if the text is not a container. */
 export const verifyContainer = (text: string, given: GivenKey | undefined): readonly OfflineVerdict[] | undefined =>
   isContainer(text) ? withQuality(checkAll(nativeSuite, text, given)) : undefined
 

@@ -5,7 +5,7 @@ import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { BlockHeader, Receipt, Transaction } from '../../protocol/types/index.js'
 import { type FirstStage, recoveryChanges, type ViewInForce } from '../../replica/index.js'
 
-/** A block whose transactions follow from its body. */
+/** A block with the transactions that were selected for execution from its body. */
 export interface SelectedBlock {
   readonly header: BlockHeader
   readonly transactions: readonly Transaction[]
@@ -20,7 +20,10 @@ const isAttested = ({ events }: Receipt): boolean =>
 export class Replay {
   readonly #runtime: Runtime
   readonly #state = new Map<string, Uint8Array>()
-  /** Results of measuring programs. Their raw data is not on the ledger, so a replay checks only their signatures. */
+  /**
+   * Number of results from measuring programs. Their raw data is not on the ledger, so only their signatures are
+   * checked.
+   */
   attestedResults = 0
 
   constructor(runtime: Runtime) {
@@ -32,7 +35,7 @@ export class Replay {
     return this.#compare(block, this.#runtime.execute(block.header, block.transactions, this.#begin(block)))
   }
 
-  /** The same in two stages, as a replica executes. */
+  /** Like `problem`, but executes in two stages, as a replica does. */
   async problemInStages(block: SelectedBlock, firstStage: FirstStage): Promise<string | undefined> {
     const { header, transactions } = block
     const state = this.#begin(block)

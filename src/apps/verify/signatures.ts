@@ -47,7 +47,10 @@ export interface OfflineKey extends Pick<PublicKey, 'curve' | 'key'> {
   readonly source: 'given' | 'stated'
 }
 
-/** Returns the key that the user gives. @param curve curve of a key that is only a point */
+/**
+ * Returns the key that the user supplied.
+ * @param curve the curve to assume if the key is a bare point
+ */
 export type GivenKey = (curve: KeyCurve | undefined) => PublicKey
 
 /** The compact form of a JWS. Its header is a JSON object, so it begins with `ey` in base64url. */
@@ -59,7 +62,7 @@ export const formatOf = (text: string): 'jws' | ReturnType<typeof meterFormatOf>
 
 export const isContainer = (text: string): boolean => readContainer(text) !== undefined
 
-/** A verdict that still lacks its findings, and the record if it can be read. */
+/** A verdict whose quality findings are not filled in yet, and the record if it could be parsed. */
 export interface Checked {
   readonly verdict: OfflineVerdict
   readonly record?: CheckedRecord & { readonly bare: BareRecord }
@@ -122,7 +125,7 @@ export function check(
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
   const hasSigned = (key: PublicKey): boolean => checkRecord(suite, key, first) === 'good'
   const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
-  // Formats without an own signature scheme use that of the key.
+  // Formats without their own signature scheme use the key's, so the record is parsed again with the key's curve.
   const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
   const source = given === undefined ? 'stated' : 'given'
@@ -161,7 +164,7 @@ function cryptographicVerdict(
   return { verdict: checkRecord(suite, key, signed) }
 }
 
-/** Returns the curve of a key that is only a point. RSA has none. */
+/** Returns the curve to assume for a record's key if that is a bare point, or `undefined` for RSA. */
 function curveOf({ seals }: SignedRecord): KeyCurve | undefined {
   const [seal] = seals
   const curve = seal && (seal.scheme?.curve ?? 'ed25519')

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 
-/** The hash trees of RFC 4998, section 4.2. Unlike those of the ledger, they sort siblings and have no prefixes. */
+/** The hash trees of RFC 4998, section 4.2. Unlike the ledger's trees, they sort siblings and use no prefixes. */
 
 export type HashName = 'sha256' | 'sha512'
 
@@ -12,7 +12,7 @@ export const HASH_IDS: Readonly<Record<HashName, string>> = {
 export const digest = (hash: HashName, ...parts: readonly Uint8Array[]): Buffer =>
   parts.reduce((it, part) => it.update(part), createHash(hash)).digest()
 
-/** Returns the node above some hashes. A single hash is its own node. */
+/** Returns the parent node of some hashes. A single hash is passed through unchanged. */
 export const nodeOf = (hash: HashName, children: readonly Buffer[]): Buffer =>
   children.length === 1 ? (children[0] as Buffer) : digest(hash, ...children.toSorted(Buffer.compare))
 

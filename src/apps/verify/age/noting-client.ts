@@ -1,7 +1,10 @@
 import { LightClient } from '../../../client/light-client.js'
 import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../../protocol/types/index.js'
 
-/** Notes the headers that it accepts. Every proof passes this check, so these are the ones on which a verdict rests. */
+/**
+ * A light client that records the headers it accepts. Every proof goes through `headerProblem`, so these are exactly
+ * the headers that a verdict depends on.
+ */
 export class NotingClient extends LightClient {
   readonly headers = new Map<Digest, Height>()
 

@@ -5,7 +5,7 @@ import { digest } from './hash-tree.js'
 import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.js'
 import { damageOf, readToken, type Token } from './token.js'
 
-/** What an evidence record proves about the age of its file (RFC 4998, section 5.3). */
+/** Determines the age that an evidence record proves for its file (RFC 4998, section 5.3). */
 
 /**
  * Clock difference between an authority and this machine.
@@ -16,13 +16,13 @@ export const CLOCK_SKEW_MS_MAX = 600_000
 export interface RecordAge {
   readonly timeMs: number
   readonly authority: string
-  /** Why a revocation cannot be ruled out, for each stamp on which the time rests. */
+  /** Why revocation could not be ruled out, for each such stamp that the proven time depends on. */
   readonly unchecked: readonly string[]
-  /** Why an earlier stamp of the record does not count. */
+  /** Why an earlier stamp in the record was not accepted. */
   readonly lapse: string | undefined
 }
 
-/** Judges the signer of a token at a time, also by the lists in the token. */
+/** Checks whether a token's signer is trusted at `atMs`, also using the revocation lists embedded in the token. */
 export const trustOf = (
   { signer, certificates, lists, latestMs }: Token,
   { anchors, revocationLists }: TrustStore,
@@ -39,12 +39,15 @@ export const trustOf = (
 /** A token with the hash of its bytes. */
 type KnownToken = Token & { readonly id: string }
 
-/** Verifies records. Those of one day share their tokens, so it remembers them. */
+/** Verifies evidence records. It caches parsed tokens, because records from the same day share them. */
 export class RecordVerifier {
   readonly #tokens = new Map<string, Token>()
   readonly #nowMs = Date.now()
 
-  /** Returns the tokens, the oldest first, if each covers the file or what precedes it. @throws Error */
+  /**
+   * Returns a record's tokens, oldest first, after checking that each covers the file or the stamps that it renews.
+   * @throws Error
+   */
   tokensOf(file: Uint8Array, record: Uint8Array): readonly KnownToken[] {
     const chains = decodeRecord(record)
     const tokens: KnownToken[] = []
@@ -73,9 +76,10 @@ export class RecordVerifier {
   }
 
   /**
-   * The newest stamp must be trusted now, and each earlier one at the time of the next. After a late renewal, the record
-   * still proves the time of that renewal.
-   * @throws Error if not even the newest stamp counts
+   * Returns the earliest time that the tokens prove. The newest stamp must be trusted now, and each earlier one must
+   * have been trusted at the time of the next. If a renewal came too late, the record still proves the time of that
+   * renewal.
+   * @throws Error if not even the newest stamp is trusted
    */
   ageOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
     const store = { anchors, revocationLists: [...revocationLists, ...tokens.flatMap(({ lists }) => lists)] }

@@ -25,8 +25,8 @@ const ALGORITHMS = { sha256: oid(HASH_IDS.sha256), sha512: oid(HASH_IDS.sha512) 
 const TREE = TAG.context + 2
 
 /**
- * Returns the reduced tree for some hashes and the path above their node. Validators disagree on a first list with a
- * single hash, so its sibling joins it.
+ * Builds the reduced hash tree from some hashes and the path above their node. Validators disagree about a first list
+ * with only one hash, so a lone hash is listed together with its sibling.
  */
 export function reducedTree(own: readonly Buffer[], path: readonly Buffer[]): Stamp['tree'] {
   const joined = own.length === 1 ? 1 : 0
@@ -64,7 +64,10 @@ export function encodeRecord(chains: readonly StampChain[]): Buffer {
   return der(TAG.sequence, [der(TAG.integer, [Buffer.of(1)]), der(TAG.sequence, algorithms), encodeChains(chains)])
 }
 
-/** Reads a record, and encodes it again, so that none of its bytes goes unchecked. @throws Error */
+/**
+ * Decodes a record, and checks that re-encoding it gives the same bytes, so that no byte goes unchecked.
+ * @throws Error
+ */
 export function decodeRecord(bytes: Uint8Array): readonly StampChain[] {
   const chains = membersOf(membersOf(parse(bytes)).at(-1)).map((chain): StampChain => {
     const stamps = membersOf(chain).map(membersOf)
@@ -84,18 +87,23 @@ export function decodeRecord(bytes: Uint8Array): readonly StampChain[] {
   return chains
 }
 
-/** Returns what the first stamp of a chain covers: the file, and all earlier chains (RFC 4998, section 5.2). */
+/** Returns the hash that a chain's first stamp covers: the file and all earlier chains (RFC 4998, section 5.2). */
 export const leafOf = (hash: HashName, file: Uint8Array, earlier: readonly StampChain[]): Buffer =>
   earlier.length === 0 ? digest(hash, file) : digest(hash, digest(hash, file), digest(hash, encodeChains(earlier)))
 
-/** Returns what a renewal covers. The RFC asks for the last token of the chain, and Bouncy Castle for all of them. */
+/**
+ * Returns the hashes that a renewal covers. The RFC requires only the chain's last token, but Bouncy Castle requires
+ * all of them.
+ */
 export const renewedHashes = (hash: HashName, earlier: readonly { readonly token: Buffer }[]): Buffer[] =>
   earlier.map(({ token }) => digest(hash, token))
 
-/** Returns the root of a reduced tree, or nothing if its first list lacks one of the hashes. */
+/**
+ * Returns the root of a reduced tree, or `undefined` if the tree is malformed or its first list lacks a hash in `own`.
+ */
 export function rootOf(hash: HashName, own: readonly Buffer[], tree: Stamp['tree']): Buffer | undefined {
   const [first = own.slice(0, 1), ...above] = tree
-  // With a hash of another length, the bytes below a node could be split in another way.
+  // If hash lengths could vary, the concatenated bytes under a node could be split in more than one way.
   const isSound = tree.every((list) => list.length > 0 && list.every((it) => it.length === own[0]?.length))
   if (!isSound || !own.every((it) => first.some((listed) => listed.equals(it)))) return undefined
   return above.reduce((node, list) => nodeOf(hash, [node, ...list]), nodeOf(hash, first))

@@ -15,14 +15,14 @@ import {
 import type { Finality, Genesis, SealedHeader } from '../../../protocol/types/index.js'
 
 /**
- * The file that is stamped for a block. It has the certificate and the links, because anyone could have an invented
- * header stamped today, and sign it once the keys are broken.
+ * The file that is time-stamped for a block. It includes the finality certificate and the view links. Otherwise anyone
+ * could have a made-up header stamped today, and sign it once the keys are broken.
  */
 
 const FORMAT = 'etalon-stamped-header-1'
 const { sha256 } = nativeSuite
 
-/** A stamped file without its links, which many blocks share. */
+/** A stamped file without its view links, which many blocks share. */
 export interface FinalHeader extends FinalityDocument {
   readonly format: typeof FORMAT
   readonly network: string
@@ -44,7 +44,10 @@ export function finalHeader(network: string, { header, hash, bytes }: SealedHead
   }
 }
 
-/** Stamps cover these bytes, so the result must never change. @param links those to view 1, view 2, and so on */
+/**
+ * Serializes the file to stamp. Time stamps cover these exact bytes, so the output must never change.
+ * @param links the links to view 1, view 2, and so on
+ */
 export const stampedFile = (block: FinalHeader, links: readonly ViewLinkDocument[]): Buffer =>
   Buffer.from(`${JSON.stringify({ ...block, views: links.slice(0, block.certificate.view) })}\n`)
 
@@ -56,13 +59,16 @@ export function readFinal(document: FinalityDocument & { readonly header: string
   return [sealed, finality]
 }
 
-/** Returns the header that a stamped file proves final by itself. @throws Error, EtalonError `release/newer` */
+/**
+ * Verifies that a stamped file proves its header final without any other file, and returns that header.
+ * @throws Error, EtalonError `release/newer`
+ */
 export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHeader {
   const document = JSON.parse(Buffer.from(bytes).toString()) as FinalHeader & {
     readonly views: readonly ViewLinkDocument[]
   }
   refuseNewer(newerFormat(document, 'a stamped file'))
-  // A view that another file proves may have been forged after this file was stamped.
+  // Use a fresh client, because a view proven by another file may have been forged after this file was stamped.
   const light = new LightClient(genesis, nativeSuite)
   if (document?.format !== FORMAT || document.network !== toHex(light.networkId))
     throw new Error('the file is not a stamped header from this network')

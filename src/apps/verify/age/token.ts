@@ -10,7 +10,7 @@ import { parseRevocationList, type RevocationList } from '../x509/revocation-lis
 import { extensionFlawOf, extensionOf, nameOf, type Profile, profileOf } from '../x509/x509.js'
 import { HASH_IDS, type HashName } from './hash-tree.js'
 
-/** A time stamp token (RFC 3161) whose signature matches. Whether its signer can be trusted is a question of its own. */
+/** A time stamp token (RFC 3161) with a valid signature. Whether its signer is trusted is checked separately. */
 export interface Token {
   readonly timeMs: number
   /** The time plus the accuracy that the authority states. */
@@ -32,11 +32,15 @@ export interface Embedded {
   readonly lists: readonly Buffer[]
 }
 
-/** Returns what a token embeds, and a function that writes it in DER with other members. @throws Error */
+/**
+ * Returns the certificates and revocation lists embedded in a token, and a function that re-encodes the token in DER
+ * with different ones.
+ * @throws Error
+ */
 export function openToken(token: Uint8Array): Embedded & { readonly embedding: (embedded: Embedded) => Buffer } {
   const [type, content] = membersOf(parse(token))
   const members = membersOf(membersOf(content)[0])
-  // Other choices are attribute certificates and answers of OCSP, which are not read.
+  // The other ASN.1 choices are attribute certificates and OCSP responses, which are ignored.
   const under = (tag: number): Buffer[] =>
     membersOf(members.find((it) => tagOf(it) === tag))
       .filter((it) => tagOf(it) === TAG.sequence)
@@ -58,12 +62,15 @@ export function openToken(token: Uint8Array): Embedded & { readonly embedding: (
   return { certificates: under(CERTIFICATES), lists: under(LISTS), embedding }
 }
 
-/** Reads a token as `embedding` writes it, and verifies its signature. @throws Error */
+/**
+ * Parses a token in the exact encoding that `embedding` produces, and verifies its signature.
+ * @throws Error
+ */
 export function readToken(bytes: Uint8Array): Token {
   const { embedding, certificates, lists } = openToken(bytes)
   if (!embedding({ certificates, lists }).equals(bytes) || !isWellFormed(parse(bytes)))
     throw new Error('the token is not in DER')
-  // The reader of containers has a limit of values that a revocation list may exceed.
+  // Leave out the revocation lists, which may exceed the CMS parser's limit on the number of ASN.1 values.
   const bare = embedding({ certificates, lists: [] })
   const { content, signature } = openSigned(bare)
   if (signature.state !== 'valid')
@@ -105,7 +112,10 @@ export function readToken(bytes: Uint8Array): Token {
   }
 }
 
-/** Returns why other validators may fail to read what a token embeds. Its own signature does not cover that. */
+/**
+ * Returns a message if a token's embedded certificates or revocation lists are damaged, which could make other
+ * validators reject it. The token's own signature does not cover them.
+ */
 export function damageOf({ certificates, lists }: Pick<Token, 'certificates' | 'lists'>): string | undefined {
   const all = certificates.flatMap((it) => profileOf(it) ?? [])
   const isIntact =
@@ -115,7 +125,10 @@ export function damageOf({ certificates, lists }: Pick<Token, 'certificates' | '
   return isIntact ? undefined : 'a certificate or a revocation list in the token is damaged'
 }
 
-/** Other validators find the certificate by this identifier, which the signature does not cover. */
+/**
+ * Returns whether the signer identifier matches the certificate. Other validators look up the certificate by this
+ * identifier, which the signature does not cover.
+ */
 function isNamed({ x509, issuer }: Profile, { sid }: SignerInfo): boolean {
   const { serialNumber, extensions = [] } = AsnConvert.parse(x509.raw, Certificate).tbsCertificate
   const isSame = (a?: ArrayBuffer, b?: ArrayBuffer): boolean =>

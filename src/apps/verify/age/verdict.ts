@@ -6,7 +6,7 @@ import { type RecordAge, RecordVerifier } from './record-age.js'
 import type { Age } from './report.js'
 import { readStampedFile } from './stamped-file.js'
 
-/** The verdict on the age of a file of evidence, from the time stamps of the headers on which it rests. */
+/** Determines the age of an evidence file from the time stamps on the block headers that it depends on. */
 
 /**
  * Evidence records per evidence file.
@@ -16,9 +16,9 @@ export const RECORDS_MAX = 20_000
 
 export interface AgeQuestion {
   readonly genesis: Genesis
-  /** The headers on which the proofs of the file rest. */
+  /** The headers that the file's proofs depend on. */
   readonly headers: ReadonlyMap<Digest, Height>
-  /** The files of `etalon timestamp attach`, by their names. */
+  /** The files written by `etalon timestamp attach`, keyed by name. */
   readonly files: Readonly<Record<string, Uint8Array>>
   readonly trust: TrustStore | undefined
   readonly distrustAfterMs: number | undefined
@@ -78,7 +78,7 @@ export function judgeAge(question: AgeQuestion): Age {
 
 interface Stamped {
   readonly hash: Digest
-  /** Unknown without trust anchors. */
+  /** `undefined` if no trust anchors were given. */
   readonly age: RecordAge | undefined
 }
 

@@ -20,7 +20,7 @@ import { comparePeriods, type PeriodsFinding } from './charge-periods.js'
 import { compareTimes, type StatedTime } from './charge-times.js'
 import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
 
-/** Compares charge detail records of OCPI and OICP with their signed values. Each is a line of a bill. */
+/** Compares OCPI and OICP charge detail records with their signed values. Each record is one line of a bill. */
 
 /** The result of comparing a charge detail record with its own signed values. */
 export interface ChargeDetailVerdict {
@@ -51,7 +51,10 @@ export function compareChargeDetails(
   details: ReadonlySet<ChargeDetail>,
   checked: readonly Checked[],
 ): readonly ChargeDetailVerdict[] {
-  /** The first line that claims each charge, or `null` after a second one. A log may repeat a line. */
+  /**
+   * Maps each signed charge to the record that bills it, or to `null` if different records do. An identical repeat, as
+   * logs often contain, is not a conflict.
+   */
   const claims = new Map<string, string | null>()
   const cancelled = cancelledIn([...details])
   const places = new Map<string, number>()
@@ -88,7 +91,10 @@ export function compareChargeDetails(
   })
 }
 
-/** A credit record cancels one record of its operator, if it repeats the energy and the cost. Those may be negated. */
+/**
+ * Returns the credit records and the records that they cancel. A credit cancels a record from the same operator if it
+ * repeats that record's energy and cost, which it may negate.
+ */
 function cancelledIn(details: readonly ChargeDetail[]): Set<ChargeDetail> {
   const figuresOf = ({ energy, cost }: ChargeDetail): string => [energy, cost].map((it) => Math.abs(Number(it))).join()
   const groups = groupBy(details, ({ party, id, credits }) => `${party} ${(credits ?? id)?.toLowerCase()}`)
@@ -112,10 +118,13 @@ const undecided = (bill: RecordsBill, problem: string): RecordsBill => ({
   problem,
 })
 
-/** Rounding may add 1 % to the signed energy. Nobody reads these records, so a coarser amount must not pass silently. */
+/**
+ * Rounding may add at most 1 % to the signed energy. These records are processed automatically, so a coarser amount
+ * must not pass silently.
+ */
 const ROUNDED_FACTOR_MAX = decimalOf(101, 2)
 
-/** @param places the most decimal places among the records of its operator */
+/** @param places the largest number of decimal places among this operator's records */
 function compareEnergy(detail: ChargeDetail, checked: readonly Checked[], places: number): RecordsBill {
   if (detail.isUnread) return unread('', 'It is not valid JSON, or has no signed values.')
   const stated = amountOf(detail)
@@ -138,12 +147,14 @@ function compareAmount(detail: ChargeDetail, checked: readonly Checked[], billed
   return billOf(billed, isProblem(found) || hasOneKey ? found : { problem: 'The signed values have different keys.' })
 }
 
-/** An outlet may also be signed in a notation of the station, which no charge detail record has. */
+/**
+ * Only EVSE ids can be compared. A station may sign the outlet in its own notation, which charge detail records lack.
+ */
 const EVSE_ID = /^[A-Z]{2}\*?[A-Z\d]{3}\*?E/i
 
 function lineOf({ users, outlet }: ChargeDetail, checked: readonly Checked[]): BillLine {
   const records = checked.flatMap(({ record }) => record?.bare ?? [])
-  // The id of a contract is written with and without hyphens.
+  // A contract id may be written with or without hyphens.
   const spellings = users.flatMap((it) => [it, it.replaceAll('-', '')])
   return {
     user: spellings.find((user) => records.some((it) => isOfUser(it, user))) ?? users[0],

@@ -43,6 +43,6 @@ export function comparePeriods(detail: ChargeDetail, energy: RecordsBill): Perio
 const exceeds = (amount: Decimal, limitKWh: string | null): boolean =>
   limitKWh !== null && compareDecimals(amount, exactDecimal(limitKWh)) > 0
 
-/** Returns the lowest energy that rounds to a volume. Digits below a watt hour do not count, as on a bill. */
+/** Returns the lowest energy that rounds to `volume`. As on a bill, digits below one watt hour are ignored. */
 const lowestRoundedTo = (volume: Decimal, places: number): Decimal =>
   volume.unscaled === 0n ? volume : subtractDecimals(volume, decimalOf(5, Math.min(places, 3) + 1))

@@ -34,7 +34,7 @@ export const CHARGE_TIME_APART_MS_MAX = 300_000
 
 export interface ComparedTimes {
   readonly times: readonly StatedTime[]
-  /** Why the record cannot match, even if no time differs. */
+  /** Why the record cannot count as a match, even if none of its times differs. */
   readonly doubt?: string | undefined
 }
 
@@ -95,7 +95,7 @@ export function compareTimes(
 interface Comparison {
   readonly detail: ChargeDetail
   readonly signed: Times
-  /** By how much each stated time makes the session longer than the signed one, ms. */
+  /** How much longer each stated time makes the session than the signed one, in ms. */
   readonly longer: Times
   /** OCMF's flag `R`: durations are measured, but the time of day is only informative. */
   readonly isRelative: boolean
@@ -106,7 +106,10 @@ function toleranceMs(name: Name, { hours = '' }: ChargeDetail): number {
   return CHARGE_TIME_APART_MS_MAX + (name === 'hours' ? roundingMs : 0)
 }
 
-/** A clock that is not set, or has no zone, refutes nothing. But it still runs, and often shows the right day. */
+/**
+ * Checks the times if the meter's clock is not set or has no time zone. Such a clock cannot refute a stated time, but
+ * it still measures durations and often shows the right day.
+ */
 function doubtWithoutClock(
   names: readonly Name[],
   { detail, signed, longer }: Comparison,

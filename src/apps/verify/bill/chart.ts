@@ -2,11 +2,11 @@ import { DAY_MS, HOUR_MS } from '../../../base/units.js'
 import type { SeriesVerdict } from '../../../client/series/verdict.js'
 import type { Wording } from './wording.js'
 
-/** The energy of a series as bars, by day, month or year. */
+/** Draws the energy in a series as a bar chart, by day, month or year. */
 
 export interface EnergyChart {
   readonly title: string
-  /** Has only numbers and dates, and is drawn in `currentColor`. */
+  /** SVG markup in `currentColor`. It contains no text from the verified file, only numbers, dates and the title. */
   readonly svg: string
   /** How to read the bars, if they could mislead. */
   readonly note: string | undefined
@@ -39,10 +39,10 @@ const UNITS: readonly Unit[] = [
   },
 ]
 
-/** A quarter of a year by day still fits a phone. */
+/** With this limit, a quarter of a year can be shown by day and still fits on a phone. */
 const MOST_BARS = 92
 
-/** Returns nothing if the series has no energy to show. */
+/** Returns `undefined` if the series has no energy to show, or if the verdict is for a single charging session. */
 export function energyChart(
   { fromMs, toMs, energy, findings, ofSession }: SeriesVerdict,
   wording: Wording,
@@ -54,7 +54,7 @@ export function energyChart(
   const unit = UNITS.find((it) => indexIn(it, toMs) - indexIn(it, fromMs) < MOST_BARS) ?? YEARS
   const sums = new Map<number, number>()
   for (const [timeMs, kWh] of steps) {
-    // The reading at midnight ends the day before.
+    // A reading at midnight belongs to the previous day.
     const index = indexIn(unit, basis === 'register' ? timeMs - 1 : timeMs)
     sums.set(index, (sums.get(index) ?? 0) + Number(kWh))
   }

@@ -3,7 +3,7 @@ import { concernsOnlyTime } from '../../../client/series/energy.js'
 import type { SeriesFinding, SeriesFindingCode } from '../../../client/series/findings.js'
 import type { Translated, Wording } from './wording.js'
 
-/** Says what a finding on a series means and whether it matters, to a reader who knows nothing about etalon. */
+/** Explains what a finding on a series means and whether it matters, for a reader who is new to etalon. */
 
 type Weight = 'serious' | 'limiting' | 'harmless'
 

@@ -1,4 +1,6 @@
-/** The languages of all pages. The dashboard needs them without the texts of bills. */
+/**
+ * The languages of all pages. They are in a separate file so that the dashboard can import them without the bill texts.
+ */
 export const LANGUAGES = ['en', 'de', 'pt'] as const
 export type Language = (typeof LANGUAGES)[number]
 

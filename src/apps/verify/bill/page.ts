@@ -9,7 +9,7 @@ import { LOCALES } from './languages.js'
 import { type BillReport, seriesReport, sumReport } from './report.js'
 import type { Wording } from './wording.js'
 
-/** The verdict on the series of one bill, as one web page for a phone. */
+/** Renders the verdict on a bill's series as a single, phone-friendly web page. */
 
 const REPEATED = ['billed', 'register', 'serial', 'outlet', 'user', 'session', 'zone'] as const
 
@@ -57,7 +57,7 @@ function optionText(name: string, value: string | true | undefined): readonly st
 function verdictSections(report: BillReport, hasEnergy: boolean, wording: Wording): readonly string[] {
   const { tone, sentence, note, summary, advice } = report
   const headline = html(sentence).replaceAll(/\S+ kWh/g, '<span>$&</span>')
-  // The style enlarges the second row, so the energy comes before the cards and outlets.
+  // The stylesheet enlarges the second row, so the energy is moved ahead of the cards and outlets.
   const [period, ...rest] = summary
   const isEnergy = ([label]: (typeof summary)[number]): boolean => label === wording.text('signedEnergy')
   const rows = period === undefined ? [] : [period, ...rest.filter(isEnergy), ...rest.filter((it) => !isEnergy(it))]
@@ -68,7 +68,7 @@ function verdictSections(report: BillReport, hasEnergy: boolean, wording: Wordin
   ]
 }
 
-/** @param all the series on the page. If there are several, each title names its meter */
+/** @param all all series on the page. If there are several, each section title names its meter. */
 function meterSections(verdict: SeriesVerdict, all: readonly SeriesVerdict[], wording: Wording): readonly string[] {
   const isPart = all.length > 1
   const { summary, details, findings } = seriesReport(verdict, wording, all)

@@ -13,7 +13,7 @@ import type { Checked } from '../signatures.js'
 import { undecidedText } from './sentence.js'
 import { ENGLISH } from './wording.js'
 
-/** Compares a billed amount with the signed records in a file, by the rules of a series. */
+/** Compares a billed amount with the signed records in a file, using the same rules as for a series. */
 
 /** The result of comparing a billed amount with the transactions in a file of signed records. */
 export interface RecordsBill extends BillVerdict {
@@ -26,7 +26,7 @@ export interface RecordsBill extends BillVerdict {
   readonly charges: readonly SeriesCharge[]
 }
 
-/** What one key has signed for a line of a bill. */
+/** The energy that one key has signed for a line of a bill. */
 export interface KeyEnergy {
   readonly key: string
   readonly energy: SeriesEnergy
@@ -35,7 +35,10 @@ export interface KeyEnergy {
 
 const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
 
-/** Returns the energy of each key that has charges of the line. @param scope `detail` for a charge detail record */
+/**
+ * Returns the signed energy for each key that has charges matching the bill line.
+ * @param scope `detail` if the records come from one charge detail record
+ */
 export function energiesIn(
   checked: readonly Checked[],
   line: BillLine,
@@ -47,7 +50,7 @@ export function energiesIn(
   const found: KeyEnergy[] = []
   for (const [key, counted] of byKey) {
     const { streams, findings: all } = judgeCounters(counted, ALWAYS)
-    // A file is about its own charges. Only a signed counter shows that one between them is missing.
+    // A file need not prove anything beyond its own charges. A gap between them counts only if the counters are signed.
     const isCounted = counted.every(({ signed }) => signed.counter !== undefined)
     const ofCounters = all.filter(({ code }) => !code.endsWith('-unproven') && (isCounted || code !== 'counter-gap'))
     const question = { ...line, asked: ALWAYS, inPlace: ALWAYS, scope }
@@ -74,9 +77,9 @@ function countedByKey(checked: readonly Checked[], scope: string): ReadonlyMap<s
   for (const [index, { record }] of byTime.entries()) {
     if (record?.signer === undefined) return { problem: 'A record has no good signature.' }
     const { bare, signed, signer } = record
-    // A charge detail record states that its records are one session. The empty name connects none of them.
+    // A charge detail record claims that its records are one session. The empty name marks that, without linking them.
     const session = sessionOf(bare.format, signed) ?? (scope === 'detail' ? '' : undefined)
-    // Records without a counter do not follow each other.
+    // Records without a counter get non-consecutive numbers, so that they never count as adjacent.
     const counter = signed.counter ?? 2 * index
     const counted = byKey.get(signer) ?? []
     counted.push({ key: 1, timeMs: signed.timeMs ?? 0, closedMs: 0, record: bare, counter, signed, session })

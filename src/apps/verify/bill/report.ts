@@ -7,7 +7,7 @@ import { findingText, weightOf } from './finding-text.js'
 import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
 import type { Wording } from './wording.js'
 
-/** The verdict on a series in words. The command, its page and the verification page all show these texts. */
+/** Puts the verdict on a series into words. The CLI, its HTML page and the verification page all show these texts. */
 
 type Row = readonly [label: string, text: string]
 
@@ -25,14 +25,14 @@ export interface BillReport {
 }
 
 export interface SeriesReport extends BillReport {
-  /** The meter, and the readings that count. */
+  /** Details of the meter and of the readings that were used. */
   readonly details: readonly Row[]
-  /** The code is `null` in a last row that counts the findings which are left out. */
+  /** If some findings are omitted, a last row with the code `null` gives their number. */
   readonly findings: readonly (readonly [code: SeriesFindingCode | null, text: string])[]
   readonly notProven: readonly string[]
 }
 
-/** @param given all series of the bill, so that the report does not ask for their files */
+/** @param given all series given for the bill, so that the report does not ask for files that it already has */
 export function seriesReport(
   verdict: SeriesVerdict,
   wording: Wording,
@@ -72,7 +72,7 @@ export function seriesReport(
   }
 }
 
-/** Reports on the sum of several series. Each of them has a report of its own. */
+/** Reports on the sum of several series. Each series also gets its own report. */
 export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
   const { series, kWh, bill, missing } = sum
   const codes = new Set(series.flatMap(({ findings }) => findings.map(({ code }) => code)))
@@ -124,7 +124,9 @@ export function partyRows(charges: readonly SeriesCharge[], wording: Wording): r
   })
 }
 
-/** OCMF reserves registers for the energy that a station takes from the mains, and for that which reaches the vehicle. */
+/**
+ * Labels the OCMF registers for energy drawn from the mains (with cable loss) and delivered to the vehicle (without).
+ */
 export function registerText(register: string, wording: Wording): string {
   if (/:17[68]\.8\./.test(register)) return wording.text('withLoss', { register })
   return /:17[79]\.8\./.test(register) ? wording.text('withoutLoss', { register }) : register
@@ -205,7 +207,9 @@ function energyText({ energy, registers, findings }: SeriesVerdict, wording: Wor
   return because(cause === undefined ? wording.text('noBoundary') : findingText(cause, wording))
 }
 
-/** Gives the range if it says more than the signed energy, with what would narrow it. */
+/**
+ * Returns a row with the range of the true energy and the reason for it, unless it adds nothing to the signed energy.
+ */
 function rangeRows(
   { energy, findings, complete, ofSession }: SeriesVerdict,
   wording: Wording,

@@ -6,13 +6,13 @@ import type { Wording } from './wording.js'
 
 /** The sentences that state a verdict on a bill. */
 
-/** What a verdict on one series and that on several have in common. */
+/** The fields shared by verdicts on a single series and on a sum of several. */
 export interface Outcome extends Pick<SeriesVerdict, 'valid' | 'complete' | 'ofSession' | 'bill'> {
   readonly kWh: string | null
   readonly energies: readonly SeriesEnergy[]
   readonly basis: 'register' | 'transactions'
   readonly codes: ReadonlySet<SeriesFindingCode>
-  /** The energy is only that of the part of the period in which the meter was in place. */
+  /** Whether the energy covers only the part of the period in which the meter was installed. */
   readonly isPart: boolean
 }
 
@@ -44,7 +44,7 @@ function withoutEnergy({ complete, bill }: Outcome, wording: Wording): string {
   return wording.text(complete ? 'completeBut' : 'incompleteAnd', { result })
 }
 
-/** Formats the billed amount, with both of its meanings if its point may separate thousands. */
+/** Formats the billed amount. If its separator could mark either decimals or thousands, both values are shown. */
 export function billedText(bill: BillVerdict | null, wording: Wording): string {
   const decimal = wording.kWh(bill?.billedKWh ?? '')
   if (bill?.asThousandsKWh === undefined) return decimal
@@ -58,7 +58,7 @@ export function rangeText({ leastKWh, mostKWh }: Pick<BillVerdict, 'leastKWh' | 
   return wording.text('between', { least: wording.number(least), most: wording.kWh(mostKWh) })
 }
 
-/** Says why a bill that is not the signed energy may still be right. */
+/** Explains why a bill that differs from the signed energy may still be correct. */
 export function undecidedText(bill: BillVerdict, energies: readonly SeriesEnergy[], wording: Wording): string {
   const { billedKWh, leastKWh, mostKWh } = bill
   if (bill.asThousandsKWh !== undefined) return wording.text('thousands')
@@ -71,7 +71,7 @@ export function undecidedText(bill: BillVerdict, energies: readonly SeriesEnergy
   return wording.text('trueEnergyIs', { range: exact }) + (isOutside ? ` ${wording.text('onlyRounding')}` : lack)
 }
 
-/** Says how a billed amount relates to the signed energy. */
+/** Describes how a billed amount compares with the signed energy. */
 export function billText(bill: BillVerdict, signedKWh: string | null, wording: Wording): string {
   const { verdict, differenceKWh } = bill
   const billed = billedText(bill, wording)

@@ -1,14 +1,17 @@
 import { LANGUAGES, type Language } from './languages.js'
 import { TEXTS } from './texts.js'
 
-/** Writes texts, times and energies as the reader of a bill knows them: in one language and one named zone. */
+/** Formats texts, times and energies for the reader of a bill, in one language and one named time zone. */
 
-/** A text in the order of `LANGUAGES`. `{name}` stands for a value, and `{name|one|many}` for a form that depends on it. */
+/**
+ * The translations of one text, in the order of `LANGUAGES`. `{name}` is replaced by a value. `{name|one|many}` is
+ * replaced by `one` if that value is 1, and by `many` otherwise.
+ */
 export type Translated = readonly [string, string, string]
 
 export interface LocalZone {
   readonly name: string
-  /** Returns the offset from UTC at an instant, ms. */
+  /** Returns the UTC offset at an instant, in ms. */
   readonly offsetAt: (timeMs: number) => number
 }
 
@@ -18,7 +21,7 @@ export const ownZone = (): LocalZone => ({
   offsetAt: (timeMs) => Math.round(new Date(timeMs).getTimezoneOffset() * -60_000),
 })
 
-/** Written out, so that a verdict reads the same with every version of Unicode's data. */
+/** Hard-coded, so that a verdict's wording does not depend on the runtime's locale data. */
 const MONTHS = {
   en: 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' '),
   de: 'Jan. Feb. März Apr. Mai Juni Juli Aug. Sept. Okt. Nov. Dez.'.split(' '),
@@ -30,7 +33,7 @@ type Values = Readonly<Record<string, string | number>>
 export class Wording {
   readonly language: Language
   readonly zone: LocalZone
-  /** Whether the verdict has taken the zone for that of a meter which signs none. */
+  /** Whether the verdict assumed this time zone for a meter that does not sign one. */
   readonly isMeterZone: boolean
 
   constructor(language: Language, zone: LocalZone, isMeterZone = false) {
@@ -60,7 +63,7 @@ export class Wording {
     return `${this.number(exact)} kWh`
   }
 
-  /** Returns a date whose fields in UTC are those of the local time. */
+  /** Returns a date whose UTC fields show the local time. */
   localDate(timeMs: number): Date {
     return new Date(timeMs + this.zone.offsetAt(timeMs))
   }
@@ -73,7 +76,7 @@ export class Wording {
     return `${local.getUTCDate()}${this.language === 'de' ? '.' : ''} ${this.month(local)}`
   }
 
-  /** Returns a text such as `1 Mar 2026, 00:15`, with seconds only if there are any. */
+  /** Formats a time like `1 Mar 2026, 00:15`. Seconds are shown only if they are not zero. */
   moment(timeMs: number): string {
     const local = this.localDate(timeMs)
     if (Number.isNaN(local.getTime())) return `${timeMs} ms`

@@ -74,12 +74,12 @@ function incomplete(what: string): EtalonError {
   return new EtalonError('dcc/incomplete', `the certificate has no ${what}, or more than one`)
 }
 
-/** An xs:date without its time zone. */
+/** Reads an xs:date without its time zone. Returns an empty string if it is missing or malformed. */
 function dateOf(core: XmlElement, name: string): string {
   return /^(\d{4}-\d{2}-\d{2})(Z|[+-]\d{2}:\d{2})?$/.exec(textOf(only(core, DCC_NAMESPACE, name)))?.[1] ?? ''
 }
 
-/** Returns the first of the names in several languages. */
+/** Returns an element's name. If it is given in several languages, the first is used. */
 function nameOf(element: XmlElement | undefined): string {
   const name = element && only(element, DCC_NAMESPACE, 'name')
   return name === undefined ? '' : textOf(children(name, DCC_NAMESPACE, 'content')[0])
@@ -104,7 +104,7 @@ function itemsOf(data: XmlElement): Certificate['items'] {
 
 function foreignUnits(root: XmlElement): readonly string[] {
   const foreign = new Set<string>()
-  // Each text once: a long certificate repeats a few units.
+  // Parse each distinct unit only once, because a long certificate repeats a few units many times.
   for (const unit of new Set(select(root, 'descendant::n:unit', SI_NAMESPACE).map(textOf))) {
     if (foreign.size < FOREIGN_UNITS_MAX && 'problem' in parseUnit(unit)) foreign.add(unit.slice(0, 64))
   }

@@ -7,7 +7,7 @@ import { checkXmlSignature } from './signature.js'
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.js'
 import { readXml } from './xml.js'
 
-/** A certificate with the finding on its signature, from an XML file or a signed container with one. */
+/** A certificate and the result of checking its signature, read from an XML file or from a signed container. */
 export interface CertificateFile {
   readonly certificate: Certificate
   readonly signature: SignatureFinding
@@ -16,7 +16,7 @@ export interface CertificateFile {
 }
 
 /**
- * Reads a file.
+ * Parses a certificate file and checks its signature.
  * @throws EtalonError as `readXml`, and `dcc/not-a-dcc`, `dcc/other-version`, `dcc/incomplete`, `dcc/bad-container`
  */
 export function readCertificateFile(bytes: Uint8Array): CertificateFile {
@@ -30,7 +30,10 @@ export function readCertificateFile(bytes: Uint8Array): CertificateFile {
   })
 }
 
-/** A signature need not cover its certificate, and OpenSSL reads one whose dates are damaged. */
+/**
+ * Guards against unparseable dates. A signature need not cover the signer's X.509 certificate, and OpenSSL accepts one
+ * with damaged dates.
+ */
 function withReadableDates(finding: SignatureFinding): SignatureFinding {
   if (finding.state !== 'valid') return finding
   const { signer, signingMs = 0 } = finding
@@ -40,8 +43,8 @@ function withReadableDates(finding: SignatureFinding): SignatureFinding {
 }
 
 /**
- * Judges the signer.
- * @param provenMs a time at which the signature existed: now, or that of its registration
+ * Builds the report on a signature, including whether its signer is trusted.
+ * @param provenMs a time by which the signature is known to have existed: now, or when the file was registered
  */
 export function reportSignature(
   finding: SignatureFinding,

@@ -13,11 +13,11 @@ import { fromUtf8, utf8 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { readXml } from './xml.js'
 
-// The library computes the path of the node of each error, and has no option against it. That takes quadratic time in the
-// number of invalid siblings, and only the line is needed.
+// The library computes the node path for each error, and has no option to disable this. It takes quadratic time in the
+// number of invalid siblings, and we only need the line number.
 XmlErrorStruct.node = () => 0
 
-/** Schemas name their imports by address. Without a network, a file of the same name replaces them. */
+/** Schemas refer to their imports by URL. To work offline, each URL is reduced to its file name. */
 const LOCATION = /(\bschemaLocation\s*=\s*["'])[^"']*\/(?=[^/"']+["'])/g
 
 export interface SchemaFile {
@@ -40,7 +40,7 @@ export function schemaProblem(xml: Uint8Array, files: readonly SchemaFile[]): st
   let schema: XmlDocument | undefined
   let validator: XsdValidator | undefined
   try {
-    // Schemas of the W3C declare entities.
+    // The W3C's schemas declare entities.
     schema = XmlDocument.fromBuffer(localized(main), { url: main.name, option: ParseOption.XML_PARSE_NOENT })
     validator = XsdValidator.fromDoc(schema)
     readXml(xml, validator.validate.bind(validator))

@@ -37,8 +37,8 @@ const SIGNING_CERTIFICATE = `descendant-or-self::*[starts-with(namespace-uri(), 
 const NO_MATCH = { state: 'invalid', why: 'the signature does not match the content' } as const
 
 /**
- * Verifies the signature in a certificate. If it is valid, it is removed from the document, which then has only signed
- * elements and values.
+ * Verifies the signature in a certificate. A valid signature is removed from the document, so that only signed elements
+ * and values remain.
  */
 export function checkXmlSignature(document: XmlDocument): SignatureFinding {
   const [signature] = children(document.root, DS, 'Signature')
@@ -63,7 +63,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   if (listed.length > REFERENCES_MAX) throw new Unsupported(`more than ${REFERENCES_MAX} references`)
   const references = listed.map(readReference)
   const signed = canonical(document, canonicalizationOf(only(info, DS, 'CanonicalizationMethod')), info)
-  // Only these parts of the signature count. Anyone can change the rest.
+  // Only these parts of the signature are signed. Anyone can change the rest.
   const parts = references.flatMap(({ id, isEnveloped }) =>
     id === undefined || isEnveloped ? [] : (elementWithId(document, id) ?? []),
   )
@@ -80,7 +80,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
     ({ id, isEnveloped }) =>
       isEnveloped && (id === undefined || elementWithId(document, id)?.isSameNode(document.root)),
   )
-  // Other programs would read values that stand inside the signature.
+  // Other programs could pick up DCC values hidden inside the signature element.
   const hidesValues = [DCC_NAMESPACE, SI_NAMESPACE].some(
     (namespace) => signature.get('descendant::n:*', { n: namespace }) !== null,
   )
@@ -91,7 +91,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   const selected = selectSigner(candidates, namedCertificates(parts), covered)
   signature.remove()
   if (!references.every((it) => !it.isEnveloped || hasDigest(document, it))) return NO_MATCH
-  // A stylesheet decides what people see.
+  // A processing instruction can name a stylesheet, which controls what people see.
   if (whole.every(({ id }) => id !== undefined) && document.eval('count(/processing-instruction())') !== 0) {
     throw new Unsupported('it covers only the root element, and not the processing instructions outside it')
   }
@@ -120,7 +120,7 @@ function isSignedBy(certificate: X509Certificate, algorithm: string, signed: Buf
       verify(hash, signed, { key, ...options }, value)
     )
   } catch {
-    // The key of this certificate has another type.
+    // This certificate's key type does not match the algorithm.
     return false
   }
 }
@@ -132,7 +132,10 @@ function signingTimeOf(parts: readonly XmlElement[]): number | undefined {
   return Number.isNaN(timeMs) ? undefined : timeMs
 }
 
-/** Returns the digests of the certificates that XAdES signs (ETSI EN 319 132-1, section 5.2.2). Others may be of CAs. */
+/**
+ * Returns the signed certificate digests, one list per XAdES property (ETSI EN 319 132-1, section 5.2.2). Besides the
+ * signer's certificate, a list may include CA certificates.
+ */
 function namedCertificates(parts: readonly XmlElement[]): readonly (readonly CertificateDigest[])[] {
   const named = (parent: XmlElement, name: string) => select(parent, `descendant::*[local-name() = '${name}']`, DS)
   const digestOf = (element: XmlElement): CertificateDigest => {

@@ -3,8 +3,8 @@ import type { TrustStore } from '../x509/trust.js'
 import { readCertificateFile, reportSignature } from './file.js'
 
 /**
- * Verifies a certificate, as XML or in a signed container. Nothing proves that its signature existed earlier, so every
- * revocation up to now counts.
+ * Verifies a certificate, given as XML or in a signed container. There is no proof of when it was signed, so every
+ * revocation up to now applies.
  * @throws EtalonError as `readCertificateFile`
  */
 export function verifyCertificate(bytes: Uint8Array, store: TrustStore | undefined): CertificateVerdict {

@@ -35,7 +35,7 @@ export interface Canonicalization {
   readonly withComments: boolean
 }
 
-/** What a reference uses if it names none. */
+/** The default for a reference that names no canonicalization method. */
 export const CANONICAL_1_0: Canonicalization = { mode: XmlC14NMode.XML_C14N_1_0, withComments: false }
 
 export const CANONICALIZATIONS: ReadonlyMap<string, Canonicalization> = new Map(

@@ -6,8 +6,8 @@ const LATIN_1 = /^(iso[-_]?8859-1|latin-?1)$/
 const unreadable = (message: string): EtalonError => new EtalonError('dcc/not-utf8', message)
 
 /**
- * Decodes an XML file in UTF-8, UTF-16 or Latin-1 (XML 1.0, appendix F). Its first bytes and its declaration must agree,
- * because readers differ in which one they believe.
+ * Decodes an XML file in UTF-8, UTF-16 or Latin-1 (XML 1.0, appendix F). Its first bytes and its encoding declaration
+ * must agree, because parsers differ in which of the two they follow.
  * @throws EtalonError `dcc/not-utf8`
  */
 export function xmlText(bytes: Uint8Array): string {
@@ -25,7 +25,7 @@ export function xmlText(bytes: Uint8Array): string {
 
 const declaredIn = (text: string): string | undefined => DECLARED.exec(text)?.[1]?.toLowerCase()
 
-/** Drops a byte order mark. */
+/** Decodes strictly, and strips any byte order mark. */
 function decoded(buffer: Buffer, encoding: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(buffer)

@@ -20,7 +20,7 @@ export interface Reference {
 
 /** Selects all signatures. The prefix is that of the XML signature namespace. */
 const ALL_SIGNATURES = /^(?:\/descendant::|\/\/|here\(\)\/ancestor::)([\w.-]+):Signature(?:\[1\])?$/
-/** Ids contain no quotes, so they can stand in an XPath expression. */
+/** The id cannot contain quotes, so it is safe to embed in an XPath expression. */
 const BY_NAME = /^#([^\s'"()]+)$/
 const BY_POINTER = /^#xpointer\(id\((['"])([^\s'"()]+)\1\)\)$/
 

@@ -43,7 +43,7 @@ export const XML_ATTRIBUTES_MAX = 128
  */
 export const XML_NAMESPACES_MAX = 64
 
-/** The text is decoded before it is guarded, so the parser must not decode it in another way. */
+/** `guard` checks the already decoded text, so the parser must ignore the declared encoding. */
 const OPTION =
   ParseOption.XML_PARSE_IGNORE_ENC |
   ParseOption.XML_PARSE_NONET |
@@ -90,7 +90,7 @@ function notXml(message: string): EtalonError {
 function guard(text: string): void {
   let depth = 0
   let elements = 0
-  /** Number of declarations of namespaces in scope, by depth. */
+  /** Number of namespace declarations in scope, indexed by depth. */
   const inScope = [0]
   for (let at = text.indexOf('<'); at !== -1; at = text.indexOf('<', at)) {
     if (text.startsWith('<!--', at)) at = endOf(text, '-->', at + 4)
@@ -115,7 +115,7 @@ function guard(text: string): void {
   }
 }
 
-/** Returns the number of declarations in scope at a start tag. */
+/** Returns the number of namespace declarations in scope at a start tag. Throws if the tag exceeds a limit. */
 function namespacesAt(tag: string, inherited: number): number {
   const declared = inherited + (tag.match(/\sxmlns[\s:=]/g)?.length ?? 0)
   if (declared <= XML_NAMESPACES_MAX && (tag.match(/=\s*["']/g)?.length ?? 0) <= XML_ATTRIBUTES_MAX) return declared

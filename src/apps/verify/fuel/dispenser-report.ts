@@ -1,7 +1,7 @@
 import type { DispenserFinding } from '../../../contracts/fuel/records.js'
 import { counted, type FuelReport, oddsText } from './report.js'
 
-/** The findings of an analysis of dispensers in words. */
+/** Puts the findings of a dispenser analysis into words. */
 
 export const percent = (ppm: number | null): string => (ppm === null ? '-' : `${(ppm / 10_000).toFixed(2)} %`)
 
@@ -67,7 +67,7 @@ export function dispenserReport(
   }
 }
 
-/** Reports on a file that does not say which of its dispensers was asked for. */
+/** Reports on a file that does not indicate which of its dispensers was requested. */
 export function groupReport(region: string, findings: readonly DispenserFinding[]): FuelReport {
   const suspects = findings.filter(({ verdict }) => verdict === 'suspect').map(({ dispenser }) => dispenser)
   const found = suspects.length === 0 ? 'none of them suspect' : `these SUSPECT: ${suspects.join(', ')}`

@@ -6,7 +6,7 @@ import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1
 import { judged } from '../../../contracts/fuel/v1-2/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 
-/** What the state file from `etalon fuel verdict --out` proves. */
+/** Extracts the verdict from a state file written by `etalon fuel verdict --out`. */
 
 /** A station's verdict, with the survey results behind it. */
 export type StationWithResults = JudgedStation & { readonly results: readonly SurveyResult[] }
@@ -32,8 +32,9 @@ const STATION_KEY = /^fuel\/station-evidence\/([\w.:-]+\/[\w.:-]+)$/
 const FINDINGS_KEY = /^fuel\/findings\/([\w.:-]+)\/\d+$/
 
 /**
- * Marks the dispenser at a position among the findings of a state file, from 0. Every release refuses a state file with
- * a further member, so the mark is white space: one tab per position at the end. It only selects what is shown first.
+ * Records in a state file which dispenser was requested, given its zero-based position among the findings. Every
+ * release rejects a state file with an extra JSON member, so the mark is trailing whitespace: `position + 1` tabs. It
+ * only affects which dispenser is shown first.
  */
 export const withMark = (file: string, position: number): string => `${file.trimEnd()}${'\t'.repeat(position + 1)}\n`
 

@@ -4,15 +4,15 @@ import { periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import type { StationWithResults } from './evidence.js'
 
-/** The figures that people read. The commands and the dashboard show the same ones. */
+/** Computes the figures shown to users, so that the CLI and the dashboard agree. */
 
-/** Odds beyond this say more about the model than about the station. */
+/** Cap on the displayed odds. Higher odds reflect the model's assumptions more than the evidence about the station. */
 export const ODDS_MAX = 1_000_000
 
 /**
- * Returns the larger side of the odds with two digits. It is rounded down, so it reaches no threshold that the evidence
- * misses.
- * @param evidenceMilli natural logarithm of the odds, in thousandths
+ * Returns the larger side of the odds, to two significant digits. It is rounded down, so that it never appears to reach
+ * a threshold that the evidence misses.
+ * @param evidenceMilli the natural logarithm of the odds, in thousandths
  */
 export function roundedOdds(evidenceMilli: number): number {
   const odds = Math.min(Math.exp(Math.abs(evidenceMilli) / 1_000), ODDS_MAX)
@@ -23,7 +23,10 @@ export function roundedOdds(evidenceMilli: number): number {
 /** Returns delivered / billed - 1. The ledger has the logarithm of that ratio, which would overstate a large shortage. */
 export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
 
-/** Returns the deviation of the last three months if they make an accusation clearly worse. */
+/**
+ * Returns the deviation over the last three months, in ppm, if the station is accused and that deviation is clearly
+ * worse than the overall one. Otherwise returns `undefined`.
+ */
 export function worseLately(finding: StationFinding): number | undefined {
   const { stationVerdict, recentPpm = 0, deviationPpm, uncertaintyPpm } = finding
   return stationVerdict !== 'inconclusive' && recentPpm < 0 && recentPpm < deviationPpm - 3 * uncertaintyPpm
@@ -31,7 +34,7 @@ export function worseLately(finding: StationFinding): number | undefined {
     : undefined
 }
 
-/** Adds the period to an answer of fuel 1.1.0, and removes an accusation that has expired, as later versions do. */
+/** Upgrades a result from fuel 1.1.0 to match later versions: adds the period, and removes an expired accusation. */
 export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithResults {
   const { finding, earlier, results } = station
   const counting = results.filter((it) => it.product === finding?.product && statusOf(it, station, timeMs) === 'counts')
@@ -48,7 +51,10 @@ export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection
   return standing === 'counts' && result.copyMilli !== undefined ? 'copy' : standing
 }
 
-/** Returns the time at which the first result expires that counts. One for another product can change the verdict too. */
+/**
+ * Returns when the first result that counts will expire. Results for all products matter, since any can change the
+ * verdict.
+ */
 export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {
   const counting = station.results.filter((it) => standingOf(it, station, timeMs) === 'counts')
   return Math.min(...counting.map(({ untilMs }) => untilMs))

@@ -1,17 +1,17 @@
 import { timeText } from '../../../base/time-text.js'
 import { ODDS_MAX, roundedOdds } from './figures.js'
 
-/** A verdict of the contract fuel in words. A terminal and a page show the same ones. */
+/** Puts a verdict of the fuel contract into words. The terminal output and the HTML page show the same texts. */
 
 export type Row = readonly [label: string, text: string]
 
 export interface FuelReport {
-  /** Id of the station or the dispenser, or of the region of several dispensers. */
+  /** The id of the station or the dispenser, or of the region if there are several dispensers. */
   readonly subject: string
   readonly tone: 'good' | 'open' | 'bad'
   readonly sentence: string
   readonly summary: readonly Row[]
-  /** The first row has the titles. It is not shown without further rows. */
+  /** The first row is the header. The table is hidden if it has no other rows. */
   readonly table: { readonly title: string; readonly rows: readonly (readonly string[])[] }
   readonly notProven: readonly string[]
 }

@@ -11,7 +11,7 @@ import type { StationWithResults } from './evidence.js'
 import { asOf, deviationOf, holdsUntilMs, statusOf, worseLately } from './figures.js'
 import { counted, dayText, type FuelReport, oddsText, type Row } from './report.js'
 
-/** The verdict on a listed station in words. */
+/** Puts the verdict on a listed station into words. */
 
 const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)} %`
 
@@ -33,7 +33,7 @@ export const accuserText = ({ strongest: { organization, deviationPpm, evidenceM
 const inspectionText = ({ passed, at, inspector, organization }: StationInspection): string =>
   `${passed ? 'passed' : 'failed'} on ${dayText(at.timeMs)}, inspected by ${inspector} of ${organization}`
 
-/** A ranking of fuel 1.1.0 has no periods. */
+/** Rankings from fuel 1.1.0 have no periods. */
 export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '-' : `${from} to ${to}`)
 
 function pastText(finding: StationFinding): string {
@@ -56,7 +56,9 @@ export function failedText({ former }: JudgedStation, { at }: StationInspection)
   return `FAILED its last inspection on ${dayText(at.timeMs)}${owner}`
 }
 
-/** Returns one text if the last months of an accusation are clearly worse than its whole period, and otherwise none. */
+/**
+ * Returns one phrase if the last three months are clearly worse than the whole period, and an empty array otherwise.
+ */
 export function latelyText(finding: StationFinding): string[] {
   const recentPpm = worseLately(finding)
   return recentPpm === undefined ? [] : [`${percent(deviationOf(recentPpm))} in the last three months`]

@@ -8,11 +8,11 @@ import type { Period } from '../../../client/series/findings.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
 
-/** What a network says about the key of a smart meter gateway. */
+/** The status of a smart meter gateway's key, as attested by a network. */
 export interface KeyAttestation {
   /** Whether each key was entitled to sign from its first checked reading to its last, and has never been revoked. */
   readonly entitled: boolean
-  /** `active` if it was entitled. Otherwise the status that speaks against it, such as `proposed` or `revoked`. */
+  /** `active` if the key was entitled. Otherwise the status that disqualifies it, such as `proposed` or `revoked`. */
   readonly status: string
   /** The network's id. Anyone can create a network, so compare it with an id you trust. */
   readonly network: string

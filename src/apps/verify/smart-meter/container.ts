@@ -3,8 +3,8 @@ import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 
 /**
- * Finds the XML in a download from a German smart meter gateway (BSI TR-03109-1). Each reading has its own signature,
- * so the CMS container is only unpacked. This also runs in browsers, unlike x509/cms.ts.
+ * Extracts the XML from a German smart meter gateway's download (BSI TR-03109-1). Each reading has its own signature,
+ * so the CMS container is unpacked but not verified. Unlike x509/cms.ts, this also runs in browsers.
  */
 
 /**
@@ -23,10 +23,10 @@ export const exportTooLarge = (): EtalonError =>
 
 export const PROFILE_NAMESPACE = 'urn:k461-dke-de:profile_generic-1'
 
-/** The first element. A download may have text before it, but not JSON, which could merely quote an export. */
+/** Matches the root element. A download may have text before it, but not JSON, which could merely quote an export. */
 const ROOT = new RegExp(`^[^<{]*(?:<[?!][^>]*>\\s*)*<(?:[\\w.-]+:)?object\\s[^<>]*["']${PROFILE_NAMESPACE}["']`)
 
-/** A sequence that begins with the identifier of signed data (RFC 5652). */
+/** Matches an ASN.1 sequence, in hex, that starts with the object identifier for signed data (RFC 5652). */
 const SIGNED_DATA = /^30(?:..){1,5}06092a864886f70d010702/
 const PEM = /^\s*-----BEGIN (?:PKCS7|CMS)-----([^-]*)/
 
@@ -45,8 +45,8 @@ export const isSmartMeterExport = (file: Uint8Array): boolean =>
   isProfile(profileText(file.subarray(0, ROOT_BYTES_MAX)))
 
 /**
- * Returns the text in a container, DER, BER or PEM, or else that of the file itself.
- * @throws EtalonError `receipt/not-a-receipt` beyond the limit
+ * Returns the text inside a CMS container (DER, BER or PEM), or else the text of the file itself.
+ * @throws EtalonError `receipt/not-a-receipt` if the file is too large
  */
 export function profileText(file: Uint8Array): string {
   if (file.length > SMART_METER_BYTES_MAX) throw exportTooLarge()
@@ -61,7 +61,7 @@ export function profileText(file: Uint8Array): string {
 const OCTET_STRING = 0x04
 const CONSTRUCTED = 0x20
 
-/** The content is the first octet string of signed data. A streaming encoder splits it into consecutive chunks. */
+/** Extracts the first octet string from CMS signed data. A streaming encoder may split it into consecutive chunks. */
 function contentOf(ber: Uint8Array): Uint8Array {
   const content = new Uint8Array(ber.length)
   let size = 0

@@ -5,8 +5,8 @@ import { compareDecimals, subtractDecimals } from '../../../metrology/formats/fr
 import type { StatedReading } from './profile.js'
 
 /**
- * The energy of a period. An export has no counter, so anyone can remove readings unnoticed. The result therefore rests
- * on a few readings, and holds whatever lies between them.
+ * Computes the energy for a period. An export has no counter, so anyone can remove readings unnoticed. The result
+ * therefore depends only on a few readings, and holds regardless of what lies between them.
  */
 
 /**
@@ -19,7 +19,9 @@ const BOUNDARY_APART_MS_MAX = 30_000
 
 type Reading = StatedReading | undefined
 
-/** Returns the nearest readings before and after a boundary. A reading that stands for the boundary is both. */
+/**
+ * Returns the nearest readings before and after a boundary. A reading close enough to the boundary is returned as both.
+ */
 function around(readings: readonly StatedReading[], boundaryMs: number): readonly [Reading, Reading] {
   const before = readings.findLast(({ timeMs }) => timeMs < boundaryMs)
   const after = readings.find(({ timeMs }) => timeMs >= boundaryMs)
@@ -28,7 +30,7 @@ function around(readings: readonly StatedReading[], boundaryMs: number): readonl
   return apartMs(nearest) <= BOUNDARY_APART_MS_MAX ? [nearest, nearest] : [before, after]
 }
 
-/** Returns the first two neighbours that show a falling register, or two values for one time. */
+/** Returns the first two adjacent readings in which the register falls or has two values for one time, if any. */
 function contradictionIn(readings: readonly StatedReading[]): readonly StatedReading[] {
   const index = readings.findIndex(({ timeMs, kWh }, at) => {
     const next = readings[at + 1]

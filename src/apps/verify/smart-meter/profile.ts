@@ -7,11 +7,11 @@ import { XML_TEXT_DEPTH_MAX } from '../../../metrology/formats/frozen/xml-text.j
 import { exportTooLarge, PROFILE_NAMESPACE, SMART_METER_BYTES_MAX } from './container.js'
 
 /**
- * Reads the XML that PPC's smart meter gateways export. The format is known from little real data, so it stays out of
- * the frozen formats that contracts read. A year has a million elements, so no tree is built.
+ * Parses the XML that PPC's smart meter gateways export. The format was inferred from few real samples, so it is not
+ * among the frozen formats that contracts read. A year of data has a million elements, so no tree is built.
  */
 
-/** The texts in an element, by the name of its child. */
+/** The text of each child of an element, keyed by the child's name. */
 type Fields = Map<string, string>
 
 /** The entries of one energy register of one meter. */
@@ -22,19 +22,19 @@ export interface Column {
   readonly entries: readonly Fields[]
 }
 
-/** A reading that the file calls valid. Nothing in it is verified yet. */
+/** A reading that the file marks as valid. It has not been verified yet. */
 export interface StatedReading {
   readonly timeMs: number
   readonly kWh: Decimal
   readonly signedText: string
-  /** r, s, and the x and y of the key, in hexadecimal. */
+  /** The signature's r and s, followed by the key's x and y, in hexadecimal. */
   readonly seal: string
 }
 
 /**
- * The gateway signs the logical name and these fields without separators. With these forms, a signed text splits in
- * only one way: the name ends in `.sm`, the year has four digits, the time ends in its zone, and the scaler and the
- * unit (30 is Wh) have one and two digits.
+ * The gateway signs the logical name and these fields, concatenated without separators. These patterns ensure that the
+ * signed text can be split in only one way: the name ends in `.sm`, the year has four digits, the time ends in its
+ * zone, the scaler has one digit, and the unit has two (30 means Wh).
  */
 const SIGNED_FIELDS = Object.entries({
   status: /^0{1,16}$/,
@@ -83,7 +83,7 @@ export function readProfiles(texts: readonly string[]): readonly (readonly Colum
   })
 }
 
-/** An entry that the gateway marks as invalid needs nothing but its status. */
+/** Throws if an entry lacks a signed field. An entry that the gateway marks as invalid only needs its status. */
 function requireComplete(fields: Fields, number: number): void {
   if (INVALID_STATUS.test(fields.get('status') ?? '')) return
   const missing = SIGNED_FIELDS.find(([name]) => !fields.has(name))
@@ -156,10 +156,10 @@ export function readingsOf(columns: readonly Column[]): { readings: StatedReadin
 }
 
 interface Element {
-  /** Without its prefix, because exports use different ones. */
+  /** The name without its namespace prefix, because exports use different prefixes. */
   readonly name: string
   readonly attributes: string
-  /** Its text. A value or a status has it in one child, whose name is the data type. */
+  /** The element's text. In `value` and `status`, the text is inside a single child named after the data type. */
   content: string
   children: number
 }

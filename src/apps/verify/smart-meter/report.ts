@@ -4,7 +4,9 @@ import type { Wording } from '../bill/wording.js'
 import { TEXTS } from './texts.js'
 import type { SmartMeterVerdict } from './verdict.js'
 
-/** The verdict on a smart meter gateway export in words, for the command, its page and the verification page. */
+/**
+ * Puts the verdict on a smart meter gateway export into words, for the CLI, its HTML page and the verification page.
+ */
 
 type Row = BillReport['summary'][number]
 
@@ -14,7 +16,7 @@ type Row = BillReport['summary'][number]
  */
 const NAMES_LISTED_MAX = 32
 
-/** Returns whether the verdict is on no reading at all, and so says nothing against the file. */
+/** Returns whether no reading was checked or a needed one is unsigned. Neither is evidence against the file. */
 export const isUnchecked = ({ checked, problem }: SmartMeterVerdict): boolean =>
   checked.length === 0 || problem === 'unsigned'
 

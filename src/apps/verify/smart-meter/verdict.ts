@@ -135,7 +135,7 @@ function checkSeal(
 
 const onlyOf = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null)
 
-/** Chooses the meter and the register that a bill means. Either is `null` unless exactly one fits. */
+/** Selects the meter and the register that a bill refers to. Each is `null` unless exactly one matches. */
 function select(
   columns: readonly Column[],
   { serial, register: wanted, billed }: Question,
@@ -149,7 +149,7 @@ function select(
     const register = only((it) => (isProblem(code) ? it.endsWith(`:${wanted}*255`) : it === formatObis(code)))
     return { meters, meter, registers, register }
   }
-  // Anyone can remove a column, so feed-in never stands in for the consumption on a bill.
+  // Anyone can remove a column, so a lone feed-in register is never compared with the consumption on a bill.
   const lone = only((register) => billed === undefined || !isExport({ register }))
   return { meters, meter, registers, register: only((it) => quantityOf(it) === 'import') ?? lone }
 }

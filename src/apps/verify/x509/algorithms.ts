@@ -5,7 +5,7 @@ import type { AlgorithmIdentifier } from '@peculiar/asn1-x509'
 
 /** Signature algorithms of X.509 and CMS, as Node names them. SHA-1 is excluded, because collisions are feasible. */
 export interface SignatureScheme {
-  /** `null`: the algorithm defines it, as Ed25519 does. */
+  /** `null` if the algorithm has a built-in hash, as Ed25519 does. */
   readonly hash: string | null
   readonly options: Omit<VerifyKeyObjectInput, 'key'>
 }
@@ -42,11 +42,14 @@ const SIGNATURES: Readonly<Record<string, SignatureScheme>> = {
   '2.16.840.1.101.3.4.3.15': { hash: 'sha3-384', options: {} },
   '2.16.840.1.101.3.4.3.16': { hash: 'sha3-512', options: {} },
 }
-/** In CMS these algorithms take the hash from the field for the digest (RFC 3370, RFC 5753). */
+/** In CMS, these algorithms take their hash from the digest algorithm field (RFC 3370, RFC 5753). */
 const WITHOUT_HASH = ['1.2.840.113549.1.1.1', '1.2.840.10045.2.1']
 const RSA_PSS = '1.2.840.113549.1.1.10'
 
-/** @param digest hash of the message in CMS. @returns `undefined` for an unsupported algorithm */
+/**
+ * @param digest the name of the message's digest algorithm, in CMS
+ * @returns `undefined` for an unsupported algorithm
+ */
 export function signatureSchemeOf(
   { algorithm, parameters }: AlgorithmIdentifier,
   digest?: string,
@@ -69,7 +72,7 @@ const BROKEN_HASHES: Readonly<Record<string, string>> = {
   '1.3.14.3.2.29': 'SHA-1',
 }
 
-/** Returns why a signature on a certificate or a revocation list proves nothing, even if it matches. */
+/** Returns why a certificate's or revocation list's signature algorithm is weak or unsupported, or `undefined`. */
 export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undefined {
   if (signatureSchemeOf(identifier) !== undefined) return undefined
   const { algorithm } =
@@ -91,7 +94,7 @@ const MODULUS_BITS_MIN = 2048
  */
 const CURVE_BITS_MIN = 224
 
-/** Returns why a public key is too weak. */
+/** Returns why a public key is too weak, or `undefined` if it is strong enough. */
 export function keyFlawOf({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): string | undefined {
   if (type === 'ed25519' || type === 'ed448') return undefined
   const { modulusLength, publicExponent, namedCurve } = asymmetricKeyDetails ?? {}

@@ -25,9 +25,9 @@ const CERTIFICATES_MAX = 100
 const LINKS_MAX = 1000
 
 export interface Search {
-  /** Ascending by length. */
+  /** Shortest first. */
   readonly chains: readonly Chain[]
-  /** The limit at which the search stopped, in words. */
+  /** A description of the limit that cut the search short, if any. */
   readonly limit: string | undefined
 }
 
@@ -75,7 +75,7 @@ export function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
   try {
     return x509.verify(issuer.x509.publicKey)
   } catch {
-    // The key of this issuer has another type.
+    // This issuer's key type does not match the signature.
     return false
   }
 }
@@ -83,7 +83,7 @@ export function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
 /** What the signer has signed. */
 export type Purpose = 'documents' | 'time-stamps'
 
-/** Returns why a chain is not valid at a time. The limits that an anchor states for itself apply too. */
+/** Returns why a chain is invalid at a given time, or `undefined`. An anchor's own constraints are enforced too. */
 export function chainFlawOf(chain: Chain, atMs: number, purpose: Purpose): string | undefined {
   for (const [index, certificate] of chain.entries()) {
     const flaw =

@@ -10,7 +10,7 @@ import { bytesOf, der, membersOf, TAG } from './der.js'
 import type { SignatureFinding } from './report.js'
 import { type CertificateDigest, selectSigner } from './signer.js'
 
-/** Files in a signed container (CMS, RFC 5652), with the ending .p7m. The container holds the whole file. */
+/** Opens signed CMS containers (RFC 5652), which have the extension .p7m and embed the whole signed file. */
 
 const SIGNED_DATA = '1.2.840.113549.1.7.2'
 const MESSAGE_DIGEST = '1.2.840.113549.1.9.4'
@@ -28,8 +28,8 @@ export interface SignedContainer {
 }
 
 /**
- * Opens a container, DER or PEM, and verifies its signature.
- * @returns `undefined` if the file is no container
+ * Opens a DER or PEM container, and verifies its signature.
+ * @returns `undefined` if the file is not a container
  * @throws EtalonError `dcc/bad-container`
  */
 export function openContainer(file: Uint8Array): SignedContainer | undefined {
@@ -61,9 +61,9 @@ export function openSigned(bytes: Uint8Array): SignedContainer {
 }
 
 /**
- * Returns the certificates of a "certs-only" message (RFC 5280, section 4.2.2.1). A signed file has none to offer, so that
- * nobody makes its signer a trust anchor by mistake.
- * @returns `undefined` if the bytes are no container
+ * Returns the certificates in a "certs-only" message (RFC 5280, section 4.2.2.1). For a signed file it returns none, so
+ * that nobody makes its signer a trust anchor by mistake.
+ * @returns `undefined` if the bytes are not a container
  * @throws Error if the container cannot be read
  */
 export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate[] | undefined {
@@ -74,7 +74,7 @@ export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate
   return signers.length === 0 ? certificatesOf(bytesOf(signedData)) : []
 }
 
-/** Returns the certificates with their own bytes, because a new encoding can have another digest. */
+/** Parses the certificates from their original bytes, because re-encoding one could change its digest. */
 function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] {
   // They are the member with the context-specific tag 0.
   const set = membersOf(fromBER(signedData).result).find(
@@ -96,7 +96,7 @@ function namedCertificate(value: ArrayBuffer, byDefault: string): CertificateDig
   }
 }
 
-/** Joins the parts of an octet string, which BER allows. */
+/** Decodes an octet string, joining its parts if BER has split it. */
 function octetsOf(ber: ArrayBuffer | undefined): Uint8Array | undefined {
   const { result } = fromBER(ber ?? new ArrayBuffer(0))
   return result instanceof OctetString ? new Uint8Array(result.getValue()) : undefined
@@ -127,7 +127,7 @@ function verifySigner(
         Buffer.from(signature.buffer),
       )
     } catch {
-      // The key of this certificate has another type.
+      // This certificate's key type does not match the algorithm.
       return false
     }
   })

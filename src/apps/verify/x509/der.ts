@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Utf8String } from 'asn1js'
 
-/** Takes DER apart and puts it together without encoding its members again, because hashes cover their bytes. */
+/** Splits and assembles DER without re-encoding its members, because hashes cover their exact bytes. */
 
 export const TAG = { integer: 0x02, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
 
@@ -48,7 +48,7 @@ const TYPES = [1, 2, 3, 4, 5, 6, 10, 12, 18, 19, 20, 22, 23, 24, 26, 28, 30, TAG
 /** The types whose content has a fixed length: BOOLEAN and NULL. */
 const FIXED_LENGTHS: Readonly<Record<number, number>> = { 1: 1, 5: 0 }
 
-/** X.509 and CMS use none above [15]. The schema parser would mistake [16] and [17] for SEQUENCE and SET. */
+/** X.509 and CMS use no context tag above [15]. The schema parser would mistake [16] and [17] for SEQUENCE and SET. */
 const isContextTag = (tag: number): boolean => (tag & 0xc0) === 0x80 && (tag & 0x1f) < 16
 
 /** Returns whether all types are known, all lengths are exact, and all UTF-8 is valid. The parser checks none of that. */

@@ -12,17 +12,17 @@ export interface RevocationList {
   /** As `nameOf` returns it. */
   readonly issuer: string
   readonly issuedMs: number
-  /** Time at which the next list is due. Without one, the list says nothing about the time after it was issued. */
+  /** When the next list is due. If the list does not state this, it is `issuedMs`, so the list covers no later time. */
   readonly dueMs: number
   readonly number: bigint | undefined
-  /** Number of the complete list that a delta list updates. `undefined`: the list is complete. */
+  /** For a delta list, the number of the complete list that it updates. `undefined` for a complete list. */
   readonly baseNumber: bigint | undefined
   /** The list keeps the entries of certificates that expired at this time or later. */
   readonly keepsExpiredFromMs: number
   readonly scope: Scope
   /** Entries for the issuer's own certificates, by serial number. */
   readonly entries: ReadonlyMap<string, readonly Entry[]>
-  /** Why the list must not be used. It continues "the list". */
+  /** Why the list must not be used, phrased to follow the words "the list". */
   readonly flaw: string | undefined
   readonly isSignedBy: (issuer: Profile) => boolean
 }
@@ -31,7 +31,7 @@ export interface RevocationList {
 interface Scope {
   /** Equal for lists of the same scope. */
   readonly id: string
-  /** `undefined`: all distribution points. */
+  /** The distribution points that the list covers, or `undefined` if it covers all. */
   readonly names: readonly string[] | undefined
   readonly onlyCas: boolean
   readonly onlyUsers: boolean
@@ -109,7 +109,7 @@ function scopeOf(point: asn.IssuingDistributionPoint, issuer: asn.Name): Scope {
   return { id: JSON.stringify(scope), ...scope }
 }
 
-/** Numbers of lists have up to 20 bytes. */
+/** Reads a CRL number as a bigint, because it can have up to 20 bytes. */
 function integerOf(all: readonly asn.Extension[], id: string): bigint | undefined {
   const found = all.find(({ extnID }) => extnID === id)
   if (found === undefined) return undefined
@@ -142,7 +142,10 @@ function entriesOf(body: asn.TBSCertList, isIndirect: boolean): Pick<RevocationL
   return { entries, flaw: undefined }
 }
 
-/** Remembers its results, because many candidate chains share an issuer and a list may be large. */
+/**
+ * Returns a signature check that caches its results, because many candidate chains share an issuer and lists can be
+ * large.
+ */
 function verifierOf(list: asn.CertificateList): RevocationList['isSignedBy'] {
   if (list.tbsCertListRaw === undefined) throw new Error('it has no content')
   const signed = Buffer.from(list.tbsCertListRaw)
@@ -153,7 +156,7 @@ function verifierOf(list: asn.CertificateList): RevocationList['isSignedBy'] {
     try {
       return scheme !== undefined && verify(scheme.hash, signed, { key: x509.publicKey, ...scheme.options }, signature)
     } catch {
-      // The key of this certificate has another type.
+      // This certificate's key type does not match the algorithm.
       return false
     }
   }

@@ -14,10 +14,10 @@ export interface Revocation {
 }
 
 export interface Times {
-  /** The time in question. A later revocation does not concern a signature that existed before it. */
+  /** The time to check. A later revocation does not affect a signature that already existed then. */
   readonly atMs: number
   readonly nowMs: number
-  /** Only for a time stamp: the latest time at which it was made, by its own word. A later retirement leaves it valid. */
+  /** For time stamps only: the stated time plus its accuracy. Retiring the certificate later leaves the stamp valid. */
   readonly stampedMs?: number | undefined
 }
 
@@ -61,8 +61,9 @@ function listFlawOf(list: RevocationList, issuers: Chain): string | undefined {
 }
 
 /**
- * Returns in words since when the certificate was revoked or on hold. Only a hold can end: with a newer complete list
- * that omits it, with `removeFromCRL`, or with a retirement that leaves the time stamp valid.
+ * Returns a phrase stating since when the certificate has been revoked or on hold, or `undefined` if it is neither.
+ * Only a hold can end: through a newer complete list that omits it, through `removeFromCRL`, or through a retirement
+ * that leaves the time stamp valid.
  */
 function revokedOf(
   { serial }: Profile,
@@ -98,13 +99,13 @@ function scopeGapOf(list: RevocationList, certificate: Profile): string | undefi
 }
 
 function reasonsCovered({ scope: { names, reasons } }: RevocationList, { points, issuer }: Profile): number {
-  // The name of the issuer is a distribution point of every certificate.
+  // The issuer's name counts as a distribution point for every certificate.
   if (names === undefined || names.includes(issuer)) return reasons
   const matching = points.filter((point) => point.names.some((name) => names.includes(name)))
   return reasons & matching.reduce((sum, point) => sum | point.reasons, 0)
 }
 
-/** Returns why a complete list, also with its delta lists, says nothing about the time in question. */
+/** Returns why neither a complete list nor any of its delta lists covers `atMs`, or `undefined` if one does. */
 function timeGapOf(
   list: RevocationList,
   lists: readonly RevocationList[],

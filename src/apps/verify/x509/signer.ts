@@ -2,14 +2,17 @@ import { createHash, type X509Certificate } from 'node:crypto'
 import type { SignatureFinding } from './report.js'
 
 /**
- * Selects the certificate of the signer. A key can have several certificates, with other names and of which only some are
- * revoked, and anyone can replace one that the signature does not cover. XAdES and CAdES therefore sign its digest
- * (ETSI EN 319 102-1, section 5.2.3).
+ * Selects the signer's certificate. One key can have several certificates with different names, only some of which may
+ * be revoked, and anyone can swap a certificate that the signature does not cover. XAdES and CAdES therefore sign its
+ * digest (ETSI EN 319 102-1, section 5.2.3).
  */
 
 /** The signed digest of a certificate. */
 export interface CertificateDigest {
-  /** Name in Node. `undefined`: the algorithm is unknown. SHA-1 counts here, because a forger needs a second preimage. */
+  /**
+   * Node's name for the hash, or `undefined` if it is unknown. SHA-1 is accepted, since a forger needs a second
+   * preimage.
+   */
   readonly hash: string | undefined
   readonly digest: Uint8Array
 }
@@ -17,9 +20,10 @@ export interface CertificateDigest {
 type Selected = Pick<SignatureFinding & { readonly state: 'valid' }, 'signer' | 'isCertificateSigned'>
 
 /**
- * @param candidates the certificates whose key made the signature, at least one
- * @param named for each signed property that names the signer, the digests of which one must match
- * @param covered the certificates that the signature covers whole
+ * @param candidates the certificates whose key made the signature. There must be at least one.
+ * @param named one list of digests per signed property that names the signer. The certificate must match one digest in
+ * each list.
+ * @param covered the certificates that the signature covers in full
  */
 export function selectSigner(
   candidates: readonly X509Certificate[],

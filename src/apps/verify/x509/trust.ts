@@ -114,7 +114,7 @@ export function judgeTrust(
 
 const REVOKED = 'a certificate of the chain is revoked'
 
-/** Lower is better. Among chains that are not trusted, a revoked one tells the most. */
+/** Ranks a result, where lower is better. Among untrusted chains, a revoked one is the most informative. */
 function rankOf({ state, revocation }: TrustReport): number {
   if (state === 'trusted') return revocation === 'not-revoked' ? 0 : 1
   return revocation === 'revoked' ? 2 : 3

@@ -7,7 +7,7 @@ import { keyFlawOf, signatureFlawOf } from './algorithms.js'
 
 export interface Profile {
   readonly x509: X509Certificate
-  /** Subject for people. */
+  /** The subject in human-readable form. */
   readonly name: string
   /** Subject and issuer as `nameOf` returns them. */
   readonly subject: string
@@ -16,7 +16,7 @@ export interface Profile {
   readonly fromMs: number
   readonly toMs: number
   readonly isCa: boolean
-  /** Number of CAs that may follow. Self-issued certificates do not count. */
+  /** Maximum number of CAs between this one and the signer. Self-issued certificates do not count. */
   readonly pathLength: number
   readonly maySign: boolean
   readonly maySignCertificates: boolean
@@ -25,11 +25,11 @@ export interface Profile {
   readonly isForDocuments: boolean
   /** The extended key usage is critical, and allows only time stamps (RFC 3161, section 2.3). */
   readonly isForTimeStamps: boolean
-  /** Places at which the issuer itself publishes revocation lists for this certificate. */
+  /** The distribution points at which the issuer itself publishes revocation lists for this certificate. */
   readonly points: readonly Point[]
-  /** Why no chain may contain the certificate. It continues "the certificate of X". */
+  /** Why no chain may contain the certificate, phrased to follow the words "the certificate of X". */
   readonly flaw: string | undefined
-  /** Why the issuer's signature proves nothing. It does not concern a trust anchor. */
+  /** Why the issuer's signature algorithm is unacceptable. This is ignored for a trust anchor. */
   readonly signatureFlaw: string | undefined
 }
 
@@ -41,7 +41,10 @@ interface Point {
 /** The reasons for a revocation, one bit each. Bit 0 is unused. */
 export const ALL_REASONS = 0x1fe
 
-/** Any policy is acceptable, so the extensions on policies matter only if a CA requires an explicit one. */
+/**
+ * The extensions that may be marked critical. Any policy is acceptable, so the policy extensions matter only if a CA
+ * requires an explicit policy.
+ */
 const UNDERSTOOD = [
   asn.id_ce_basicConstraints,
   asn.id_ce_keyUsage,
@@ -55,7 +58,10 @@ const UNDERSTOOD = [
   asn.id_ce_nameConstraints,
 ]
 
-/** Any purpose, e-mail protection, and document signing as RFC 9336, Microsoft and Adobe name it. */
+/**
+ * Extended key usages that allow signing documents: any purpose, e-mail protection, and document signing as defined by
+ * RFC 9336, Microsoft and Adobe.
+ */
 const DOCUMENT_PURPOSES = [
   '2.5.29.37.0',
   '1.3.6.1.5.5.7.3.4',
@@ -64,7 +70,7 @@ const DOCUMENT_PURPOSES = [
   '1.2.840.113583.1.1.5',
 ]
 
-/** The same anchors are read for every chain. */
+/** Caches parsed certificates, because the same anchors are used for every chain. */
 const profiles = new WeakMap<X509Certificate, Profile>()
 
 /** @returns `undefined` if the certificate, its key or one of its extensions is damaged */
@@ -133,7 +139,7 @@ export function extensionOf<T>(all: readonly asn.Extension[], id: string, type: 
   return found === undefined ? undefined : AsnConvert.parse(found.extnValue, type)
 }
 
-/** Returns a text that is equal for equal names. String type, letter case and repeated spaces do not count. */
+/** Normalizes a distinguished name for comparison, ignoring string type, letter case and repeated spaces. */
 export function nameOf(name: readonly asn.RelativeDistinguishedName[]): string {
   const textOf = ({ type, value }: asn.AttributeTypeAndValue): string =>
     value.anyValue === undefined
@@ -142,7 +148,7 @@ export function nameOf(name: readonly asn.RelativeDistinguishedName[]): string {
   return JSON.stringify(Array.from(name, (part) => Array.from(part, textOf).sort()))
 }
 
-/** Returns the names of a distribution point, as texts that are equal for equal names. */
+/** Returns the names of a distribution point, normalized for comparison. */
 export function pointNamesOf(point: asn.DistributionPointName, issuer: asn.Name): readonly string[] {
   if (point.nameRelativeToCRLIssuer !== undefined) return [nameOf([...issuer, point.nameRelativeToCRLIssuer])]
   return (point.fullName ?? []).map((name) =>
@@ -165,5 +171,5 @@ function bitsOf({ value }: { readonly value: ArrayBuffer }): number {
 
 export const serialOf = (serial: ArrayBuffer): string => Buffer.from(serial).toString('hex').replace(/^0+/, '')
 
-/** @param name as Node returns it: one line for each part, and `undefined` if the name is empty */
+/** @param name a name as Node returns it: one line per part, or `undefined` if the name is empty */
 export const oneLine = (name: string | undefined): string => (name ?? '').split('\n').join(', ')
