@@ -25,7 +25,7 @@ import { genesisBlock, organizationName } from './genesis.js'
 import type { Machine, Running } from './machine.js'
 import type { SimProcess } from './process.js'
 
-/** Interval of the ledger scrub, ms; long, because ordered reads of a simulated disk are slow. */
+/** Interval between ledger maintenance steps, in ms. It is long because range reads on a simulated disk are slow. */
 const CARE_MS = 60_000
 
 /** Ticks and statuses are less frequent than in a real node, because they take most of the simulation's time. */
@@ -38,7 +38,7 @@ const INSTANCES_OF_MACHINE = 1_000_000
 const INDEX_SIZES = { transactionsMax: 16, blocksMax: 8, pageBits: 1, mergeBits: 1 }
 
 const LOG_PATH = 'wal'
-/** Log growth that triggers a compaction, bytes: a few blocks. */
+/** Log growth that triggers a compaction, in bytes. It amounts to a few blocks. */
 export const LOG_BYTES_MAX = 16 * 1024
 
 const silent: Logger = {
@@ -60,7 +60,7 @@ export interface SimSnapshots extends SnapshotOptions {
   readonly full?: readonly ReplicaId[]
 }
 
-/** Returns the options of one replica. */
+/** Returns the snapshot options for one replica. Full replicas do not prune. */
 export function snapshotsOf(id: ReplicaId, { full = [], ...options }: SimSnapshots = {}): SnapshotOptions {
   const { retainBlocks: _, ...keepingAll } = options
   return full.includes(id) ? keepingAll : options
@@ -75,14 +75,14 @@ export interface BootOptions {
   readonly audits: boolean
   readonly timings?: Partial<CoreTimings>
   readonly snapshots?: SimSnapshots
-  /** Log growth that triggers a compaction, bytes. */
+  /** Log growth that triggers a compaction, in bytes. */
   readonly logBytesMax?: number
   readonly answerBytesMax?: number
-  /** Transactions that a lane takes before it packs a batch. */
+  /** Maximum number of transactions that may wait in a lane to be packed into a batch. */
   readonly gatheredMax?: number
-  /** Disks may become full, so logs hold a reserve. */
+  /** Whether disks may fill up. If so, each log reserves space. */
   readonly disksFill?: boolean
-  /** CPU time of each transaction, ms; none by default. */
+  /** CPU time per transaction, in ms. Zero by default. */
   readonly transactionMs?: number
   /** Whether a replica has workers that run tasks ahead of execution. By default, none has. */
   readonly hasWorkers?: (id: number) => boolean
@@ -93,23 +93,23 @@ export interface Life {
   readonly machine: Machine
   readonly process: SimProcess
   readonly transport: Transport
-  /** Start counter of the key, including this start. */
+  /** The key's start counter, including this start. */
   readonly start: number
   readonly votesLost: boolean
-  /** Absent for a machine that is exempt from the specification. */
+  /** Checks conformance with the specification. `undefined` if this machine is not checked. */
   readonly monitor: Monitor | undefined
   readonly onWritten: (block: NewBlock) => void
   readonly onHeld: (held: HeightRanges) => void
   readonly onHalt: (error: unknown) => void
   readonly onCount: (name: string, amount: number) => void
   readonly onContractFault: (text: string) => void
-  /** Execution blocked the event loop for too long. */
+  /** Called when execution has blocked the event loop for too long. */
   readonly onBlocked: (forMs: number) => void
 }
 
 /**
- * The second composition root: builds the production replica on a fake clock, network and disk. Returns `undefined` if
- * the process died meanwhile.
+ * Builds a production replica on a simulated clock, network and disk. This is the simulator's counterpart to
+ * `createNode`. Returns `undefined` if the process died during startup.
  */
 export async function boot(options: BootOptions, life: Life): Promise<Running | undefined> {
   const { genesis, crypto, random, timings, snapshots, transactionMs, answerBytesMax } = options
@@ -159,10 +159,10 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       start,
       instance: machine.address * INSTANCES_OF_MACHINE + start,
       audits: options.audits,
-      // A Byzantine replica must continue to lie even when peers prove its earlier votes to it.
+      // A Byzantine replica must keep lying, even after peers show it proof of its earlier votes.
       ignoresOwnVotes: machine.twin || machine.adversary !== undefined,
       abstains: votesLost,
-      // Voters that take snapshots also prune.
+      // Voters that take snapshots also prune, so an observer may need a snapshot to catch up.
       ...(machine.observer && { ...machine.observer, observer: { allowSnapshots: snapshots !== undefined } }),
       onHalt: life.onHalt,
       observe: (event) => life.monitor?.observe(event),
@@ -174,8 +174,8 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
 }
 
 /**
- * Turns an error that the replica caught in a callback or a submission into a failure. In a simulation, it always
- * indicates a bug, and the checkers themselves run in callbacks.
+ * Fails the history if the replica logs an error that it caught in a callback or a submission. In a simulation, such an
+ * error always indicates a bug, and the checkers themselves run in callbacks.
  */
 function failOnSurvived({ onHalt }: Life, { callback, problem }: LogFields, message: string): void {
   if (callback !== undefined || message === 'a submission failed') onHalt(new Error(String(problem)))

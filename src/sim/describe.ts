@@ -53,7 +53,7 @@ function describe(frame: Frame): string {
   }
 }
 
-/** Names a batch by its place in its lane: author, incarnation and number. */
+/** Identifies a batch by its lane, incarnation and number. */
 function describeBatch(bytes: Uint8Array): string {
   const envelope = decodeWire(wire.Batch, bytes)
   const body = envelope === undefined ? undefined : decodeWire(wire.BatchBody, envelope.body)

@@ -12,7 +12,7 @@ export const organizationName = (index: number): string => `org${index}`
 export const replicaKeyName = (id: number): string => `replica ${id}`
 export const memberKeyName = (organization: number, member: 'admin' | 'client'): string => `${member} ${organization}`
 
-/** Organizations with every role, an administrator and a client each. The first n run a replica. */
+/** Creates a genesis in which each organization has all roles, one admin and one client. The first n run a replica. */
 export function simGenesis(
   crypto: SimCrypto,
   n: number,

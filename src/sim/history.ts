@@ -37,19 +37,22 @@ import { Coverage } from './search/coverage.js'
 import type { Plan } from './search/plan.js'
 import { type SeenBlock, World } from './world.js'
 
-/** After a heal, a new transaction must be final and every correct replica must have its block within this time, ms. */
+/** After a heal, a new transaction must be final and written at every correct replica within this time, in ms. */
 export const LIVENESS_MS_MAX = 120_000
-/** Interval between new transactions while progress is awaited, ms. */
+/** Interval between probe transactions while waiting for progress, in ms. */
 const PROBE_MS = 10_000
 const LOOK_MS = 4_000
-/** Time after which every transaction has expired and been dropped: validity, drift, and the sweep interval. */
+/**
+ * Time after which every transaction has expired and been dropped, in ms. It covers the validity period, the clock
+ * drift and the sweep interval.
+ */
 const LAST_REST_MS = 75_000
 /**
- * Windows of heights after which a replica with lost votes must vote again: two by rule T2, and a margin for it to
- * learn of them.
+ * Number of windows after which a replica with lost votes must be voting again: two under rule T2, plus a margin for it
+ * to catch up on those heights.
  */
 const ABSTAINING_WINDOWS_MAX = 5
-/** Number of transactions that open many instances, and the time between them, ms. */
+/** Number of transactions sent in a burst to open many instances, and the time between them, in ms. */
 const STREAM_TRANSACTIONS = 24
 const STREAM_PAUSE_MS = 60
 
@@ -180,7 +183,8 @@ export class History {
     }
     if (round.leftBehind !== undefined && !this.#failed()) await this.#leaveBehind(round.leftBehind)
     const restsMs = Math.min(scheduler.nowMs + round.restMs, endMs)
-    // Leaders change with every view, and replicas that left accept no transactions.
+    // Skip this check if the network grows: the leader changes with every view, and removed replicas accept no
+    // transactions.
     if (round.served !== undefined && !this.#grows && !this.#failed()) {
       await this.#liveness.serve(round.served, this.#failed)
     }
@@ -252,7 +256,7 @@ export class History {
     return this.world.machines.map(of).join('; ')
   }
 
-  /** The last quiet period: checks that no work is left over and that all promises were kept. */
+  /** Runs the last quiet period, and checks that no work is left over and that every ledger matches the receipts. */
   async #end(): Promise<void> {
     const { world } = this
     if (this.#plan.changePauseMs !== undefined) await this.#awaitChange()
@@ -273,7 +277,7 @@ export class History {
     if (!this.#failed()) this.#checkLedgers(receipts)
   }
 
-  /** The faults of a short history may have delayed every change of the view. */
+  /** Waits for at least one view change, because the faults in a short history may have delayed them all. */
   async #awaitChange(): Promise<void> {
     const { world } = this
     const view = (): number =>
@@ -283,8 +287,8 @@ export class History {
   }
 
   /**
-   * A Byzantine author can always send new batches behind a gap in its lane. They must expire while it is paused. If a
-   * block appears meanwhile, the leftovers were real work.
+   * Checks that no correct replica has leftover work. A Byzantine author can always send new batches behind a gap in
+   * its lane, so it is paused to let them expire. If a block appears meanwhile, the leftovers were real work.
    */
   async #checkLeftovers(): Promise<void> {
     const { machines, scheduler } = this.world
@@ -304,7 +308,9 @@ export class History {
     }
   }
 
-  /** A client may hold the receipt of a block that its replica receives only moments later. */
+  /**
+   * Waits until all correct replicas reach a height. A client may get a receipt just before its replica has the block.
+   */
   async #catchUp(height: Height): Promise<void> {
     const { scheduler } = this.world
     await scheduler.runUntil(scheduler.nowMs + LIVENESS_MS_MAX, () => this.#failed() || this.#areAt(height))
@@ -324,7 +330,7 @@ export class History {
     }
   }
 
-  /** Machines that abstain because their earlier votes are lost, or may be. */
+  /** Returns the machines that abstain because they have lost their earlier votes, or may have. */
   #abstaining(): readonly Machine[] {
     return this.world.machines.filter((machine) => {
       const silent = machine.running?.replica.status().silent
@@ -332,7 +338,7 @@ export class History {
     })
   }
 
-  /** Finalizes enough heights that no vote from before the loss of a disk can matter. */
+  /** Finalizes enough heights that no vote cast before a disk was lost can still matter. */
   async #outlastAbstention(): Promise<void> {
     const last = this.#agreement.height + ABSTAINING_WINDOWS_MAX * this.world.genesis.parameters.window
     while (!this.#failed() && this.#abstaining().length > 0 && this.#agreement.height < last) await this.#heal()
@@ -378,7 +384,7 @@ export class History {
     this.#report('chain', machine, this.#chain.finalityProblem(sealed, finality))
   }
 
-  /** The checks need all views created so far. */
+  /** Loads missing views into the chain check, which needs every view created so far. */
   #learn({ running }: Machine, { certificate }: Finality): void {
     if (running !== undefined && !this.#chain.knows(certificate.view)) this.#chain.learn(running.ledger)
   }
@@ -391,7 +397,7 @@ export class History {
       for (const machine of world.machines) {
         const status = machine.running?.replica.status()
         if (!isByzantine(machine)) this.#coverage.look(machine, status)
-        // A log without its ledger names more instances until the ledger is restored.
+        // A replica that has lost its ledger but kept its log has extra instances until the ledger is restored.
         if (status !== undefined && !machine.faulty) this.#report('bound', machine, boundProblem(status, this.#bounds))
       }
       this.#look()

@@ -30,17 +30,17 @@ export interface Machine {
   readonly keys: SimKeyRing
   /** Present if its replica is an observer. */
   observer?: { readonly peerId: string }
-  /** Start counter of its key. It is stored beside the key, so it survives a lost disk. */
+  /** The start counter for its key. It is stored next to the key, so it survives the loss of the disk. */
   starts: number
-  /** The start counter on the disk. If it is behind, the disk is lost or old, and the votes with it. */
+  /** The start counter on the disk. If it differs from `starts`, the disk was lost or is old, and so are its votes. */
   startsOnDisk: number
   /** The blocks in its ledger after the last acknowledged write. */
   held: HeightRanges
-  /** Error of its wall clock, ms. */
+  /** Error of its wall clock, in ms. */
   clockErrorMs: number
   process: SimProcess | undefined
   running: Running | undefined
-  /** Its disk lost data that it had promised to keep, so it counts as one of the f that may fail. */
+  /** Set if it counts among the f machines that may fail, for example because its disk lost synced data. */
   faulty: boolean
   /** A second machine has its key, or its disk is an undetected old copy. Checkers ignore what it holds and sends. */
   byzantine: boolean
@@ -48,17 +48,17 @@ export interface Machine {
   twin: boolean
   /** It may contradict its earlier messages. */
   forgetful: boolean
-  /** Its disk is an old copy, and no peer has told it yet. */
+  /** Set if its disk is an old copy and no peer has revealed this yet. */
   oldDisk: OldDisk | undefined
-  /** It is Byzantine: this strategy rewrites the messages of its replica. */
+  /** Set if it is Byzantine. The strategy rewrites the messages that its replica sends. */
   adversary: Adversary | undefined
   /** Its disk was emptied or is old. It counts as faulty until it has caught up. */
   recovering: boolean
-  /** Its ledger continues above the base of a recovery, so it must halt. */
+  /** Its ledger has blocks above the base of a recovery, so it must halt. */
   leftBehind: boolean
   /** It stays down permanently. */
   gone: boolean
-  /** Why it stopped by itself since its last start. */
+  /** The error code with which it halted, if it has halted since its last start. */
   halt: string | undefined
 }
 
@@ -67,7 +67,7 @@ export interface Backup {
   readonly disk: DiskCopy
   readonly database: DatabaseCopy
   readonly starts: number
-  /** Height of its ledger, if it was running with all its votes. */
+  /** The height of its ledger, if it was running and not faulty. */
   readonly height: Height | undefined
 }
 
@@ -106,7 +106,7 @@ export function newMachine(
 /** Returns whether checkers ignore what it sends and holds. */
 export const isByzantine = ({ byzantine, adversary }: Machine): boolean => byzantine || adversary !== undefined
 
-/** Returns whether it runs a replica that votes, has voted, or is meant to. */
+/** Returns whether the machine is a past, present or future voter, as opposed to an observer. */
 export const mayVote = ({ observer }: Machine): boolean => observer === undefined
 
 export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Machine): Backup => ({
@@ -116,13 +116,15 @@ export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Mach
   height: faulty ? undefined : running?.ledger.tip().header.height,
 })
 
-/** Codes with which a replica may stop by itself: its disk failed, or lost data that it had promised to keep. */
+/**
+ * Error codes with which a replica may halt if its disk is failing. The next list is for a disk that lost synced data.
+ */
 const HALTS_OF_FAILING_DISK = ['wal/broken', 'ledger/write-failed', 'EIO']
 const HALTS_OF_DAMAGED_DISK = ['wal/corrupt', 'ledger/corrupt', 'ledger/state-damaged']
 
 /**
- * Returns whether a replica may stop by itself with this code. Only a damaged disk, blocks that were left behind or
- * Byzantine behaviour are valid reasons.
+ * Returns whether a replica may halt with this code. The only valid reasons are a failed or damaged disk, blocks that a
+ * recovery abandoned, and Byzantine behaviour.
  */
 export function mayHalt(machine: Machine, code: string): boolean {
   if (machine.byzantine || machine.forgetful) return true
@@ -132,13 +134,13 @@ export function mayHalt(machine: Machine, code: string): boolean {
 }
 
 /**
- * A disk that was replaced with a copy made since the last start. Nothing on it reveals this; only the other replicas
- * can (rule T1). They may not know either, because they were restarted meanwhile or heard nothing. So the replica
- * counts as Byzantine until it is told.
+ * A disk that was replaced with a copy made since the last start. Nothing on the disk reveals this, so only the other
+ * replicas can (rule T1). They may be unable to, because they have restarted or never received the lost votes. The
+ * replica therefore counts as Byzantine until a peer reveals those votes.
  */
 export interface OldDisk {
-  /** It has voted since. */
+  /** Whether the replica has voted since the disk was restored. */
   hasVoted: boolean
-  /** So many others hold its votes that any Q - 1 answers must reveal them. */
+  /** Whether so many peers hold its lost votes that any Q - 1 responses must reveal them. */
   mustBeTold: boolean
 }

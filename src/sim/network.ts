@@ -17,7 +17,9 @@ export interface LinkQuality {
   lossRate: number
   /** Share of duplicated frames. */
   duplicateRate: number
-  /** Delay of every frame, ms, and its random extra, up to `jitterMs`. With jitter, frames can overtake each other. */
+  /**
+   * Base delay of every frame, in ms. A random extra of up to `jitterMs` is added, so frames can overtake each other.
+   */
   delayMs: number
   jitterMs: number
   /** Share of frames delayed by up to `tailMs` more. */
@@ -25,7 +27,7 @@ export interface LinkQuality {
   tailMs: number
   /** Drops everything silently. */
   cut: boolean
-  /** Bytes that may be in flight per class; `send` refuses more. */
+  /** Maximum bytes in flight per traffic class. `send` refuses frames beyond that. */
   outboxBytesMax: number
 }
 
@@ -49,7 +51,7 @@ export const GOOD_LINK: LinkQuality = {
   outboxBytesMax: DEFAULT_LIMITS.outboxBytesMax.transfer,
 }
 
-/** Time for a connection to return after both ends are up, ms. */
+/** Maximum time to establish a connection once both ends are up, in ms. */
 const RECONNECT_MS_MAX = 300
 
 /** The network between all addresses. The seed determines every delay, loss and reordering. */
@@ -64,9 +66,9 @@ export class SimNetwork {
   readonly #usual: LinkQuality
   /** Called for every frame of the class `consensus` that a machine sends, once per receiver. */
   onConsensus: (from: Address, frame: Uint8Array) => void = () => undefined
-  /** Drops frames by their content, for faults that need it. Nobody is notified. */
+  /** A filter that lets faults drop frames based on their content. They are dropped silently. */
   withhold: ((from: Address, to: Address, frame: Uint8Array) => boolean) | undefined
-  /** Existing addresses, from 0 on. */
+  /** Number of addresses in use. They are numbered from 0. */
   machines = 0
 
   constructor(scheduler: Scheduler, random: Random, trace: Trace | undefined, usual: LinkQuality) {
@@ -77,7 +79,7 @@ export class SimNetwork {
     this.#usual = usual
   }
 
-  /** Returns a transport for one life of a process. */
+  /** Returns a transport for one run of a process, from start to exit. */
   transport(address: Address, replica: ReplicaId, process: SimProcess, isObserver = false): Transport {
     return new SimEndpoint(this, address, replica, process, isObserver)
   }
@@ -91,7 +93,7 @@ export class SimNetwork {
     for (const { quality } of this.#links.values()) Object.assign(quality, this.#usual)
   }
 
-  /** Cuts every link except those between two addresses that may reach each other. */
+  /** Cuts every link except those for which `hear(from, to)` returns true. */
   cutUnless(hear: (a: Address, b: Address) => boolean): void {
     for (const [a, b] of this.#pairs()) if (!hear(a, b)) this.quality(a, b).cut = true
   }
@@ -110,7 +112,7 @@ export class SimNetwork {
     for (let a = 0; a < this.machines; a++) for (let b = 0; b < this.machines; b++) if (a !== b) yield [a, b]
   }
 
-  /** Closes the connection between two addresses. It returns after a while. */
+  /** Closes the connection between two addresses, and reopens it after `forMs`. */
   disconnect(a: Address, b: Address, forMs: number): void {
     this.#close(a, b)
     this.#scheduler.after(forMs, () => this.#open(a, b))
@@ -134,7 +136,7 @@ export class SimNetwork {
     }
   }
 
-  /** The process at an address ended, so its connections close. */
+  /** Closes all connections of an address whose process has ended. */
   leaveAt(address: Address): void {
     if (!this.#endpoints.has(address)) return
     this.#endpoints.delete(address)
@@ -199,7 +201,7 @@ export class SimNetwork {
     return true
   }
 
-  /** Carries a frame that has left its sender. */
+  /** Delivers a frame that has left its sender, applying the link's loss, duplication and delay. */
   #propagate(link: Link, from: SimEndpoint, to: Address, traffic: TrafficClass, frame: Uint8Array): void {
     const cost = frame.length + OUTBOX_FRAME_OVERHEAD_BYTES
     const { quality, bytes } = link
@@ -242,7 +244,7 @@ interface Waiting {
   readonly free: () => void
 }
 
-/** A stream from one peer in one class. Frames queue while the reader asks to wait. */
+/** The incoming stream from one peer in one traffic class. Frames are queued while the handler applies backpressure. */
 interface Inbound {
   reading: boolean
   readonly waiting: Waiting[]
@@ -276,7 +278,7 @@ class SimEndpoint implements Transport {
     this.#peers = new Set(peers.map(({ id }) => id))
   }
 
-  /** A link of an observer needs the consent of both ends. All other processes may always connect. */
+  /** A link to an observer requires that both ends list each other as peers. All other processes may always connect. */
   accepts(other: SimEndpoint): boolean {
     if (!this.#isObserver && !other.#isObserver) return true
     return this.#peers.has(other.replica) && other.#peers.has(this.replica)

@@ -1,12 +1,12 @@
 import type { Clock } from '../protocol/ports.js'
 import type { Scheduler, SimMs } from './scheduler.js'
 
-/** Simulated time 0 on every correct clock. */
+/** The wall-clock time that a correct clock shows at simulated time 0. */
 export const EPOCH_MS = 1_700_000_000_000
 
 /**
- * One life of a replica's process. All its callbacks pass through here, so that a dead process does nothing, and a
- * paused one receives everything late.
+ * One run of a replica's process, from start to exit. All its callbacks pass through here, so that a dead process does
+ * nothing, and a paused one receives everything late.
  */
 export class SimProcess {
   readonly #scheduler: Scheduler
@@ -20,7 +20,7 @@ export class SimProcess {
   /** Time of the last turn of the slow event loop. */
   #turnedAt = -1
   #turns = false
-  /** The code that ran last takes the CPU until then. */
+  /** The CPU is busy with earlier work until this time. */
   #busyUntilMs = 0
   #awaitsCpu = false
 
@@ -57,8 +57,8 @@ export class SimProcess {
   }
 
   /**
-   * Slows the event loop down: callbacks wait for the next turn.
-   * @param lagMs returns the delay of the next turn, ms
+   * Slows down the event loop, so that callbacks wait for its next turn.
+   * @param lagMs returns the delay until the next turn, in ms
    */
   drag(lagMs: () => number): void {
     this.#lagMs = lagMs
@@ -76,7 +76,9 @@ export class SimProcess {
     for (const run of backlog) this.run(run)
   }
 
-  /** Defers code to the next turn of the slow event loop. Within the time of a turn nothing waits. */
+  /**
+   * Defers code to the next turn of a slow event loop, and returns whether it did. During a turn, nothing is deferred.
+   */
   #waits(code: () => void): boolean {
     if (this.#lagMs === undefined || this.#turnedAt === this.#scheduler.nowMs) return false
     this.#backlog.push(code)
@@ -91,9 +93,9 @@ export class SimProcess {
   }
 
   /**
-   * Takes CPU time. The clocks of the process advance at once, and its callbacks wait until simulated time has caught
+   * Consumes CPU time. The process's clocks advance immediately, and its callbacks wait until simulated time has caught
    * up.
-   * @returns the CPU time that this turn of the event loop has taken so far, ms
+   * @returns the CPU time that this turn of the event loop has used so far, in ms
    */
   spend(ms: number): number {
     this.#busyUntilMs = this.#nowMs + ms
@@ -104,7 +106,7 @@ export class SimProcess {
     return Math.max(this.#scheduler.nowMs, this.#busyUntilMs)
   }
 
-  /** Defers code while the CPU is busy. */
+  /** Defers code while the CPU is busy, and returns whether it did. */
   #isBusy(code: () => void): boolean {
     const busyMs = this.#nowMs - this.#scheduler.nowMs
     if (busyMs === 0 && !this.#awaitsCpu) return false
@@ -118,7 +120,10 @@ export class SimProcess {
     return true
   }
 
-  /** Runs code of this process now, or when it resumes. An error belongs to the process, not to the simulator. */
+  /**
+   * Runs code in this process, now or when it resumes. An exception is reported as a failure of the process, not of the
+   * simulator.
+   */
   run(code: () => void): void {
     if (this.#dead) return
     if (this.#paused) {

@@ -88,7 +88,7 @@ function commit(): string | undefined {
   return status === 0 ? stdout.trim() : undefined
 }
 
-/** Prints the faults and the end of a history. */
+/** Prints a history's notable events and, if it failed, also its last events. */
 function printTranscript({ result, transcript }: SeedRun): void {
   const failed = result.violations.length > 0
   for (const line of transcript.notable.slice(-NOTABLE_LINES)) say(line)
@@ -97,13 +97,13 @@ function printTranscript({ result, transcript }: SeedRun): void {
   for (const line of transcript.tail.slice(-TAIL_LINES)) say(line)
 }
 
-/** Prints a plan that was derived from other plans, because the seed alone does not determine it. */
+/** Prints the plan if it was derived from other plans, because the seed alone cannot reproduce it then. */
 function printPlan(hours: number, of: PlanOptions, { seed, plan }: Failure): void {
   const text = JSON.stringify(plan)
   if (text !== JSON.stringify(makePlan(seed, hours, of))) say(`the plan of seed ${seed}, for --plan:\n${text}`)
 }
 
-/** Explains a failure: prints its transcript and a plan with as few faults as still cause it. */
+/** Explains a failure by printing its transcript, and a plan shrunk to as few faults as possible. */
 async function explain(hours: number, of: PlanOptions, { seed, kind, plan }: Failure): Promise<void> {
   const { dense, grows, strategy, scenario } = of
   const isOwn = JSON.stringify(plan) === JSON.stringify(makePlan(seed, hours, of))

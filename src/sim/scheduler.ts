@@ -1,4 +1,4 @@
-/** Simulated time, ms since the start of the history. Integers, so that events of one instant are handled together. */
+/** Simulated time, in ms since the start of the history. It is an integer, so that simultaneous events run together. */
 export type SimMs = number
 
 interface Event {
@@ -69,7 +69,7 @@ export class Scheduler {
     }
   }
 
-  /** Resolves after a delay, while something else advances the time. */
+  /** Resolves after a delay. It does not advance time itself, so `runUntil` must be running. */
   pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => this.after(delayMs, resolve))
   }
@@ -84,7 +84,7 @@ export class Scheduler {
     return repeatSettled(() => !done() && this.#advance(endMs))
   }
 
-  /** Runs the next instant. Returns `false` if there is none up to the end. */
+  /** Runs the events of the next instant. Returns `false` if there are none up to `endMs`. */
   #advance(endMs: SimMs): boolean {
     if (this.#soon.length === 0) {
       const next = this.#heap.next
@@ -116,12 +116,12 @@ export class Scheduler {
   }
 }
 
-/** Steps that share one turn of the event loop, and with it one system call. */
+/** Number of steps that share one turn of the event loop, and therefore one system call. */
 const STEPS_PER_TURN = 64
 
 /**
- * Repeats a step until it returns `false`. Each step is an immediate. Between two immediates, Node settles all promises
- * and reports unhandled rejections.
+ * Repeats a step until it returns `false`. Each step runs in its own `setImmediate` callback. Between two of these,
+ * Node runs all pending promise callbacks and reports unhandled rejections.
  */
 function repeatSettled(step: () => boolean): Promise<void> {
   return new Promise((resolve, reject) => {

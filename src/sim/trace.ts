@@ -1,6 +1,6 @@
 import type { SimMs } from './scheduler.js'
 
-/** Describes an event. Evaluated only if it is read. */
+/** Describes an event. It is called only when the transcript is read. */
 export type Describe = () => string
 
 interface Line {
@@ -10,7 +10,7 @@ interface Line {
   readonly describe: Describe | undefined
 }
 
-/** Events kept by a transcript: the last ones, and the last notable ones. */
+/** Number of recent events that a transcript keeps. Notable events have their own limit. */
 const LINES_MAX = 600
 const NOTABLE_LINES_MAX = 4_000
 
@@ -52,8 +52,7 @@ class Ring<T> {
 }
 
 /**
- * The record of a run: a rolling hash over every event, to compare two runs of one seed, and the last events for
- * people.
+ * The record of a run: a rolling hash over all events, to compare two runs of one seed, and the latest events as text.
  */
 export class Trace {
   #a = 0x6a09e667
@@ -70,7 +69,7 @@ export class Trace {
     this.#lines.push({ at, replica, kind, describe })
   }
 
-  /** An event that the short transcript shows too, such as a fault, a crash or a final block. */
+  /** Adds an event that also appears in the short transcript, such as a fault, a crash or a final block. */
   notable(at: SimMs, replica: number, kind: string, text: string): void {
     this.note(at, replica, kind, digestOfText(text), () => text)
     this.#notable.push({ at, replica, kind, describe: () => text })

@@ -13,7 +13,7 @@ export interface MadeTransaction {
   readonly id: Digest
   readonly bytes: Uint8Array
   readonly validUntilMs: TimeMs
-  /** The only organization whose replica vouches for it; absent if it is signed and any replica accepts it. */
+  /** The organization whose replica must vouch for it, or `undefined` if it is signed and any replica accepts it. */
   readonly vouchedBy: number | undefined
   readonly client: string | undefined
 }
@@ -37,10 +37,10 @@ interface Meter {
   counter: number
 }
 
-/** DER prefix of a P-256 public key before its uncompressed point: SubjectPublicKeyInfo. */
+/** The DER SubjectPublicKeyInfo prefix that precedes an uncompressed P-256 point. */
 const SPKI_PREFIX = keyBytes('3059301306072a8648ce3d020106082a8648ce3d030107034200')
 
-/** Creates the transactions of all clients. One that depends on another comes after it. */
+/** Creates the transactions for all clients. A transaction is always created after those that it depends on. */
 export class TransactionMaker {
   readonly #crypto: SimCrypto
   readonly #random: Random

@@ -50,7 +50,7 @@ export interface WorldEvents {
   readonly written: (machine: Machine, block: SeenBlock) => void
   readonly final: (machine: Machine, block: FinalBlock) => void
   readonly counted: (machine: Machine, name: string) => void
-  /** A replica stopped by itself, with a reason. */
+  /** Called when a replica halts, with the error code. */
   readonly halted: (machine: Machine, code: string) => void
 }
 
@@ -65,22 +65,22 @@ export interface WorldOptions {
   readonly timings?: Partial<CoreTimings>
   readonly logBytesMax?: number
   readonly answerBytesMax?: number
-  /** Transactions that a lane takes before it packs a batch. */
+  /** Maximum number of transactions that may wait in a lane to be packed into a batch. */
   readonly gatheredMax?: number
   readonly disksFill?: boolean
   readonly transactionMs?: number
   readonly hasWorkers?: BootOptions['hasWorkers']
-  /** Versions with which contracts start; the first ones by default. */
+  /** The initial contract versions. Defaults to the first version of each. */
   readonly contracts?: Genesis['contracts']
   /** Saves CPU time in measurements: no audits of the core, no conformance checks, and no trace of messages. */
   readonly skipsCostlyChecks?: boolean
-  /** Builds a replica in place of `boot`, for example from a released build. */
+  /** Replaces `boot`, for example to run a replica from a released build. */
   readonly bootReplica?: typeof boot | undefined
 }
 
 /**
- * Computers with production replicas, and the network between them. Machines are added one by one, so that a network
- * can grow. Two machines may hold one replica's key.
+ * A simulated set of machines that run production replicas, and the network between them. Machines can be added one at
+ * a time, so that a network can grow. Two machines may hold the same replica's key.
  */
 export class World {
   readonly scheduler = new Scheduler()
@@ -154,7 +154,9 @@ export class World {
     return machine
   }
 
-  /** Adds a second machine with a replica's key. Both count as the fault of that replica. */
+  /**
+   * Adds a second machine with a replica's key. Both machines are marked as Byzantine, and count as one faulty replica.
+   */
   addTwin(id: ReplicaId): Machine {
     const twin = this.addMachine(id)
     for (const machine of this.machines) {
@@ -227,7 +229,7 @@ export class World {
     replica.onFinal((block) => this.events.final(machine, block))
     machine.running = running
     await replica.start()
-    // From here on its log records that its votes are lost.
+    // Once the replica has started, its log records any loss of votes, so the counter on the disk may catch up.
     machine.startsOnDisk = start
   }
 
@@ -236,7 +238,7 @@ export class World {
     this.events.written(machine, { height: header.height, hash, transactions })
   }
 
-  /** Only a faulty disk may cost a full replica a block (rule H1). */
+  /** Checks that a full replica never loses a block unless its disk is faulty (rule H1). */
   #onHeld(machine: Machine, process: SimProcess, held: HeightRanges): void {
     if (process.dead) return
     const lost = difference(machine.held, held)
@@ -246,7 +248,10 @@ export class World {
       this.violate('history-lost', machine.address, `it no longer has blocks ${rangesText(lost)}`)
   }
 
-  /** Counters of a replica. An accused replica has contradicted itself, which correct ones never do. */
+  /**
+   * Records a replica's counter. It is a violation if a counter reports misbehaviour or data loss that cannot have
+   * happened, because correct replicas never contradict themselves.
+   */
   #onCount(machine: Machine, name: string, amount: number): void {
     this.count(name, amount)
     this.events.counted(machine, name)
@@ -258,7 +263,7 @@ export class World {
       this.violate('accused', machine.address, name)
   }
 
-  /** A replica learned of a signed message of its own that its log lacks. */
+  /** Called when a replica receives one of its own signed messages that is missing from its log. */
   #onUnknownVote(machine: Machine): void {
     const { address, faulty, oldDisk } = machine
     if (!faulty && !isByzantine(machine)) this.violate('accused', address, 'of votes that its log does not hold')
@@ -296,7 +301,7 @@ export class World {
     if (problem !== undefined) this.violate('broken-promise', from, problem)
   }
 
-  /** A replica halted or its process failed: the process ends, as in a real node. */
+  /** Ends the process after its replica halted or threw an error, as a real node does. */
   #onHalt(machine: Machine, process: SimProcess, error: unknown): void {
     if (process.dead) return
     if (isDiskFull(error)) {
@@ -311,13 +316,13 @@ export class World {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     if (mayHalt(machine, code)) this.note(machine.address, 'halt', error instanceof Error ? error.message : text)
     else this.violate('crash', machine.address, text)
-    // The last data sent to a failed disk may or may not be on it.
+    // The last data written to a failed disk may or may not have reached it.
     if (machine.disk.failed) this.losePower(machine)
     else this.kill(machine)
     this.events.halted(machine, code)
   }
 
-  /** Repeats what a node does when its replica halted on a full disk (`node/restarting-node.ts`). */
+  /** Waits for free disk space and then restarts, as a real node does (`node/restarting-node.ts`). */
   #awaitRoom(machine: Machine, process: SimProcess): void {
     process.after(ROOM_CHECK_MS, () => {
       if (machine.disk.health.roomBytes < SIM_FREE_BYTES_MIN) return this.#awaitRoom(machine, process)
@@ -353,14 +358,16 @@ export class World {
     machine.recovering = !machine.byzantine
   }
 
-  /** A Byzantine replica empties its log and claims to be intact. */
+  /** Erases a Byzantine replica's log in a way that its start counter does not reveal. */
   forget(machine: Machine): void {
     this.kill(machine)
     machine.disk.clear()
     machine.startsOnDisk = machine.starts
   }
 
-  /** A machine that has caught up after its disk was emptied counts as correct again. */
+  /**
+   * Marks recovering machines as correct again once they have finalized `height` and no longer abstain for lost votes.
+   */
   recover(height: Height): void {
     for (const machine of this.machines) {
       const status = machine.running?.replica.status()
@@ -373,7 +380,7 @@ export class World {
     }
   }
 
-  /** Stops the replica in order (rule D4), and its process with it. */
+  /** Shuts the replica down gracefully (rule D4), and then ends its process. */
   stop(machine: Machine): void {
     const { running } = machine
     if (running === undefined) {
@@ -389,7 +396,7 @@ export class World {
     })
   }
 
-  /** Ends the process at once. Data that it passed to the operating system remain. */
+  /** Ends the process immediately. Data that it has already passed to the operating system survives. */
   kill(machine: Machine): void {
     const { process } = machine
     if (process === undefined) return
@@ -401,12 +408,12 @@ export class World {
     this.network.leaveAt(machine.address)
   }
 
-  /** A stopped replica no longer holds the votes of others. */
+  /** Clears `mustBeTold` on all old disks, because a stopped replica no longer holds other replicas' votes. */
   #forgetHolders(): void {
     for (const { oldDisk } of this.machines) if (oldDisk !== undefined) oldDisk.mustBeTold = false
   }
 
-  /** The machine loses power: unsynced data are lost or torn. */
+  /** Cuts the machine's power. Unsynced data is lost or torn. */
   losePower(machine: Machine): void {
     if (machine.process !== undefined) {
       machine.process.kill()
@@ -430,7 +437,7 @@ export class World {
 
 function codeOf(error: unknown): string {
   if (error instanceof EtalonError) return error.code
-  // A contract that cannot read the state reports the reason.
+  // If a contract cannot read the state, the relevant code is in the error's cause.
   if (error instanceof Error && error.cause instanceof EtalonError) return error.cause.code
   return error instanceof Error && 'code' in error ? String(error.code) : 'crash'
 }

@@ -6,10 +6,10 @@ import type { Fault } from './fault.js'
 /**
  * A fault that waits for the first WRITE or ACCEPT of a new height or regency. From then on, only the target receives
  * messages, and shortly afterwards it is disconnected. It is left holding a lock or a decision that no other replica
- * knows about.
+ * has.
  *
- * Several ambushes in a row leave locks from different regencies, which makes the next leader change hard. Known bugs
- * in BFT-SMaRt arose in such situations.
+ * Several ambushes in a row leave locks from different regencies, which makes the next leader change difficult. Known
+ * bugs in BFT-SMaRt arose in such situations.
  */
 export class Ambush {
   readonly #network: SimNetwork
@@ -34,7 +34,7 @@ export class Ambush {
     if (this.#armed === fault) this.#armed = undefined
   }
 
-  /** All links are restored. */
+  /** Cancels any ambush and restores all links. */
   heal(): void {
     this.#armed = undefined
     this.#healed = true

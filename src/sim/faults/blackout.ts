@@ -7,17 +7,18 @@ import type { Address } from '../network.js'
 import type { World } from '../world.js'
 import type { Fault } from './fault.js'
 
-/** Frames that the isolated machine may still send: none of them proves a height final. */
+/** The consensus messages that the isolated machine may still send. Neither proves that a height is final. */
 const HARMLESS: readonly MessageKind[] = ['propose', 'write']
 const PROOFS: readonly Frame['kind'][] = ['certificate', 'status', 'reply', 'snapshot-reply', 'installation']
 
 /**
- * Lets one machine alone receive ACCEPTs, and waits until several heights are executed and accepted by the others but
- * final at none of them. Then the others lose power and keep only synced data. The isolated machine, which knows the
- * certificates, is disconnected. After the restart, the others must decide what it has decided.
+ * A fault that delivers ACCEPTs to only one machine, and waits until the others have executed and accepted several
+ * heights without finalizing them. The others then lose power and keep only their synced data. With the `lone`
+ * parameter, the isolated machine, which holds the certificates, is also disconnected. After the restart, the others
+ * must reach the same decisions as it did.
  *
- * A blackout with `thaw` first lets the ACCEPTs through again, and strikes at the first ACCEPT for a new height. That
- * vote may rely on a certificate that is not yet durable.
+ * A blackout with `thaw` first lets the ACCEPTs through again, and cuts the power at the first ACCEPT for a new height.
+ * That vote may rely on a certificate that is not yet durable.
  */
 export class Blackout {
   readonly #world: World
@@ -41,7 +42,7 @@ export class Blackout {
     this.#world.network.withhold = (from, to, frame) => this.#withholds(lone, from, to, frame)
   }
 
-  /** Ends the fault. Machines that lost power get it back. */
+  /** Ends the fault, and restarts the machines that lost power. */
   disarm(fault: Fault): void {
     if (fault.kind !== 'blackout') return
     this.#release(fault)

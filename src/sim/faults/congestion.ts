@@ -5,7 +5,7 @@ import type { Fault } from './fault.js'
 
 const UPLOAD_PAYLOAD = 'x'.repeat(4_000)
 
-/** Applies the line speeds of a history, and its faults of the kind `congestion`, which last until the heal. */
+/** Applies a history's link speeds, and its `congestion` faults, which last until the heal. */
 export class Congestion {
   readonly #world: World
   readonly #workload: Workload

@@ -5,19 +5,19 @@ export const FAULT_KINDS = [
   /** Up to 30 % of the messages are lost. */
   'loss',
   'delay',
-  /** Links take up to 1,500 ms. */
+  /** Links have one-way delays of up to 1,500 ms. */
   'far',
   'duplicate',
   'reorder',
   /** Outboxes overflow. */
   'narrow',
-  /** Lines slow down while their clients upload in bulk. */
+  /** Links slow down while the replicas' clients upload in bulk. */
   'congestion',
   'partition',
   'one-way',
-  /** One replica alone gets the votes of a height, and is then isolated. */
+  /** Only one replica receives the votes for a height, and is then isolated. */
   'ambush',
-  /** One replica alone gets the ACCEPTs of up to W heights, and the others lose power. */
+  /** Only one replica receives the ACCEPTs for up to W heights, and the others lose power. */
   'blackout',
   'disconnect',
   'kill',
@@ -29,17 +29,17 @@ export const FAULT_KINDS = [
   'compaction',
   'pause',
   'slow-loop',
-  /** This and the next two move clocks within the drift bound, or beyond it at fewer than Q replicas. */
+  /** `skew` shifts clocks within the drift bound. `jump` and `wall-jump` exceed it, at fewer than Q replicas. */
   'skew',
   'jump',
   'wall-jump',
   'slow-disk',
-  /** The ledger stalls while the log works, usually until a power cut (rule D1). */
+  /** Ledger writes stall while the log keeps working, usually until a power cut (rule D1). */
   'stalled-ledger',
   'disk-error',
   /** The replica must recover by itself afterwards (rule D5). */
   'disk-full',
-  /** This and the next two damage or lose synced data. */
+  /** `rot-log`, `rot-ledger` and `lost-disk` damage or lose synced data. */
   'rot-log',
   'rot-ledger',
   'lost-disk',
@@ -48,8 +48,8 @@ export const FAULT_KINDS = [
 ] as const
 
 /**
- * `split` occurs only in Twins plans. It divides the replicas into the targets and the others, and replaces earlier
- * cuts. Replicas in the mask `both` reach everyone.
+ * `split` occurs only in Twins plans. It separates the targets from the other replicas, and replaces any earlier cuts.
+ * Replicas in the bit mask `both` stay connected to everyone.
  */
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'split'
 
@@ -66,32 +66,35 @@ export interface Fault {
   readonly parameters: Readonly<Record<string, number>>
 }
 
-/** A period of faults and traffic. Then everything is healed, progress must resume, and a quiet period follows. */
+/**
+ * A period of faults and traffic, after which everything is healed. Progress must then resume, and a quiet period
+ * follows.
+ */
 export interface Round {
   readonly lastsMs: SimMs
   readonly restMs: SimMs
   readonly faults: readonly Fault[]
   /**
-   * Number of transactions that every correct replica receives during the quiet period, each of which must be served in
-   * time; none if absent.
+   * Number of transactions sent to each correct replica during the quiet period. Each must be served in time. Zero by
+   * default.
    */
   readonly served?: number
-  /** Replicas that lose their disks after the heal, more than the network can bear (recovery.ts); none if absent. */
+  /** Replicas that lose their disks after the heal, so many that no quorum remains (recovery.ts). None by default. */
   readonly lost?: readonly Address[]
   readonly leftBehind?: LeftBehind
 }
 
-/** A recovery after the heal that leaves final blocks behind (left-behind.ts). */
+/** A recovery after the heal that abandons some final blocks (left-behind.ts). */
 export interface LeftBehind {
-  /** The replica whose ledger becomes the base. */
+  /** The replica whose ledger tip becomes the base of the recovery. */
   readonly survivor: Address
-  /** Number of receipts that the SDK gets above the base. */
+  /** Minimum number of receipts that the SDK gets for blocks above the base. */
   readonly receipts: number
-  /** Another replica, which keeps these blocks; none if absent. */
+  /** A replica that the operators overlook, and that therefore keeps those blocks. None by default. */
   readonly overlooked?: Address
   /** Whether the overlooked replica reconnects while the others are starting the new view. */
   readonly returnsEarly: boolean
-  /** The client gets the statement before any receipt of the new view. */
+  /** Whether the client gets the recovery statement before any receipt from the new view. */
   readonly isPublished: boolean
 }
 

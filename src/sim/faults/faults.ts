@@ -10,10 +10,10 @@ import { LinkFaults } from './link-faults.js'
 /** Delay before an operator or supervisor restarts a replica that stopped by itself, ms. */
 const RESTART_MS = 3_000
 
-/** Stages of a compaction at which a machine may lose power, by their number in a fault. */
+/** The stages of a compaction at which a machine may go down, indexed by the fault's `step` parameter. */
 export const COMPACTION_STEPS: readonly DiskStep[] = ['created', 'written', 'new-synced', 'renamed', 'replaced']
 
-/** Duration of one turn of a slow event loop, ms. */
+/** One turn of a slow event loop takes this long, in ms, plus a random extra of up to `TURN_MS_SPREAD`. */
 const TURN_MS_MIN = 300
 const TURN_MS_SPREAD = 1_200
 
@@ -42,7 +42,6 @@ export class Faults {
     })
   }
 
-  /** Begins the fault. */
   begin(fault: Fault): void {
     const targets = fault.targets.map((address) => this.#target(fault, address)).filter(({ gone }) => !gone)
     this.#struck.set(fault, targets)
@@ -54,8 +53,8 @@ export class Faults {
   }
 
   /**
-   * The machine at an address. In a network that has grown it may be the one that joined last, which restarts in views
-   * before its own.
+   * Returns the machine at an address. With the `joined` parameter, it prefers the machine that joined last, because
+   * after losing its disk that one restarts in a view that it is not a member of.
    */
   #target({ parameters }: Fault, address: Address): Machine {
     const machines = this.#world.machines.filter(mayVote)
@@ -72,7 +71,7 @@ export class Faults {
     this.#backups.delete(fault)
   }
 
-  /** Acts as the operator of a replica that stopped by itself. */
+  /** Does what an operator would do after a replica halted: clears any damaged data, and restarts it. */
   halted(machine: Machine, code: string): void {
     if (code === 'wal/corrupt' || code === 'replica/left-behind') {
       this.#world.loseDisk(machine)
@@ -165,7 +164,8 @@ export class Faults {
         world.loseDisk(machine)
         return
       case 'old-disk':
-        // A copy of a stopped machine is older than its next start, which the start counter reveals.
+        // Unless `running` is set, restart the machine so that the copy predates its last start. The start counter then
+        // reveals the old disk.
         if (parameters.running === 1) return
         world.kill(machine)
         world.start(machine)
@@ -175,7 +175,7 @@ export class Faults {
     }
   }
 
-  /** The machine loses power during its next compaction. */
+  /** Makes the machine lose power, or kills its process, at the given step of its next compaction. */
   #trap(machine: Machine, awaited: DiskStep | undefined, power: boolean): void {
     const world = this.#world
     machine.disk.onStep = (step) => {

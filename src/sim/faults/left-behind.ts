@@ -6,24 +6,25 @@ import type { World } from '../world.js'
 import type { LeftBehind } from './fault.js'
 import { isIdle, recoverAt } from './recovery.js'
 
-/** Time in which each step must end, ms. */
+/** Time limit for each step, in ms. */
 const STEP_MS_MAX = 120_000
-/** Time in which the replicas write a final block, ms. */
+/** Time allowed for the replicas to write a final block, in ms. */
 const IDLE_MS = 2_000
 
-/** The checks of a history. */
+/** The parts of a history's checkers that a recovery must update. */
 export interface Checks {
   readonly agreement: Agreement
-  /** Makes them forget all blocks above a height. */
+  /** Makes the checkers forget all blocks above a height. */
   readonly rewind: (base: Height) => void
-  /** Tells them that a transaction must never be in the chain. */
+  /** Registers a transaction that must never appear in the chain. */
   readonly deny: (id: Digest) => void
 }
 
 /**
- * A recovery that leaves final blocks behind (rule T3). One replica is cut off while a client of the SDK gets receipts
- * from the others. Then these lose their disks, and the operators recover from the one that lags. A replica that they
- * have overlooked continues to serve the old blocks to the client, and must halt when it meets the others again.
+ * Runs a recovery that abandons final blocks (rule T3). One replica is cut off while an SDK client gets receipts from
+ * the others. Those then lose their disks, and the operators recover from the lagging replica. If the operators
+ * overlook a replica, it keeps serving the abandoned blocks to the client, and must halt when it reconnects to the
+ * others.
  */
 export async function leaveBlocksBehind(world: World, plan: LeftBehind, checks: Checks): Promise<void> {
   const { machines, network } = world
@@ -42,7 +43,7 @@ export async function leaveBlocksBehind(world: World, plan: LeftBehind, checks: 
   for (const machine of lost) world.loseDisk(machine)
   network.heal()
   network.cutOff(overlooked.map(({ address }) => address))
-  // Frames in flight would bring the blocks to the survivor.
+  // Drop the frames in flight, which would deliver the blocks to the survivor.
   for (const { address } of overlooked) network.disconnect(address, survivor.address, 0)
   for (const machine of overlooked) machine.leftBehind = true
   for (const machine of lost) world.start(machine)
@@ -61,7 +62,10 @@ export async function leaveBlocksBehind(world: World, plan: LeftBehind, checks: 
   await reach(world, 'the replica with the old blocks halts', () => !machines.some(({ leftBehind }) => leftBehind))
 }
 
-/** Gets at least so many receipts. More of them close the instances that earlier faults have left open. */
+/**
+ * Writes until it has at least `least` receipts and the group is idle. The extra writes close any instances that
+ * earlier faults left open.
+ */
 async function writeUntilIdle(
   world: World,
   user: SdkUser,
@@ -88,7 +92,7 @@ async function reach(world: World, goal: string, holds: () => boolean): Promise<
   return violations.length === 0
 }
 
-/** Runs the world until a program ends. Returns nothing after a violation. */
+/** Runs the world until a promise resolves, and returns its result, or `undefined` after a violation. */
 async function finish<T>(world: World, goal: string, program: Promise<T>): Promise<T | undefined> {
   const results: T[] = []
   program.then(

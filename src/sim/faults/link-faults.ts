@@ -4,7 +4,7 @@ import type { Fault } from './fault.js'
 
 type Change = (quality: LinkQuality) => void
 
-/** Network faults. They last until the heal, because they may overlap. */
+/** Applies network faults. They may overlap, so all except `disconnect` last until the heal or the next `split`. */
 export class LinkFaults {
   readonly #world: World
 
@@ -58,7 +58,7 @@ export class LinkFaults {
     }
   }
 
-  /** Separates the group from the others. Replicas in the mask `both` reach, and are reached by, everyone. */
+  /** Separates the group from the other replicas. Those in the bit mask `both` stay connected to everyone. */
   #split(group: readonly Address[], both: number): void {
     const { network } = this.#world
     const hearsAll = (address: Address): boolean => ((both >> address) & 1) === 1
@@ -66,12 +66,12 @@ export class LinkFaults {
     network.cutUnless((a, b) => hearsAll(a) || hearsAll(b) || group.includes(a) === group.includes(b))
   }
 
-  /** The outgoing links of the targets. */
+  /** Changes the targets' outgoing links. */
   #out(targets: readonly Address[], change: Change): void {
     for (const target of targets) this.#each(target, (other) => change(this.#world.network.quality(target, other)))
   }
 
-  /** The links from others to the targets. */
+  /** Changes the links from all other machines to the targets. */
   #in(targets: readonly Address[], change: Change): void {
     for (const target of targets) {
       this.#each(target, (other) => {
@@ -85,7 +85,7 @@ export class LinkFaults {
   }
 
   #betweenGroups(targets: readonly Address[], change: (inside: Address, outside: Address) => void): void {
-    // A group of all replicas is treated as one replica against the others.
+    // If every machine is a target, separate only the first one from the others.
     const group = targets.length < this.#world.machines.length ? targets : targets.slice(0, 1)
     for (const inside of group) {
       for (const { address } of this.#world.machines) if (!group.includes(address)) change(inside, address)

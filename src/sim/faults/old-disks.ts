@@ -3,7 +3,8 @@ import type { Signed } from '../../protocol/types/index.js'
 import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from '../machine.js'
 
 /**
- * Whatever the first Q - 1 answers are, one of them names an ACCEPT that no log from the time of the copy can contain.
+ * Returns the state of a disk that was just restored from a backup. `mustBeTold` is set if any Q - 1 responses must
+ * include an ACCEPT that is too high to be in the restored log.
  */
 export function oldDiskOf(machine: Machine, { height }: Backup, machines: readonly Machine[], window: number): OldDisk {
   const holders = machines.filter(mayVote).filter((other) => {
@@ -17,5 +18,8 @@ export function oldDiskOf(machine: Machine, { height }: Backup, machines: readon
   return { hasVoted: false, mustBeTold: isOneView && n > 0 && holders.length > n - quorumOf(n).votes }
 }
 
-/** Returns whether a replica on an old disk may not send this message before it has asked. */
+/**
+ * Returns whether a message counts as a vote, which a replica may send only after asking for its earlier ones (rule
+ * T1).
+ */
 export const isVote = ({ message }: Signed): boolean => message.kind !== 'stop'

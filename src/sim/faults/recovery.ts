@@ -8,15 +8,15 @@ import type { Machine, Running } from '../machine.js'
 import { EPOCH_MS } from '../process.js'
 import type { World } from '../world.js'
 
-/** Time to wait until no vote is in flight, and time for which the network has no quorum, ms. */
+/** Maximum time to wait until no vote is in flight, in ms. `LOST_MS` is how long the network then has no quorum. */
 const IDLE_MS_MAX = 90_000
 const LOST_MS = 5_000
 
 /**
- * So many disks are lost at once that no quorum can vote. The operators then begin a new view by statement (rule T3).
- * One survivor stores the statement, and the others receive it from their peers.
+ * Loses so many disks at once that no quorum can vote. The operators then start a new view with a recovery statement
+ * (rule T3). One survivor stores the statement, and the others receive it from their peers.
  *
- * The disks are lost while all replicas are idle and level. So nothing final is lost, and all checks continue to hold.
+ * The disks are lost while all replicas are idle and caught up, so nothing final is lost and all checks still hold.
  */
 export async function loseQuorum(world: World, lost: readonly Machine[]): Promise<void> {
   const { scheduler } = world
@@ -32,7 +32,7 @@ export async function loseQuorum(world: World, lost: readonly Machine[]): Promis
   recoverAt(world, survivor, running)
 }
 
-/** Signs a statement whose base is the tip of a survivor, which stores it and restarts. */
+/** Signs a recovery statement based on a survivor's ledger tip. The survivor stores the statement and restarts. */
 export function recoverAt(world: World, survivor: Machine, running: Running): RecoveryLink {
   const { address } = survivor
   const link = signedRecovery(world, running)
@@ -50,7 +50,7 @@ export function recoverAt(world: World, survivor: Machine, running: Running): Re
   return link
 }
 
-/** Returns whether all replicas vote, are level, and have no open instance. */
+/** Returns whether all the machines are voting, are at the same height, and have no open instance. */
 export function isIdle(machines: readonly Machine[]): boolean {
   const heights = new Set<number>()
   for (const { faulty, running } of machines) {

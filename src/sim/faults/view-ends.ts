@@ -3,13 +3,13 @@ import type { Workload } from '../clients/workload.js'
 import type { Machine } from '../machine.js'
 import type { World } from '../world.js'
 
-/** Transactions that keep the window full until a view has ended, and the time between them, ms. */
+/** Number of transactions sent to keep the window full until a view has ended, and the time between them, in ms. */
 const STREAM_TRANSACTIONS = 16
 const STREAM_PAUSE_MS = 15
 
 /**
- * Steers a history to the situations of rule V1. Once a view's last height is known, clients give the leader work beyond
- * it, and in every second view all replicas restart before they reach it.
+ * Steers a history towards the situations that rule V1 covers. Once a view's last height is known, clients give the
+ * leader work beyond it. In every second view, all replicas also restart before they reach that height.
  */
 export class ViewEnds {
   readonly #world: World
@@ -21,7 +21,7 @@ export class ViewEnds {
     this.#workload = workload
   }
 
-  /** A correct machine has written a block. */
+  /** Called when a correct machine has written a block. */
   written({ running }: Machine): void {
     const views = running?.context.views
     if (views?.lastHeight() === undefined || views.current.view.id <= this.#struck) return

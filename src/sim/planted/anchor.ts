@@ -1,22 +1,22 @@
 import { Lang, parse, type SgNode } from '@ast-grep/napi'
 
 /**
- * A change of the program, anchored in a declaration and in the syntax of the code. It names no file and no text, so it
- * survives moved code, new formatting, comments, and new names for everything that its pattern leaves open.
+ * An edit to the program, located by a declaration's name and a syntax pattern. It specifies no file and no literal
+ * text, so it survives moved code, reformatting, new comments, and renaming of anything that the pattern leaves open.
  */
 export interface Edit {
-  /** A function, class or constant of a module, or `Class.method`. */
+  /** The name of a top-level function, class or constant, or `Class.method`. */
   readonly in: string
   /**
-   * A pattern of ast-grep that matches one place in it. `$A` stands for any node, `$$$A` for any list. Without a pattern,
-   * `replace` becomes the first statement of the function, or the value of the constant.
+   * An ast-grep pattern that matches exactly one place in that declaration. `$A` matches any node, and `$$$A` any list.
+   * Without a pattern, `replace` becomes the first statement of the function, or the value of the constant.
    */
   readonly find?: string
-  /** May use the variables of the pattern. */
+  /** The replacement code. It may use the pattern's variables. */
   readonly replace: string
 }
 
-/** Returns the code with the edit, once for each place that the edit fits. */
+/** Returns one edited copy of the code for each place that the edit matches. */
 export function variantsOf(code: string, edit: Edit): readonly string[] {
   const [name = '', method] = edit.in.split('.')
   if (!code.includes(name)) return []

@@ -4,11 +4,11 @@ import type { Edit } from './anchor.js'
 /** A bug planted into the built program, to check that the simulator or a test finds it. */
 export interface Mutant extends Edit {
   readonly name: string
-  /** The broken rule: an id of docs/internals/consensus.md, or a promise of the surrounding code. */
+  /** The rule that the bug breaks: an id from docs/internals/consensus.md, or a guarantee of the surrounding code. */
   readonly rule: string
   /** Description of the bug. */
   readonly about: string
-  /** Plans that reveal it: with changes of the view, a certain Byzantine replica, or a scenario. */
+  /** The plan options that reveal the bug: view changes, a particular Byzantine strategy, or a scenario. */
   readonly plans?: Pick<PlanOptions, 'grows' | 'strategy' | 'scenario'>
   /** First seed to try; 1 by default. */
   readonly firstSeed?: number

@@ -34,7 +34,7 @@ export interface MutantResult {
   /** Kind of the first violation, and the seed that reveals it. The kind is `test` if a test failed. */
   readonly kind?: string
   readonly seed?: number
-  /** The assertion of the product that failed before any check noticed the bug. */
+  /** The assertion in production code that failed before any check noticed the bug. */
   readonly assertion?: string
   readonly seconds: number
 }
@@ -42,7 +42,7 @@ export interface MutantResult {
 export interface PlantedResult {
   readonly planted: number
   readonly found: number
-  /** Number of bugs that an assertion of the product caught first. */
+  /** Number of bugs that an assertion in production code caught first. */
   readonly asserted: number
   /** Whether the unmodified program passes the seeds and tests that found a bug. */
   readonly control: boolean
@@ -109,7 +109,7 @@ async function tryMutant(root: string, mutant: Mutant): Promise<MutantResult> {
 
 type Verdict = Pick<MutantResult, 'found' | 'kind' | 'seed' | 'assertion'>
 
-/** No check has run. The program may not even load. */
+/** The verdict if no check ran, for example because the program failed to load. */
 const NO_RESULT: Verdict = { found: false, kind: 'no-result' }
 
 async function search(root: string, { test, firstSeed = 1, plans }: Mutant): Promise<Verdict> {
@@ -141,7 +141,7 @@ function plant(root: string, mutant: Mutant): () => void {
   return () => writeFileSync(path, code)
 }
 
-/** Returns the compiled modules of the product, by path. */
+/** Returns the compiled modules outside the simulator, keyed by path. */
 export function readProgram(root: string): ReadonlyMap<string, string> {
   const folder = join(root, 'dist/src')
   const isProduct = (file: string): boolean => file.endsWith('.js') && !file.startsWith(`sim${sep}`)
@@ -150,7 +150,7 @@ export function readProgram(root: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Returns the module of a bug, without and with it.
+ * Finds the module that a bug belongs in, and returns its path and its code with and without the bug.
  * @throws EtalonError `sim/stale-mutant`
  */
 export function placeOf(

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.js'
 
-/** Bugs that the simulator finds. Each breaks one rule of the protocol, or one promise of the surrounding code. */
+/** Bugs that the simulator finds. Each breaks one protocol rule, or one guarantee of the surrounding code. */
 export const SIMULATED: readonly Mutant[] = [
   {
     name: 'stop-number-twice',

@@ -1,8 +1,8 @@
 import type { Mutant } from './mutant.js'
 
 /**
- * Bugs that a test finds. Random histories miss most of them: they only cost time within the service bound, or need a
- * message or a size that no history produces.
+ * Bugs that a test finds. Random histories miss most of them, because they cause only delays that stay within the
+ * service bound, or need a message or a size that no history produces.
  */
 export const TESTED: readonly Mutant[] = [
   {

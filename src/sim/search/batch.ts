@@ -40,7 +40,7 @@ export interface BatchResult {
   readonly blocks: number
   /** Number of distinct core states reached (coverage.ts). */
   readonly states: number
-  /** Counters of all replicas and of the simulation. */
+  /** The counters of all replicas and of the simulation, summed by name. */
   readonly counts: Readonly<Record<string, number>>
   /** Number of seeds that were run twice. */
   readonly repeated: number
@@ -50,9 +50,8 @@ export interface BatchResult {
 /** Returns whether a seed runs twice, by its position in the run: one in ten of the first hundred, then one in a hundred. */
 const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
- * Number of seeds planned together, and the share of them derived from plans that reached a new state. They are derived
- * from the results of all earlier generations. So equal options produce equal plans, in whatever order the workers
- * finish.
+ * Seeds are planned in generations of this size. `MUTATED_SHARE` of them mutate a plan that reached a new state in an
+ * earlier generation. The same options therefore produce the same plans, in whatever order the workers finish.
  */
 const GENERATION_SEEDS = 32
 const MUTATED_SHARE = 0.25
@@ -134,7 +133,7 @@ export function summary(done: readonly Done[], seconds: number): BatchResult {
 
 const NO_PROGRESS: readonly string[] = ['stuck', 'unserved', 'needless-change']
 
-/** Sums values by name, in the order of the names. */
+/** Sums values by name. The result is sorted by name. */
 function totals(parts: readonly (readonly (readonly [string, number])[])[]): Readonly<Record<string, number>> {
   const sums = new Map<string, number>()
   for (const [name, count] of parts.flat()) sums.set(name, (sums.get(name) ?? 0) + count)

@@ -2,7 +2,7 @@ import { Random } from '../../base/random.js'
 import { type Fault, LASTING, type Round } from '../faults/fault.js'
 import type { Plan } from './plan.js'
 
-/** Number of plans kept: the last ones that reached a new state. */
+/** Maximum number of plans to keep. These are the most recent ones that reached a new state. */
 const PLANS_MAX = 64
 const SEED_SALT = 0xc0de
 
@@ -43,8 +43,8 @@ export class Corpus {
 }
 
 /**
- * Changes a plan slightly. Faults that a heal does not repair stay in place, so the plan has no more faulty replicas
- * than before.
+ * Changes a plan slightly. Lasting faults keep their targets and are never duplicated, so the plan has no more faulty
+ * replicas than before.
  */
 export function mutatePlan(plan: Plan, other: Plan, random: Random): Plan {
   const changes = [moveFaults, retarget, repeatRound, swapRounds, (one: Plan) => spliceRound(one, other, random)]
@@ -70,7 +70,7 @@ function moveFaults(plan: Plan, random: Random): Plan {
   })
 }
 
-/** Applies the faults of one kind to other replicas, with a consistent renaming. */
+/** Moves about half of the repairable faults to other replicas, shifting all their targets by the same offset. */
 function retarget(plan: Plan, random: Random): Plan {
   const by = 1 + random.below(Math.max(1, plan.n - 1))
   return mapFaults(plan, (fault) => {
@@ -79,7 +79,7 @@ function retarget(plan: Plan, random: Random): Plan {
   })
 }
 
-/** Repeats a round almost without rest. */
+/** Repeats a round after a very short rest, without its lasting faults. */
 function repeatRound(plan: Plan, random: Random): Plan {
   const at = random.below(plan.rounds.length)
   const round = plan.rounds[at]
@@ -99,7 +99,7 @@ function swapRounds(plan: Plan, random: Random): Plan {
   return { ...plan, rounds }
 }
 
-/** Inserts a round of another plan first, without its lasting faults. */
+/** Prepends a round from another plan, without its lasting faults. */
 function spliceRound(plan: Plan, other: Plan, random: Random): Plan {
   const round = other.rounds[random.below(other.rounds.length)]
   if (round === undefined || other.n !== plan.n || adversariesOf(plan) !== adversariesOf(other)) return plan

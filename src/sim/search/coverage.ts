@@ -13,9 +13,9 @@ const RARE_COUNTERS = [
 ]
 
 /**
- * The core states that a history reached, one short text each: the replica's status, the locks that it named last, and
- * its counters since the last observation. Batches count and print them, and histories that reached new ones are varied
- * further (corpus.ts).
+ * Collects the core states that a history reached. Each state is a short string made of a replica's status, the locks
+ * in its last STOPDATA, and the rare events since it was last observed. A batch of seeds reports how many states it
+ * reached, and mutates the plans that reached new ones (corpus.ts).
  */
 export class Coverage {
   readonly #met = new Set<string>()
@@ -33,7 +33,7 @@ export class Coverage {
     this.#rare.set(address, rare)
   }
 
-  /** When a replica leaves a regency, its locks become part of its state. */
+  /** Observes a message that a machine sent. The locks in a STOPDATA become part of the machine's state. */
   spoke(machine: Machine, { message }: Signed): void {
     if (message.kind === 'stop-data') {
       const { base, locks, regency } = message
@@ -65,5 +65,5 @@ export class Coverage {
   }
 }
 
-/** Groups a number as 0, 1, 2, 4, 8 and so on. */
+/** Rounds a count down to 0, 1, 2, 4, 8 or 16. */
 const bucket = (count: number): number => (count < 2 ? count : 2 ** Math.min(4, Math.floor(Math.log2(count))))

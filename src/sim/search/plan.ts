@@ -15,33 +15,33 @@ export interface Plan {
   readonly observers?: number
   /** Number of organizations, if the network is to grow and shrink among them. */
   readonly organizations?: number
-  /** Time between two changes of such a network, ms; some minutes by default. */
+  /** Time between two view changes in such a network, in ms. A few minutes by default. */
   readonly changePauseMs?: number
-  /** Views end under load, and across restarts (view-ends.ts). */
+  /** Whether views end under load and across restarts (view-ends.ts). */
   readonly strikesViewEnds?: boolean
   /** Snapshots and pruning, if replicas do not keep everything. */
   readonly snapshots?: SimSnapshots
   /** Network parameters that differ from the defaults. */
   readonly parameters?: Partial<NetworkParameters>
-  /** Log growth that triggers a compaction, bytes. */
+  /** Log growth that triggers a compaction, in bytes. */
   readonly logBytesMax?: number
-  /** Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, bytes. */
+  /** Maximum size of the blocks or snapshot chunks in one reply to a peer, in bytes. */
   readonly answerBytesMax?: number
-  /** Disks may become full, so logs hold a reserve. */
+  /** Whether disks may fill up. If so, each log reserves space. */
   readonly disksFill?: boolean
-  /** CPU time of each transaction, ms; none by default. */
+  /** CPU time per transaction, in ms. Zero by default. */
   readonly transactionMs?: number
   /** The organizations deploy and replace code, and clients use it. */
   readonly deploysCode?: boolean
-  /** Programs embed the replicas, make calls in order, and read fresh. */
+  /** Whether programs embed the replicas, making ordered calls and fresh reads. */
   readonly embeds?: boolean
-  /** Transactions that a lane takes before it packs a batch. A low limit overloads the replicas. */
+  /** Maximum number of transactions that may wait in a lane to be packed. A low limit overloads the replicas. */
   readonly gatheredMax?: number
-  /** Replicas that a second machine runs with the same key, at the addresses after those of the replicas. */
+  /** Replicas whose key also runs on a second machine. Those machines' addresses follow the replicas' addresses. */
   readonly twins?: readonly ReplicaId[]
   /** Byzantine replicas for the whole history: at most f, including machines with other lasting faults. */
   readonly adversaries?: readonly { readonly target: Address; readonly strategy: Strategy }[]
-  /** The line of each address; unlimited by default. */
+  /** The link speeds of each address. Unlimited by default. */
   readonly lines?: readonly LineSpeed[]
   readonly link: LinkQuality
   readonly rounds: readonly Round[]
@@ -50,31 +50,34 @@ export interface Plan {
 const REST_MS_SPREAD = 800_000
 const REST_MS_DENSE = 10_000
 
-/** Share of histories in which disks become full, and the space left when the fault begins, bytes. */
+/** Share of histories in which disks fill up, and the possible free space when the fault begins, in bytes. */
 const FULL_DISKS_CHANCE = 0.1
 const ROOM_BYTES = [0, 2_000, 20_000, 100_000] as const
-/** Share of histories in which execution takes CPU time, and the time of a transaction, ms. */
+/** Share of histories in which execution takes CPU time, and the possible times per transaction, in ms. */
 const BUSY_CHANCE = 0.1
 const TRANSACTION_MS = [1, 2, 4, 6] as const
 /** Keeps full proposals short enough for the timeouts that depend on their cost. */
 const BUSY_TRANSACTIONS_MAX = 16
 /** Share of histories in which the network loses so many disks that it needs a recovery. */
 const RECOVERY_CHANCE = 0.06
-/** Share of histories with short answers to replicas that lack blocks, and their sizes, bytes. */
+/** Share of histories with small replies to replicas that lack blocks, and the possible reply sizes, in bytes. */
 const SHORT_ANSWERS_CHANCE = 0.15
 const SHORT_ANSWERS_BYTES = [1, 5_000, 20_000] as const
-/** Share of histories that cut the power while certificates are only in memory, and the durations of a stall, ms. */
+/** Share of histories that cut the power while certificates are only in memory, and the possible stall times, in ms. */
 const UNWRITTEN_CHANCE = 0.15
 const STALL_MS = [300, 1_500, 5_000] as const
 /** Share of histories with a fixed view that deploy code. */
 const CODE_CHANCE = 0.2
-/** Share of histories with limited links, and their speeds normally and during congestion, Mbit/s. */
+/** Share of histories with limited links, and the possible speeds, normally and during congestion, in Mbit/s. */
 const LIMITED_LINKS_CHANCE = 0.25
 const LINE_MBIT = [1, 2, 10, 50] as const
 const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
 /** Number of large entries that each congested replica receives. */
 const UPLOADS = [0, 10, 40, 120] as const
-/** These keep the plans of the seeds that reveal planted bugs unchanged. */
+/**
+ * Each feature draws from its own salted generator, so adding one does not disturb the draws of the others. The seeds
+ * that reveal planted bugs depend on that.
+ */
 const FULL_DISKS_SALT = 0xd1c9
 const BUSY_SALT = 0xb7ce
 const RECOVERY_SALT = 0x7320
@@ -85,17 +88,21 @@ const CODE_SALT = 0x10825
 const LIMITED_LINKS_SALT = 0x11e5
 const OBSERVERS_SALT = 0x0b5e
 
-/** Histories that need a certain network, and that leave no room for other lasting faults. */
+/** Kinds of history that need a specific network, and that leave no room for other lasting faults. */
 export const SCENARIOS = [
   /** Two of seven replicas are Byzantine and act together, usually as successive leaders (adversary/coalition.ts). */
   'collusion',
-  /** The view changes often, and one founder is Byzantine, also after its removal. */
+  /** The view changes often, and one founding replica is Byzantine, even after its removal. */
   'byzantine-change',
-  /** A recovery leaves final blocks behind, of which the SDK has receipts (left-behind.ts). */
+  /** A recovery abandons final blocks for which the SDK has receipts (left-behind.ts). */
   'left-behind',
-  /** Programs embed overloaded replicas, mostly beside a Byzantine one, and often while the view changes (programs.ts). */
+  /**
+   * Programs embed overloaded replicas, usually with a Byzantine replica, and often during view changes (programs.ts).
+   */
   'embedded',
-  /** Replicas crash or lose a disk, and are struck again before they vote (rules D3, D4 and T2). */
+  /**
+   * Replicas crash or lose a disk, and suffer another fault around the time they may vote again (rules D3, D4 and T2).
+   */
   'amnesia',
   /** Ambushes leave locks behind, and a Byzantine leader sends SYNCs with defects (rules R6 and R7). */
   'botched-syncs',
@@ -104,8 +111,9 @@ export const SCENARIOS = [
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /**
- * The seeds that have a scenario, modulo twenty. Dense histories look for safety bugs, so more of them are steered to the
- * situations that the guards of the specification exist for. The other seeds reveal the planted bugs.
+ * Maps seeds, modulo `SCENARIO_PERIOD`, to their scenarios. Dense histories look for safety bugs, so more of them are
+ * steered towards the situations that the specification's guards protect against. The remaining seeds reveal the
+ * planted bugs.
  */
 export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
   plain: {
@@ -128,13 +136,15 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
   },
 }
 const SCENARIO_PERIOD = 20
-/** Duration of the faults in a round of `amnesia` or `botched-syncs`, ms. */
+/** Duration of the faults in a round of `amnesia` or `botched-syncs`, in ms. */
 const STEERED_MS = 14_000
-/** Changes of the view that fit into a history, if each followed its pause at once. */
+/** Number of view changes that would fit into a history if each took no time beyond the pause before it. */
 const CHANGES = 30
-/** The same for `view-ends`, which dense seeds draw. Each change costs about a hundred blocks. */
+/**
+ * Like `CHANGES`, for the `view-ends` scenario, which dense seeds also use. Each change costs about a hundred blocks.
+ */
 const VIEW_ENDS = 8
-/** Time between two changes of a network with a given number of voters, ms. */
+/** Time between two view changes if both `grows` and `voters` are set, in ms. */
 const CHANGE_PAUSE_MS = 15_000
 
 export interface PlanOptions {
@@ -156,7 +166,10 @@ export interface PlanOptions {
 
 const FULL_REPLICAS_SALT = 0xf011
 
-/** In most networks that prune, up to two replicas keep every block. The others wait for them for long, briefly, or not at all. */
+/**
+ * In most networks that prune, makes one or two replicas keep every block. The others delay pruning for them for a day,
+ * for a minute, or not at all.
+ */
 function withFullReplicas(plan: Plan, random: Random): Plan {
   if (plan.snapshots === undefined || random.chance(0.25)) return plan
   const full = [random.below(plan.n), random.below(plan.n)]
@@ -210,8 +223,8 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
 }
 
 /**
- * In some histories, voters have limited lines, some of which are congested in most rounds. Dense histories have them
- * only on request, because their seeds reveal the planted bugs.
+ * In some histories, voters have limited links, some of which are congested in most rounds. Dense histories get them
+ * only on request, so that their seeds keep revealing the planted bugs.
  */
 function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLinks = false }: PlanOptions): Plan {
   const isDrawn = random.chance(LIMITED_LINKS_CHANCE) && !dense
@@ -229,7 +242,7 @@ function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLi
   return { ...plan, lines, rounds }
 }
 
-/** In every round, observers suffer faults of their own, of the kinds that a heal repairs. */
+/** Adds observers, which suffer their own repairable faults in every round. */
 function withObservers(plan: Plan, random: Random, observers: number): Plan {
   const planner = new Planner(random, observers, REST_MS_DENSE)
   const rounds = plan.rounds.map((round): Round => {
@@ -242,14 +255,17 @@ function withObservers(plan: Plan, random: Random, observers: number): Plan {
   return { ...plan, observers, rounds }
 }
 
-/** The operators of reconfiguration.ts speak an older version of `governance`, so a network that grows deploys nothing. */
+/**
+ * Makes some histories deploy code. A growing network never does, because the operators in reconfiguration.ts use an
+ * older version of `governance`.
+ */
 function withCode(plan: Plan, random: Random): Plan {
   return plan.organizations === undefined && random.chance(CODE_CHANCE) ? { ...plan, deploysCode: true } : plan
 }
 
 /**
- * In some histories, replicas lose power after blocks have become final and before they are written (rule D1). Ledgers
- * stall, and blackouts thaw before they strike.
+ * In some histories, replicas lose power after blocks have become final but before they are written (rule D1). To cause
+ * this, ledgers stall, and blackouts use `thaw`.
  */
 function withUnwrittenBlocks(plan: Plan, random: Random): Plan {
   if (!random.chance(UNWRITTEN_CHANCE)) return plan
@@ -271,7 +287,10 @@ function someOf(n: number, random: Random): readonly Address[] {
   return Array.from({ length: 1 + random.below(n) }, (_, i) => (first + i) % n)
 }
 
-/** In some histories with a fixed view and no Byzantine replica, more disks are lost than a quorum can bear (rule T3). */
+/**
+ * In some histories with a fixed view and no Byzantine replica, so many disks are lost that no quorum remains (rule
+ * T3).
+ */
 function withRecovery(plan: Plan, random: Random): Plan {
   const { n, organizations, adversaries, rounds } = plan
   if (n < 4 || organizations !== undefined || adversaries !== undefined || !random.chance(RECOVERY_CHANCE)) return plan
@@ -282,7 +301,7 @@ function withRecovery(plan: Plan, random: Random): Plan {
   return { ...plan, rounds: rounds.map((round, i) => (i === at ? { ...round, lost } : round)) }
 }
 
-/** In some histories a replica that lacks many blocks gets them in many answers. */
+/** In some histories, replies are small, so a lagging replica needs many of them to catch up. */
 function withShortAnswers(plan: Plan, random: Random): Plan {
   if (!random.chance(SHORT_ANSWERS_CHANCE)) return plan
   return { ...plan, answerBytesMax: random.pick(SHORT_ANSWERS_BYTES) }
@@ -299,7 +318,7 @@ function withBusyReplicas(plan: Plan, random: Random): Plan {
   }
 }
 
-/** In some histories disks become full, of few replicas or of all, and have space again later. */
+/** In some histories, the disks of some or all replicas fill up, and have free space again later. */
 function withFullDisks(plan: Plan, random: Random): Plan {
   if (!random.chance(FULL_DISKS_CHANCE)) return plan
   const rounds = plan.rounds.map((round): Round => {
@@ -313,12 +332,12 @@ function withFullDisks(plan: Plan, random: Random): Plan {
   return { ...plan, disksFill: true, rounds }
 }
 
-/** Proposal bounds that the few transactions of a history reach, and windows of other sizes. */
+/** Returns either a proposal limit low enough for a history's few transactions to reach, or another window size. */
 function smallBounds(random: Random): Partial<NetworkParameters> {
   return random.chance(0.5) ? { proposalTransactionsMax: 4 + random.below(12) } : { window: random.pick([2, 4, 16]) }
 }
 
-/** A third of the histories with a fixed view has a Byzantine replica, and no other lasting fault. */
+/** Gives a third of the histories with a fixed view a Byzantine replica, and removes their other lasting faults. */
 function withAdversary({ organizations, ...plan }: Plan, random: Random, strategy: Strategy | undefined): Plan {
   const { n } = plan
   const grows = organizations !== undefined && strategy === undefined
@@ -326,12 +345,15 @@ function withAdversary({ organizations, ...plan }: Plan, random: Random, strateg
     return grows ? { organizations, ...plan } : plan
   const chosen = strategy ?? random.pick(DRAWN_STRATEGIES)
   const rounds = plan.rounds.map(({ faults, ...round }) => ({ ...round, faults: besideAdversary(faults, n) }))
-  // If no replica prunes, none needs a snapshot.
+  // This strategy needs pruning, because otherwise no replica would ever download a snapshot.
   const snapshots = chosen === 'drip-snapshot' ? { snapshots: { everyBlocks: 10, retainBlocks: 1 } } : {}
   return { ...plan, ...snapshots, rounds, adversaries: [{ target: random.below(n), strategy: chosen }] }
 }
 
-/** Steered faults cost many blocks, and ordinary traffic after them adds nothing. So the rest of the round is quiet. */
+/**
+ * Shortens a round's faulty period to `STEERED_MS`, and makes the rest of it quiet. Steered faults cost many blocks,
+ * and ordinary traffic after them tests nothing new.
+ */
 function steered({ lastsMs, restMs, faults }: Round): Round {
   return { lastsMs: STEERED_MS, restMs: Math.max(restMs, lastsMs + restMs - STEERED_MS), faults }
 }
@@ -391,7 +413,10 @@ function withScenario(
   }
 }
 
-/** Together with the Byzantine replicas, those with a jumping wall clock are less than a quorum. */
+/**
+ * Adapts faults to a network with Byzantine replicas. It removes lasting faults, and limits `wall-jump` so that its
+ * targets and the Byzantine replicas together are fewer than a quorum.
+ */
 function besideAdversary(faults: readonly Fault[], n: number, byzantine = 1): readonly Fault[] {
   const astray = Math.max(1, quorumOf(n).votes - 1 - byzantine)
   return faults

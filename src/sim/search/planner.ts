@@ -7,7 +7,7 @@ import type { SimMs } from '../scheduler.js'
 const ROUND_MS_MIN = 10_000
 const ROUND_MS_SPREAD = 70_000
 const REST_MS_MIN = 1_000
-/** Latest start and shortest duration of a fault, ms. */
+/** Minimum duration of a fault, in ms. It also bounds the random delay before a sequence of faults starts. */
 const FAULT_MS_MIN = 300
 
 /** Share of rounds that consist only of ambushes or blackouts, in networks of at least four. */
@@ -23,18 +23,18 @@ const BLACKOUT_MS_MIN = 4_000
 const BLACKOUT_MS_SPREAD = 8_000
 const RESTART_MS_MIN = 400
 const RESTART_MS_SPREAD = 3_000
-/** About as long as a replica abstains after it has forgotten its votes, ms. */
+/** Roughly how long a replica abstains after it has lost its votes, in ms. */
 const AMNESIA_MS = 5_000
 const WALL_JUMP_MS_MAX = 10_000
 
-/** Share of quiet periods in which service is checked closely, and transactions per replica in them. */
+/** Share of quiet periods in which service is checked closely, and the possible numbers of transactions per replica. */
 const SERVED_CHANCE = 0.4
 const SERVED = [3, 3, 3, 20] as const
 
-/** Faults that need a certain replica or time, or rounds of their own. */
+/** Faults that need a specific replica, specific timing or their own round, and so are not among the usual draws. */
 const SPECIAL: readonly FaultKind[] = ['congestion', ...LASTING, 'ambush', 'blackout', 'disk-full', 'stalled-ledger']
 
-/** One-way delays of long links, ms. */
+/** Possible one-way delays of long-distance links, in ms. */
 const FAR_MS = [1, 50, 150, 400, 1_500] as const
 
 /** Draws the rounds of one history. */
@@ -42,9 +42,11 @@ export class Planner {
   readonly #random: Random
   readonly #restMsSpread: number
   readonly #n: number
-  /** Machines whose disk may lose data that it promised to keep: at most f. */
+  /** The machines whose disk may lose synced data. There are at most f. */
   readonly #unlucky: Address[]
-  /** Machines whose clock may exceed the drift bound for long: together with those above at most f. */
+  /**
+   * The machines whose clock may exceed the drift bound for a long time. Together with `#unlucky`, there are at most f.
+   */
   readonly #astray: readonly Address[]
 
   constructor(random: Random, n: number, restMsSpread: number) {
@@ -106,8 +108,8 @@ export class Planner {
   }
 
   /**
-   * Makes a replica forget its votes, and strikes again while it abstains or just after: the replica stops or crashes, or
-   * the leader changes (rules D3, D4 and T2).
+   * Draws faults that make a replica lose its votes, followed by another while it abstains or just afterwards: the
+   * replica stops or crashes, or the leader changes (rules D3, D4 and T2).
    * @param unlucky the only replica that may lose its disk
    */
   amnesia(unlucky: Address): readonly Fault[] {
@@ -152,7 +154,7 @@ export class Planner {
     return { kind: 'blackout', at, until, targets: [random.below(this.#n)], parameters }
   }
 
-  /** An upgrade of the whole network: each replica stops in order and restarts. */
+  /** Draws a rolling upgrade, in which each replica in turn shuts down gracefully and restarts. */
   #rolling(lastsMs: SimMs): readonly Fault[] {
     const random = this.#random
     const each = Math.floor(lastsMs / this.#n)
@@ -179,7 +181,7 @@ export class Planner {
     }
     if (this.#astray.length > 0 && random.chance(0.05)) return 'jump'
     const usual = FAULT_KINDS.filter((kind) => !SPECIAL.includes(kind))
-    // The wrong clock of a single replica is the clock of its chain.
+    // With a single replica, a wrong clock would become the chain's own time.
     return random.pick(this.#n === 1 ? usual.filter((kind) => kind !== 'wall-jump') : usual)
   }
 

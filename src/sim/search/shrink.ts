@@ -4,10 +4,10 @@ import type { Plan } from './plan.js'
 /** Returns whether a history with this plan still fails in the same way. */
 export type StillFails = (plan: Plan) => Promise<boolean>
 
-/** Maximum number of histories for shrinking one plan. */
+/** Maximum number of histories to run when shrinking one plan. */
 export const SHRINK_RUNS_MAX = 80
 
-/** Shortest duration to which a fault is reduced, ms. */
+/** Minimum duration to which a fault is shortened, in ms. */
 const SHORTEST_MS = 100
 
 /**

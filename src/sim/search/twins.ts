@@ -7,12 +7,12 @@ import type { Plan } from './plan.js'
 import type { Done, Task } from './worker.js'
 import { WorkerPool } from './worker-pool.js'
 
-/** Replicas of a Twins network; the second twin runs on an additional machine. */
+/** Number of replicas in a Twins network. The second twin runs on an additional machine. */
 const N = 4
 const MACHINES = N + 1
-/** Duration of a round, ms. A regency without progress times out within it, and the next one begins. */
+/** Duration of a round, in ms. It is long enough for a stalled regency to time out and for the next one to begin. */
 const TWINS_ROUND_MS = 4_000
-/** Upper bound of a scenario's duration, h. */
+/** Maximum duration of a scenario, in hours. */
 const HOURS = 1
 /** Maximum number of rounds of a run. Each round multiplies the scenarios by 122, or by 16 if the halves are disjoint. */
 export const TWINS_ROUNDS_MAX = { all: 2, disjoint: 3, sample: 4 } as const
@@ -23,18 +23,18 @@ type Side = 'a' | 'b' | 'both'
 const SIDES: readonly Side[] = ['a', 'b', 'both']
 
 /**
- * Partitions of five machines. Each machine reaches one half, the other, or both. The first one that does not reach
- * both is in half a, so that each partition has one form.
+ * All partitions of five machines. Each machine reaches half a, half b, or both. To avoid mirror images, the first
+ * machine that does not reach both is always in half a.
  */
 const PARTINGS: readonly (readonly Side[])[] = partings()
 
-/** Returns the numbers of all partitions, or of those in which no machine reaches both halves. */
+/** Returns the indexes of all partitions or, if `disjoint`, of those in which no machine reaches both halves. */
 const partingNumbers = (disjoint: boolean): readonly number[] =>
   PARTINGS.flatMap((sides, number) => (disjoint && sides.includes('both') ? [] : number))
 
 /**
- * One scenario of Twins (Bano et al., OPODIS 2021): the replicas that a second machine runs too and, for each round,
- * the half that each machine reaches, by address, with the second twin last.
+ * One Twins scenario (Bano et al., OPODIS 2021). `twins` lists the replicas that also run on a second machine. For each
+ * round, `rounds` gives the half that each machine reaches, indexed by address, with the second twin last.
  */
 export interface TwinsScenario {
   readonly twins: readonly ReplicaId[]
@@ -83,7 +83,7 @@ function partings(): readonly (readonly Side[])[] {
 
 const numbers = new Map(PARTINGS.map((sides, number) => [sides.join(), number]))
 
-/** Returns the number of a partition after a renaming, with its halves swapped if needed. */
+/** Returns the index of a partition after a renaming, with its halves swapped if needed. */
 function renamed(parting: readonly Side[], to: Renaming): number {
   const image: Side[] = new Array(MACHINES)
   for (const [address, side] of parting.entries()) image[to[address] as number] = side
@@ -92,11 +92,11 @@ function renamed(parting: readonly Side[], to: Renaming): number {
   return numbers.get(swapped.join()) as number
 }
 
-/** For each renaming, the number of each partition's image. */
+/** For each renaming, maps the index of each partition to the index of the renamed partition. */
 const imagesOf = (renamings: readonly Renaming[]): readonly (readonly number[])[] =>
   renamings.map((to) => PARTINGS.map((parting) => renamed(parting, to)))
 
-/** Equivalent replicas: those that lead none of the regencies, counted from 0, that the rounds reach. */
+/** Returns all renamings of interchangeable replicas: those that lead none of the regencies from 0 to `rounds`. */
 function alike(rounds: number): readonly Renaming[] {
   const identity = Array.from({ length: N }, (_, replica) => replica)
   const same = identity.filter((replica) => replica > rounds)
@@ -107,7 +107,9 @@ function alike(rounds: number): readonly Renaming[] {
   return arrange(same).map((order) => [...identity.slice(0, N - same.length), ...order])
 }
 
-/** The replicas to twin, without equivalent ones, each with the renamings that change nothing. */
+/**
+ * Returns the replicas to twin, one per group of interchangeable ones, each with the partition maps of its symmetries.
+ */
 function twinned(
   rounds: number,
 ): readonly { readonly twin: ReplicaId; readonly images: readonly (readonly number[])[] }[] {
@@ -125,7 +127,7 @@ function twinned(
     })
 }
 
-/** Counts the scenarios up to renaming (Burnside). */
+/** Counts the scenarios up to renaming, using Burnside's lemma. */
 export function countTwins(rounds: number, disjoint = false): number {
   const allowed = partingNumbers(disjoint)
   const fixed = (image: readonly number[]): number => allowed.filter((from) => image[from] === from).length
@@ -139,7 +141,7 @@ export function countTwins(rounds: number, disjoint = false): number {
 const digitsOf = (code: number, rounds: number, base = PARTINGS.length): readonly number[] =>
   Array.from({ length: rounds }, (_, round) => Math.floor(code / base ** round) % base)
 
-/** Number of a scenario among all, from 1 on, ordered by twin. It is the seed of its history. */
+/** Returns a scenario's 1-based number among all scenarios, ordered by twin. It is also the seed of its history. */
 const seedOf = (twin: ReplicaId, digits: readonly number[]): number =>
   1 +
   twin * PARTINGS.length ** digits.length +
@@ -180,7 +182,7 @@ export function enumerateTwins(rounds: number, disjoint = false): readonly numbe
   return seeds
 }
 
-/** Returns the seeds of the given number of different scenarios. */
+/** Returns the seeds of a random sample of up to `amount` distinct scenarios. */
 export function sampleTwins(rounds: number, amount: number, seed: number, disjoint = false): readonly number[] {
   const allowed = partingNumbers(disjoint)
   const random = new Random(seed)

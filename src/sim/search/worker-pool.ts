@@ -21,15 +21,15 @@ export class WorkerPool<Task, Done> {
   readonly #threads: number
   readonly #workers: Worker[] = []
 
-  /** @param script answers each message, which is a task, with one message */
+  /** @param script the worker's module, which must reply to each task message with exactly one message */
   constructor(script: URL, threads = availableParallelism()) {
     this.#script = script
     this.#threads = threads
   }
 
   /**
-   * Runs all tasks and returns their results in the order of the tasks.
-   * @param onDone called after each task; returns true to start no further one
+   * Runs all tasks, and returns their results in task order.
+   * @param onDone called after each task. If it returns true, no further task is started.
    */
   async run(tasks: readonly Task[], onDone: (done: Done) => boolean = () => false): Promise<readonly Done[]> {
     const done = new Map<number, Done>()

@@ -7,9 +7,9 @@ import { runSeed } from './run-seed.js'
 export interface Task {
   readonly seed: number
   readonly hours: number
-  /** Replaces the plan that follows from the seed. */
+  /** Overrides the plan that would be derived from the seed. */
   readonly plan?: Plan
-  /** Runs it twice, to check that both histories are equal. */
+  /** Whether to run the seed twice, to check that both histories are identical. */
   readonly twice: boolean
 }
 

@@ -14,12 +14,12 @@ import { Load } from './load.js'
 import { faultyOf, lineOf, loadedOf, type Settings, settingsOf, settingsProblem } from './settings.js'
 import { placeSites } from './sites.js'
 
-/** Time for the replicas to start, connect and install their first leader, ms. */
+/** Time for the replicas to start, connect and install their first leader, in ms. */
 const SETTLE_MS = 7_000
-/** Closed-loop clients start within this time, ms. */
+/** Closed-loop clients start at random times within this period, in ms. */
 const RAMP_MS = 200
 const BULK_PAYLOAD_BYTES = 4_000
-/** Transactions per second at each attacker, which needs batches of its own to withhold. */
+/** Transactions per second sent to each attacker, so that it has its own batches to withhold. */
 const ATTACKER_RATE = 10
 
 /** Running totals, which are read at both ends of the measurement. */
@@ -31,8 +31,8 @@ interface Totals {
 }
 
 /**
- * Runs production replicas with production timings on limited links. CPU time is free, so the figures show what the
- * protocol and the links allow. Equal settings give equal figures.
+ * Runs production replicas with production timings on limited links. CPU time is not simulated, so the figures show
+ * what the protocol and the links allow. The same settings always give the same figures.
  */
 export async function runExperiment(
   given: Partial<Settings>,

@@ -6,14 +6,19 @@ import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './setting
 /** What the clients saw. */
 export interface Service {
   readonly tps: number
-  /** Share of the calls sent during the measurement that were final by its end. A backlog cannot raise it. */
+  /**
+   * Share of the calls sent during the measurement that were final by its end. Draining an earlier backlog cannot raise
+   * it.
+   */
   readonly servedShare: number | undefined
-  /** Latency of those calls, unless they were refused. An open or expired call counts with the time it waited. */
+  /**
+   * Latency of those calls, excluding refused ones. An open or expired call counts with the time that it has waited.
+   */
   readonly p50Ms: number | undefined
   readonly p99Ms: number | undefined
   /** The longest stall: the longest time without a receipt. */
   readonly gapMs: number
-  /** These two include the warm-up. */
+  /** `refused` and `expired` include the warm-up. */
   readonly refused: number
   readonly expired: number
 }
@@ -28,7 +33,7 @@ export interface Figures extends Service {
   readonly blocksPerSecond: number
   /** Bytes of batches and transfers, relative to sending each final transaction of correct clients once to each peer. */
   readonly dataPerNeeded: number | undefined
-  /** Consensus traffic that the average live replica sent. */
+  /** Average consensus traffic sent per live replica. */
   readonly voteMbit: number
   /** Share of the bulk uploaders' uplinks that carried their final transactions. */
   readonly uploadShareOfUplink: number | undefined
@@ -67,7 +72,10 @@ export function serviceOf(calls: readonly Call[], fromMs: SimMs, toMs: SimMs): S
   }
 }
 
-/** Returns the transactions per second that the lines carry if each goes once to each live peer, and nothing else does. */
+/**
+ * Returns the throughput limit of the links, in transactions per second. It assumes that each transaction is sent once
+ * to each live peer, and that there is no other traffic.
+ */
 export function limitOf(settings: Settings, transactionBytes: number): number {
   const loaded = loadedOf(settings)
   const live = replicasOf(settings).filter((id) => settings.dead === 0 || !faultyOf(settings).includes(id))

@@ -15,9 +15,9 @@ export interface Call {
 }
 
 const VALID_MS = 45_000
-/** Pause of a closed-loop client after a failure, ms. */
+/** How long a closed-loop client waits after a failure, in ms. */
 const RETRY_MS = 100
-/** The second code means that it expired while the network was stalled. */
+/** The second code means that the transaction expired while the network was stalled. */
 const EXPIRY_CODES = ['transaction/expired', 'transaction/outcome-unknown']
 
 function stateOf(outcome: Outcome): Call['state'] {
@@ -25,7 +25,7 @@ function stateOf(outcome: Outcome): Call['state'] {
   return EXPIRY_CODES.includes(outcome.code) ? 'expired' : 'refused'
 }
 
-/** Clients that append logbook entries of one size. They sit next to their replica, and do not use its line. */
+/** Clients that append logbook entries of one size. They are local to their replica, and use none of its bandwidth. */
 export class Load {
   readonly calls: Call[] = []
   /** Encoded size of the first transaction. The others differ by a byte at most. */
@@ -42,7 +42,7 @@ export class Load {
     this.#payload = 'x'.repeat(payloadBytes)
   }
 
-  /** Submits at a fixed rate per second, each time to a random one of the replicas. */
+  /** Submits `rate` transactions per second, each to a randomly chosen replica. */
   openLoop(replicas: readonly ReplicaId[], rate: number, forMs: number): void {
     for (let i = 0; i < (rate * forMs) / 1_000; i++) {
       this.#world.scheduler.after((1_000 * i) / rate, () => this.#submit(this.#random.pick(replicas)))

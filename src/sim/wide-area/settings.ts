@@ -11,21 +11,24 @@ export interface Settings {
   readonly uplinkMbit: number
   /** Unlimited if undefined. */
   readonly downlinkMbit: number | undefined
-  /** Replicas on the slow line. */
+  /** Replicas that have a slow link. */
   readonly slow: readonly ReplicaId[]
   readonly slowUplinkMbit: number
-  /** `downlinkMbit` if undefined. */
+  /** Defaults to `downlinkMbit`. */
   readonly slowDownlinkMbit: number | undefined
   /** Links that silently drop everything, in both directions. */
   readonly cut: readonly (readonly [ReplicaId, ReplicaId])[]
-  /** Open loop, transactions per second. */
+  /** Open-loop load, in transactions per second. */
   readonly rate: number
-  /** Closed loop: clients that each wait for one transaction at a time. */
+  /** Closed-loop load: the number of clients, each with one transaction in flight at a time. */
   readonly clients: number
-  /** Replicas that take this load. If empty, all correct ones that run from the start. */
+  /** The replicas that receive this load. If empty, all correct replicas that run from the start. */
   readonly at: readonly ReplicaId[]
   readonly payloadBytes: number
-  /** Closed-loop clients at each of `bulkAt`. They start with the measurement, and are reported separately. */
+  /**
+   * Number of closed-loop clients at each replica in `bulkAt`. They start with the measurement, and are reported
+   * separately.
+   */
   readonly bulk: number
   readonly bulkAt: readonly ReplicaId[]
   /** Strategy of replicas 1 to f. With `none`, they get an attacker's load but behave correctly. */

@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.js'
 import type { SimNetwork } from '../network.js'
 
-/** Each region is a square. Its side is a one-way delay, ms. */
+/** Each region is a square, whose side length is given as a one-way delay in ms. */
 export const REGION_SIDES_MS = { lan: 0, europe: 30, world: 150 } as const
 
 export type Region = keyof typeof REGION_SIDES_MS
