@@ -5,12 +5,18 @@ import { KEYS, RANGES } from './store/keys.js'
 import type { Aside, Delivery, Reason } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
-/** Deliveries that cannot be anchored. Each stays with its reason until it is retried, discarded or trimmed. */
+/**
+ * The set-aside list holds deliveries that cannot be anchored. Each stays there, with its reason, until it is retried,
+ * discarded or deleted by `--keep`.
+ */
 
-/** Entries that are read at once. Each can be as large as a delivery. */
+/** Number of entries read at once. It is small because each can be as large as a whole delivery. */
 const ASIDE_PAGE_SIZE = 16
 
-/** Hashes what makes two deliveries equal. The source counts only for one without text, which has little else. */
+/**
+ * Hashes the fields that identify a delivery, to detect duplicates. The source is included only if the text is empty,
+ * because little else distinguishes such deliveries.
+ */
 const hashOf = ({ text, instrument, publicKey, problem, source }: Delivery): string =>
   hash('sha256', JSON.stringify([text, instrument, publicKey, problem, text === '' && source]))
 
@@ -48,7 +54,10 @@ export async function discardAside(
   return entries.length
 }
 
-/** Removes entries from the list, and queues their deliveries again if they are to be retried. @returns those that existed */
+/**
+ * Removes entries from the list, and requeues their deliveries for a retry. With `discard`, they are only removed.
+ * @returns the entries that existed
+ */
 export function takeAside(
   store: Store,
   numbers: readonly number[],
@@ -68,7 +77,7 @@ export function takeAside(
   })
 }
 
-/** Yields the entries after a number in pages, oldest first. Leaves out those that are set aside meanwhile. */
+/** Yields the entries numbered above `after` in pages, oldest first. Entries added during iteration are skipped. */
 export async function* asidePages(store: Store, after = 0): AsyncGenerator<readonly Aside[], undefined> {
   const before = (await store.currentCounts()).nextAside
   let last: number | undefined = after
@@ -83,14 +92,14 @@ export async function* asidePages(store: Store, after = 0): AsyncGenerator<reado
 /** Orders keys as the store does: by their bytes in UTF-8. */
 const compareKeys = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
 
-/** Retries the entries that wait for a name which has changed in the directory. */
+/** Retries the entries that are waiting for a directory name that has since changed. */
 export async function retryAwaiting(store: Store): Promise<void> {
   const names = await store.get(KEYS.changedNames)
   if (names === undefined) return
   let ranges = names.map(RANGES.awaiting).sort((a, b) => compareKeys(a.gt, b.gt))
   while (ranges[0] !== undefined) {
     const { gt, lt } = ranges[0]
-    // The read may go on to the end of the last range, so that one read can rule out many empty ranges.
+    // Read up to the end of the last range, so that a single read can rule out many empty ranges.
     const rows = await store.list<number>({ gt, lt: ranges.at(-1)?.lt ?? lt }, ASIDE_PAGE_SIZE)
     const numbers = rows.filter(([key]) => key.startsWith(gt)).map(([, number]) => number)
     if (numbers.length > 0) {

@@ -1,12 +1,12 @@
-/** Smaller steps of the clock do not count, ms. */
+/** Clock steps up to this size do not count as jumps. */
 const TOLERANCE_MS = 1_000
 
-/** Notices when the clock of the machine is set. Two of its times can be compared only if it did not jump between them. */
+/** Detects jumps of the system clock. Two timestamps are comparable only if the clock did not jump between them. */
 export class ClockJumpDetector {
   #sinceMs = performance.now()
   #offsetMs = Date.now() - performance.now()
 
-  /** Returns whether the clock has run without a jump for a time. Nothing is known of the time before the start. */
+  /** Returns whether the clock has not jumped in the last `ms`. False until the detector is that old. */
   hasRunSteadilyFor(ms: number): boolean {
     const nowMs = performance.now()
     const offsetMs = Date.now() - nowMs

@@ -27,7 +27,7 @@ const WATCHED_REGISTERS_MAX = 16
 
 const NONE: readonly FindingCode[] = []
 
-/** What the tracker needs to know of a record's content. It passes between threads as JSON. */
+/** The parts of a record's content that `FindingTracker` needs. They are passed between threads as JSON. */
 export interface TrackedFacts {
   readonly countsTransactions: boolean | undefined
   readonly firstCounter: number | undefined
@@ -55,7 +55,7 @@ function withRange(ranges: readonly CounterRange[], [first, last]: CounterRange)
   return [...before, [Math.min(first, touched[0]?.[0] ?? first), Math.max(last, touched.at(-1)?.[1] ?? last)], ...after]
 }
 
-/** Takes a finding off the list. @returns whether it was listed */
+/** Removes a finding from the list. @returns whether it was listed */
 export function dismiss(change: Change, key: Key<Finding>): boolean {
   const finding = change.get(key)
   if (finding === undefined) return false
@@ -64,7 +64,10 @@ export function dismiss(change: Change, key: Key<Finding>): boolean {
   return true
 }
 
-/** Follows the counters and registers of each instrument within one change, and lists conflicts, gaps and decreases. */
+/**
+ * Tracks each instrument's counters and registers during one `Change` of the store, and lists counter conflicts,
+ * counter gaps and decreasing values as findings.
+ */
 export class FindingTracker {
   readonly #change: Change
   readonly #read = new Map<string, Record<string, Seen>>()
@@ -85,7 +88,7 @@ export class FindingTracker {
     return containsCounter(this.#streams(accepted.instrument)[streamName(accepted)]?.ranges ?? [], counter)
   }
 
-  /** Notes a record that the store did not have. @returns what it reveals */
+  /** Tracks a record that is new to the store. @returns the codes of the findings that it reveals */
   note(accepted: Accepted, facts: TrackedFacts): readonly FindingCode[] {
     const { id, instrument, counter } = accepted
     if (counter === null) return NONE
@@ -96,7 +99,8 @@ export class FindingTracker {
     const found: FindingCode[] = []
     let { ranges, exactFrom } = seen
     if (containsCounter(ranges, counter)) {
-      // The counter is that of this very record if the network refused it earlier, or a recovery left it behind.
+      // This same record may have supplied the counter earlier, if the network refused it or a recovery discarded its
+      // block. That is not a conflict.
       if (this.#change.get(KEYS.noted(id)) !== undefined) {
         this.#change.delete(KEYS.noted(id))
         return NONE
@@ -116,11 +120,12 @@ export class FindingTracker {
     const { values, hasDecreased } = isNewest
       ? updatedValues(seen.values, facts)
       : { values: seen.values, hasDecreased: false }
-    // A register can start again at the begin of a transaction. After a gap, that begin may be among the missing records.
+    // A register may restart at the beginning of a transaction. After a gap, that beginning may be among the missing
+    // records.
     const isComparable = counter > highest && (found.length === 0 || !facts.isOfTransaction)
     if (hasDecreased && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
-    // An erasure finds the last values by this time.
+    // An erasure uses this time to decide whether the last values belong to its period.
     const timeMs = isNewest ? plausibleTimeOf(accepted) : seen.timeMs
     streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
     this.#changed.add(instrument)
@@ -145,12 +150,12 @@ export class FindingTracker {
     this.#change.put(row, { code, instrument, key, stream, counter, count, timeMs: timeOf(accepted), receivedMs })
   }
 
-  /** Forgets the last values of an instrument if they are of a period, and saves. */
+  /** Clears an instrument's last register values if they may come from an erased period, and saves the change. */
   forgetValues(selection: Selection): void {
     const streams = this.#streams(selection.instrument)
     for (const [name, seen] of Object.entries(streams)) {
       if (seen.timeMs < selection.fromMs) continue
-      // With several registers, a value may stem from an earlier record than the newest, and thus from the period.
+      // With several registers, a value may come from an older record than the newest, and so from the period.
       if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1) {
         streams[name] = { ...seen, values: {} }
       }
@@ -164,7 +169,7 @@ export class FindingTracker {
   }
 }
 
-/** Returns the last value of each register after a record, and whether the record has lowered one. */
+/** Returns each register's last value after applying a record, and whether any value decreased. */
 function updatedValues(
   last: Seen['values'],
   facts: TrackedFacts,

@@ -33,20 +33,20 @@ import { isDatabase, openStore } from './store/open-store.js'
 import { RowArchive } from './store/row-archive.js'
 import { Store } from './store/store.js'
 
-/** Time for which a stop waits for each of its steps, such as closing the inputs, ms. The next start continues the rest. */
+/** How long a shutdown waits for each step, such as closing the inputs. Unfinished work resumes at the next start. */
 const STOP_WAIT_MS = 3_000
-/** Time for which the health route waits for the database, ms. */
+/** How long the health route waits for the database. */
 const HEALTH_WAIT_MS = 500
 
 export interface GatewayOptions extends MemberOptions, SorterOptions {
-  /** Folder of the store, or the URL of a database that gateways share. */
+  /** Path of the data folder, or the URL of a database shared between gateways. */
   readonly data: string
   /** Schema in that database. */
   readonly schema?: string | undefined
-  /** Size of the backlog at which the inputs pause, records. */
+  /** Number of records in the backlog at which the inputs pause. */
   readonly backlogMax: number
   readonly http: HttpOptions
-  /** Replaces `OUTCOME_WAIT_MS_MAX`. */
+  /** Overrides `OUTCOME_WAIT_MS_MAX`. */
   readonly outcomeWaitMs?: number
   readonly folder?: FolderOptions | undefined
   /** Without a client id, `ClientId` chooses one. */
@@ -55,14 +55,15 @@ export interface GatewayOptions extends MemberOptions, SorterOptions {
 
 export interface Gateway {
   readonly url: string
-  /** Resolves if the store cannot be written. The gateway acknowledges nothing from then on. */
+  /** Resolves if writing to the store has failed permanently. The gateway acknowledges nothing from then on. */
   readonly failed: Promise<EtalonError>
   stop(): Promise<void>
 }
 
 /**
- * Starts a gateway. It needs neither the replicas, nor the broker, nor its database to do so.
- * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `gateway/database-refused`, `release/newer`, `api/port-in-use`
+ * Starts a gateway. This succeeds even if the replicas, the broker or the database are unreachable.
+ * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `gateway/database-refused`, `release/newer`,
+ * `api/port-in-use`
  */
 export async function startGateway(options: GatewayOptions, network: Network, logger: Logger): Promise<Gateway> {
   const app = createServer(options.http, logger)
@@ -73,7 +74,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const store = folder?.store ?? (await openDatabase(options, networkId, organization))
   const stopping = new AbortController()
   const { signal } = stopping
-  // Every request that waits for the leader listens to it.
+  // Lift the listener limit, because every request that waits for the leader listens to this signal.
   setMaxListeners(0, signal)
   const health = new Health(logger)
   void network.signerFailed?.then((error) => health.report('signer', error))
@@ -148,7 +149,7 @@ async function openDatabase(
   return new Store(await PostgresEngine.open({ url, schema }, { network, organization }))
 }
 
-/** @param isSubscribed absent without MQTT */
+/** @param isSubscribed `undefined` if the gateway has no MQTT input */
 async function healthDocument(
   { store, inbox, health, totals }: CommonModules,
   hasCaughtUp: boolean,

@@ -1,11 +1,14 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Logger } from '../../protocol/ports.js'
 
-/** The parts of a gateway that can fail. All but the signer are tried again. */
+/** The components of a gateway that can fail. All except the signer are retried. */
 export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting', 'signer'] as const
 export type Part = (typeof PARTS)[number]
 
-/** What an operator should know although the gateway works. docs/how-to/run-a-gateway.md explains each kind. */
+/**
+ * Conditions that an operator should know about, although the gateway still works. docs/how-to/run-a-gateway.md
+ * explains each kind.
+ */
 export const WARNINGS = [
   'left-behind',
   'clock',
@@ -39,7 +42,7 @@ const isOfDatabase = (error: unknown): boolean =>
 
 /** Keeps the current problems and the recent warnings of a gateway. It logs each change, but not each failed retry. */
 export class Health {
-  /** By the part that met the problem. `part` is the one that causes it, which may be the database. */
+  /** Indexed by the component that ran into the problem. `part` is the one at fault, which may be the database. */
   readonly #problems = new Map<Part, { readonly part: Part; readonly problem: string }>()
   readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()
   readonly #logger: Logger
@@ -48,7 +51,7 @@ export class Health {
     this.#logger = logger
   }
 
-  /** The texts of the current problems, by the part that causes them. */
+  /** The messages of the current problems, indexed by the component at fault. */
   get problems(): ReadonlyMap<Part, string> {
     return new Map([...this.#problems.values()].map(({ part, problem }) => [part, problem]))
   }
@@ -69,7 +72,7 @@ export class Health {
     if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a component recovered')
   }
 
-  /** The texts of the warnings that stand, by kind. */
+  /** The messages of the active warnings, indexed by kind. */
   get warnings(): Readonly<Partial<Record<Warning, string>>> {
     const standing = [...this.#warnings].filter(([, { seenMs }]) => performance.now() - seenMs < WARNING_MS)
     return Object.fromEntries(standing.map(([kind, { text }]) => [kind, text]))

@@ -7,15 +7,15 @@ import { KEYS } from './store/keys.js'
 import type { Accepted, Delivery, Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
-/** Most deliveries in one row of a queue. Once so many have arrived, they are written without waiting for more. */
+/** Maximum number of deliveries in one queue row. Once this many have arrived, they are written without waiting. */
 export const GROUP_SIZE = 256
-/** A row ends once its texts have so many characters. */
+/** A queue row is also full once the texts of its deliveries total this many characters. */
 const GROUP_LENGTH = 256 * 1024
-/** Time for which a delivery waits for others that share its sync, ms. */
+/** How long a delivery waits for others, so that they can share one disk sync. */
 const LINGER_MS = 20
-/** Interval at which a full gateway looks for room, and at which the disk is measured, ms. */
+/** Interval at which a full gateway checks for room, and at which free disk space is measured. */
 const RECHECK_MS = 250
-/** Pause after a write that the database did not take, ms. */
+/** Delay before retrying a failed database write. */
 const RETRY_MS = 1_000
 /**
  * Free disk space on a gateway.
@@ -28,7 +28,7 @@ const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
 
-/** Returns a delivery without text, which reports something that an input could not read. */
+/** Returns a placeholder delivery without text, which reports that an input could not read something. */
 export const unreadable = (source: string, problem: string): Delivery => ({
   source,
   receivedMs: Date.now(),
@@ -39,7 +39,7 @@ export const unreadable = (source: string, problem: string): Delivery => ({
 export const tooLarge = (source: string, bytes: number, bytesMax = DELIVERY_BYTES_MAX): Delivery =>
   unreadable(source, `it has ${bytes} bytes, and the gateway reads at most ${bytesMax}`)
 
-/** Returns the delivery from which an accepted record can be judged again. */
+/** Converts an accepted record back into a delivery, so that it can be judged again. */
 export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }: Accepted): Delivery => ({
   source,
   receivedMs,
@@ -50,7 +50,7 @@ export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }:
 
 /**
  * Appends deliveries to a queue.
- * @param member the gateway at which requests wait for their outcomes, if it is one of several
+ * @param member with a shared database, the id of the gateway where requests are waiting for the outcomes
  */
 export function enqueue(change: Change, queue: Queue, deliveries: readonly Delivery[], member?: string): void {
   let group: Delivery[] = []
@@ -70,7 +70,7 @@ export function enqueue(change: Change, queue: Queue, deliveries: readonly Deliv
   change.counts.unread += deliveries.length
 }
 
-/** Where an inbox reports that its database fails, and the signal that ends its retries. */
+/** Used while retrying database writes: `health` receives the failures, and `signal` stops the retries. */
 interface Retrying {
   readonly health: Health
   readonly signal: AbortSignal
@@ -84,22 +84,22 @@ interface PendingGroup {
   readonly flush: () => void
 }
 
-/** Stores what the inputs receive, unread. Deliveries that arrive together share one sync. */
+/** Stores the deliveries from all inputs without parsing them. Deliveries that arrive together share one disk sync. */
 export class Inbox {
   readonly #store: Store
   readonly #disk: Disk
   readonly #backlogMax: number
-  /** Deliveries since the start, by input. */
+  /** Number of deliveries received since startup, per input. */
   readonly received = { folder: 0, http: 0, mqtt: 0 }
-  /** The files that the folder input has found and not yet read, and the time since which files have been waiting. */
+  /** How many files the folder input has found but not yet read, and since when files have been waiting. */
   waitingFiles: { count: number; readonly sinceMs: TimeMs } | undefined
-  /** Why deliveries are waiting for the database. */
+  /** The error that is keeping deliveries from being written to the database, if any. */
   failure: EtalonError | undefined
   readonly #retrying: Retrying | undefined
-  /** Rejects each open `offer`. */
+  /** The reject functions of all pending `offer` calls. */
   readonly #offers = new Set<(error: EtalonError) => void>()
   #pending: PendingGroup | undefined
-  /** Resolves when the write of the newest group has ended. */
+  /** Resolves when the write of the newest group has succeeded or failed. */
   #lastWrite: Promise<unknown> | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY
@@ -111,7 +111,10 @@ export class Inbox {
     this.#backlogMax = backlogMax
   }
 
-  /** Resolves when the delivery is durable, however long the database is away. Deliveries of one sync share the promise. */
+  /**
+   * Stores a delivery, and resolves once it is durable, however long the database is unavailable. Deliveries that are
+   * written together share the same promise.
+   */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
     this.received[input] += 1
     this.#pending ??= this.#beginGroup()
@@ -121,7 +124,10 @@ export class Inbox {
     return synced
   }
 
-  /** Like `accept`, for a sender that can try again: rejects if the database fails. The delivery may still be stored. */
+  /**
+   * Like `accept`, but rejects if the database fails, for senders that can retry. A rejected delivery may still be
+   * stored later.
+   */
   offer(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#offers.add(reject)
@@ -145,13 +151,16 @@ export class Inbox {
       end()
       enqueue(change, 'inbox', deliveries, this.#store.engine.member)
     }
-    // A group is written only after the one before it, so that deliveries keep their order while the database is away.
+    // Groups are written one after another, so that deliveries keep their order during a database outage.
     const synced = Promise.all([gathered, this.#lastWrite]).then(() => this.#persist(write).finally(end))
     this.#lastWrite = synced.catch(() => undefined)
     return { deliveries, synced, flush }
   }
 
-  /** Retries until the write succeeds. If only the answer to a commit was lost, the sorter drops the second copies. */
+  /**
+   * Retries until the write succeeds. If a commit succeeded but its response was lost, the retry stores the deliveries
+   * twice, and the sorter drops the duplicates.
+   */
   async #persist(write: (change: Change) => void): Promise<void> {
     const { health, signal } = this.#retrying ?? {}
     for (;;) {
@@ -161,7 +170,7 @@ export class Inbox {
         health?.clear('inbox')
         return
       } catch (error) {
-        // Only a shared database can come back. A gateway whose data folder fails shuts down.
+        // Only a shared database is worth retrying. A gateway whose data folder fails shuts down.
         if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
         this.failure = new EtalonError('gateway/busy', error.message)
         health?.report('inbox', error)
@@ -171,7 +180,7 @@ export class Inbox {
     }
   }
 
-  /** Returns why the inputs must wait, or nothing if there is room. */
+  /** Returns the reason why the inputs must pause, or `undefined` if there is room. */
   async whyFull(): Promise<string | undefined> {
     if (performance.now() - this.#measuredMs >= RECHECK_MS) {
       this.#measuredMs = performance.now()

@@ -11,7 +11,7 @@ export type LeaderModules = Omit<PipelineModules, 'archiver'>
 export interface LeaderRequests {
   close(): Promise<Closing>
   replace(archive: number): Promise<void>
-  /** `unread`: deliveries that could not be read before the erasure. */
+  /** `unread` is the number of deliveries that were still unsorted when the erasure ran. */
   erase(selection: Selection): Promise<Erasure & { readonly unread: number }>
   setHold(hold: Selection, isHeld: boolean): Promise<boolean>
 }
@@ -23,13 +23,18 @@ export type AskLeader = <D extends keyof LeaderRequests>(
 
 /** The leader, whether it is in this process or in another one. */
 export interface Leadership {
-  /** Whether its directory has been current since it began to lead, and since the last recovery. */
+  /**
+   * Whether the leader's directory has caught up with the ledger since it began to lead and since the last recovery.
+   */
   readonly hasCaughtUp: boolean
   readonly ask: AskLeader
   run(): Promise<unknown>
 }
 
-/** The work that one gateway does for all that share an archive: it follows the ledger, anchors, closes and deletes. */
+/**
+ * Does the work that only one of the gateways sharing an archive may do: following the ledger, anchoring records,
+ * making closings and deleting old data.
+ */
 export class Leader implements Leadership, LeaderRequests {
   readonly #modules: LeaderModules
   readonly #archiver: Archiver
@@ -37,7 +42,7 @@ export class Leader implements Leadership, LeaderRequests {
   readonly #passMs: number
   readonly #signal: AbortSignal
 
-  /** @param signal ends its work. The next leader continues it */
+  /** @param signal stops the leader. The next leader resumes its unfinished work */
   constructor(options: LeaderOptions, modules: LeaderModules, signal: AbortSignal) {
     this.#modules = modules
     this.#archiver = new Archiver(options, modules.archive, modules, signal)
@@ -87,7 +92,7 @@ export class Leader implements Leadership, LeaderRequests {
   }
 }
 
-/** Turns an error of the client into one of the gateway. Its own HTTP status would wrongly blame the request. */
+/** Rethrows an SDK error as a gateway error, because its original HTTP status would wrongly blame the request. */
 function unavailable(cause: Error): never {
   if (cause instanceof EtalonError && cause.code.startsWith('gateway/')) throw cause
   const lacksMethod = cause instanceof EtalonError && cause.code === 'runtime/unknown-method'

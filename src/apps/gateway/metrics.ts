@@ -10,7 +10,7 @@ import type { Store } from './store/store.js'
 /** Totals since the start. They are plain numbers, because a labelled Prometheus counter is too slow to update per record. */
 export class Totals {
   readonly records = { accepted: 0, duplicate: 0, anchored: 0, erased: 0 }
-  /** By code. */
+  /** Number of records and deliveries set aside, per error code. */
   readonly setAside: Record<string, number> = {}
   readonly deleted = { record: 0, entry: 0, erased: 0 }
   readonly findings: Record<FindingCode, number> = { 'counter-conflict': 0, 'counter-gap': 0, 'value-decreasing': 0 }
@@ -33,7 +33,7 @@ export interface CommonModules {
   readonly logger: Logger
 }
 
-/** Returns whether a gateway leads, and how many gateways share its archive. */
+/** Returns whether this gateway is the leader, and how many gateways share its archive. */
 export function roleOf({ store, health }: Pick<CommonModules, 'store' | 'health'>): {
   leader: boolean
   members: number
@@ -155,7 +155,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
 ]
 
-/** Creates the metrics of a gateway and of its process. */
+/** Creates the registry with the gateway's metrics and those of its process. */
 export function registryOf(common: CommonModules): Registry {
   return registryOfFamilies(GATEWAY_METRICS, common)
 }

@@ -4,21 +4,21 @@ import { NetworkClock } from '../../client/transport/network-clock.js'
 import { ViewDiscovery } from '../../client/views/view-discovery.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
-/** The network as a gateway reaches it. */
+/** A gateway's connection to the network. */
 export interface Network {
   readonly client: EtalonClient
-  /** Organization for which the client submits. */
+  /** The organization on whose behalf the client submits transactions. */
   readonly organization: string
-  /** The distinct addresses that the client has, without a slash at the end. */
+  /** The client's distinct replica URLs, without trailing slashes. */
   readonly urls: readonly string[]
   /** Resolves when the client's signer has failed for good. */
   readonly signerFailed?: Promise<Error>
 }
 
-/** Returns f + 1: so many replicas include a correct one. */
+/** Returns f + 1, the smallest number of replicas that must include a correct one. */
 export const witnessesOf = ({ client }: Network): number => quorumOf(client.light.view.replicas.length).join
 
-/** Returns how many replicas must answer a question: f + 1, or all that the gateway knows if these are fewer. */
+/** Returns how many replicas must respond to a request: f + 1, or all configured ones if there are fewer. */
 export const answersNeeded = (network: Network): number => Math.min(witnessesOf(network), network.urls.length)
 
 export function networkClockOf(network: Network): NetworkClock {

@@ -20,30 +20,33 @@ import type { Counts } from './store/counts.js'
 import { QUEUES, type Queue } from './store/rows.js'
 import { Trimmer } from './trim.js'
 
-/** Shortest time from the start of one pass to the next, ms. It bounds the rate at which the directory is refreshed. */
+/** Minimum time from the start of one pass to the next. It limits how often the directory is refreshed. */
 export const PASS_MS = 1_000
-/** Age from which the directory is refreshed although nothing has arrived, in passes. */
+/** Interval at which the directory is refreshed while no deliveries arrive, in passes. */
 const REFRESH_PASSES = 10
 /** Longest pause after failures, in passes. */
 const BACKOFF_PASSES = 8
 /** Pause after `--keep` has failed, in passes. */
 const TRIM_BACKOFF_PASSES = 60
-/** Difference between the clock of the machine and that of the network from which the gateway warns, ms. */
+/** The gateway warns if the machine's clock differs from the network time by at least this much. */
 const CLOCK_WARNING_MS = 60_000
 
-/** Time for which a request waits for deliveries that arrived before it, ms. */
+/** How long a request waits for earlier deliveries to be processed. */
 const READ_WAIT_MS = 10_000
-/** Time for which a closing on request waits for a network that fails, ms. */
+/** How long a requested closing waits during an outage before it fails. */
 const OUTAGE_WAIT_MS = 30_000
 
 export interface PipelineOptions {
-  /** Most records in a batch. */
+  /** Maximum number of records in a batch. */
   readonly batchSize: number
-  /** Time for which a record waits for others: for a fuller batch, or for a single one with a lower counter, ms. */
+  /**
+   * How long a record waits before it is anchored, in ms. This gives a batch time to fill up, and gives single records
+   * with lower counters time to arrive.
+   */
   readonly waitMs: number
-  /** Age at which anchored records and those set aside are trimmed, ms. Absent or 0: never. */
+  /** Age at which anchored and set-aside records are deleted, in ms. If absent or 0, they are kept forever. */
   readonly keepMs?: number | undefined
-  /** Replaces `PASS_MS`. */
+  /** Overrides `PASS_MS`. */
   readonly passMs?: number
 }
 
@@ -59,8 +62,9 @@ const isSorted = (counts: Counts, below: Readonly<Record<Queue, number>>): boole
   QUEUES.every((queue) => counts[queue].first >= below[queue])
 
 /**
- * Works in passes: refreshes the directory, admits deliveries to the sorters, and anchors what these have accepted. The store
- * holds all progress, so the next pass continues the work of a pass that failed, or of a process that was killed.
+ * The leader's main loop. Each pass refreshes the directory, releases new deliveries to the sorters, and anchors the
+ * records that they have accepted. All progress is kept in the store, so the next pass resumes after a failed pass or a
+ * killed process.
  */
 export class Pipeline implements PipelineStatus {
   readonly #options: PipelineOptions
@@ -75,9 +79,9 @@ export class Pipeline implements PipelineStatus {
   readonly #networkClock: NetworkClock
   readonly #clock = new ClockJumpDetector()
   #refreshedMs = Number.NEGATIVE_INFINITY
-  /** The pages below this one do not wait for a fuller batch. */
+  /** Pages below this number are anchored without waiting for a full batch. */
   #flushBelowPage = 0
-  /** Single records that arrived by `receivedByMs` may be anchored as soon as the rows below `inbox` are sorted. */
+  /** Single records received by `receivedByMs` may be anchored once all inbox rows below `inbox` are sorted. */
   #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
   #trimming: Promise<void> | undefined
   #hasEnded = false
@@ -90,14 +94,14 @@ export class Pipeline implements PipelineStatus {
     this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = networkClockOf(network)
-    // Both run in either mode, because an earlier start may have left records of the other one.
+    // Both run in either mode, because a previous run in the other mode may have left records waiting.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
     this.#budget = new BudgetWait(modules.health, BACKOFF_PASSES * this.#passMs)
     this.#repair = new Repair(modules, modules.recoveries, this.#follower, this.#batches)
   }
 
-  /** Whether the directory has been current since the start, and since the last recovery. */
+  /** Whether the directory has caught up with the ledger since startup and since the last recovery. */
   get hasCaughtUp(): boolean {
     return Number.isFinite(this.#refreshedMs)
   }
@@ -111,7 +115,10 @@ export class Pipeline implements PipelineStatus {
     return this.#modules.store.counts.recoveries.length
   }
 
-  /** Waits until the deliveries that have arrived are sorted. @returns 0 if they are, or else the number of unread ones */
+  /**
+   * Waits until the deliveries received so far are sorted.
+   * @returns 0 on success, or the number of unsorted deliveries if the wait ended early
+   */
   async readInbox(waitMs = READ_WAIT_MS): Promise<number> {
     const { store } = this.#modules
     const { next } = (await store.currentCounts()).inbox
@@ -119,13 +126,13 @@ export class Pipeline implements PipelineStatus {
     return (await this.#until(isRead, waitMs)) ? 0 : store.counts.unread
   }
 
-  /** Returns when the records that have arrived are anchored. @throws EtalonError `gateway/busy` */
+  /** Resolves when the records received so far are anchored. @throws EtalonError `gateway/busy` */
   async flush(): Promise<void> {
     const { store } = this.#modules
     const unread = await this.readInbox(Number.POSITIVE_INFINITY)
     const { next } = store.counts.pages
     this.#flushBelowPage = next
-    // Unlike an outage, a used-up budget lasts until midnight, so the request does not wait for it to end.
+    // Unlike an outage, an exhausted budget lasts until midnight, so the request fails instead of waiting.
     const isOverBudget = this.#budget.retryNow()
     const isAnchored = await this.#until(
       ({ pages, paged }) => isOverBudget() || (this.isReady && (pages.first >= next || paged === 0)),
@@ -133,7 +140,8 @@ export class Pipeline implements PipelineStatus {
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
     }
-    // No position shows which single records arrived before this call, and new ones may keep coming. So this wait is limited.
+    // Single records have no queue position that shows which ones arrived before this call, and new ones may keep
+    // arriving. So this wait has a timeout.
     await this.#until(({ singles }) => isOverBudget() || singles === 0, this.#options.waitMs + READ_WAIT_MS)
     if (isOverBudget()) throw new EtalonError('gateway/busy', `identity/over-budget: ${this.#budget.reason}`)
   }
@@ -144,7 +152,10 @@ export class Pipeline implements PipelineStatus {
     return problems.get('network') ?? problems.get('database') ?? problems.get('sorting') ?? this.#budget.reason
   }
 
-  /** Waits for a state of the store, unless a part keeps failing. @returns whether it was reached */
+  /**
+   * Waits until the store's counts meet a condition. Gives up after `waitMs`, during a long outage, or on shutdown.
+   * @returns whether the condition was met
+   */
   async #until(isReached: (counts: Counts) => boolean, waitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { store } = this.#modules
     const startMs = performance.now()
@@ -184,7 +195,8 @@ export class Pipeline implements PipelineStatus {
     const { store, health, archiver } = this.#modules
     if (store.counts.migrated !== null) await archiver.finishInterrupted()
     const receivedByMs = await this.#singlesDueBy()
-    // The end of the inbox is read before the refresh, so each record is judged by a directory that is newer than its arrival.
+    // Read the end of the inbox before refreshing, so that every record is judged against a directory that was
+    // refreshed after the record arrived.
     const { inbox, unread } = await store.currentCounts()
     await this.#refresh(signal, unread > 0 || health.problems.has('network') ? 0 : REFRESH_PASSES)
     const admitted = { inbox: inbox.next, retries: store.counts.retries.next }
@@ -207,7 +219,10 @@ export class Pipeline implements PipelineStatus {
     await this.#repeat(signal, () => this.#budget.attempt(() => this.#singles.anchor(due.receivedByMs)))
   }
 
-  /** Deleting a closing may take long, or wait for a backup of the database, so it can outlast the pass. */
+  /**
+   * Applies `--keep`. The work can continue in the background beyond this pass, because deleting a closing may be slow
+   * or may have to wait for a database backup.
+   */
   async #trim(signal: AbortSignal): Promise<void> {
     const { health, archiver, store } = this.#modules
     const keepMs = (): number => keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
@@ -229,8 +244,8 @@ export class Pipeline implements PipelineStatus {
   }
 
   /**
-   * Returns the latest time of arrival at which a single record may be anchored now. Later ones wait, because a record with
-   * a lower counter may still arrive. Returns nothing after a start or a jump of the clock, when all must wait.
+   * Returns the arrival time up to which single records may be anchored. Later ones wait, because a record with a lower
+   * counter may still arrive. Returns `undefined` shortly after startup or a clock jump, when all must wait.
    */
   async #singlesDueBy(): Promise<TimeMs | undefined> {
     const { inbox, health, store } = this.#modules
@@ -238,13 +253,14 @@ export class Pipeline implements PipelineStatus {
     const isFull = (await inbox.whyFull()) !== undefined
     if (isFull) health.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
     if (!this.#clock.hasRunSteadilyFor(waitMs)) return undefined
-    // Unread files may have lower counters, so records also wait for them. A full gateway cannot: it must make room first.
+    // Unread files may contain lower counters, so records also wait for those. A full gateway skips this wait, because
+    // it must anchor records to make room for the files.
     const ownSinceMs = inbox.waitingFiles?.sinceMs ?? []
     const filesWaitingSince = isFull ? [] : [ownSinceMs, ...Object.values(store.counts.sharing.piles)].flat()
     return Math.min(Date.now() - waitMs, ...filesWaitingSince.map((sinceMs) => sinceMs - 1))
   }
 
-  /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
+  /** Returns the time on which the replicas agree, so that a wrong local clock cannot make a key appear expired. */
   async networkTime(): Promise<TimeMs> {
     const { health } = this.#modules
     const nowMs = await this.#networkClock.nowMs()
@@ -255,14 +271,15 @@ export class Pipeline implements PipelineStatus {
     return nowMs
   }
 
-  /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
+  /** Refreshes the directory if it is at least `agePasses` passes old, and repairs the store after a recovery. */
   async #refresh(signal: AbortSignal, agePasses: number): Promise<void> {
     const { recoveries, network, archiver, store } = this.#modules
     const repair = this.#repair
     if (!repair.isDue && performance.now() - this.#refreshedMs < agePasses * this.#passMs) return
     await recoveries.learn()
     recoveries.demandSameViews()
-    // A client that has just started knows no recovery, so a repair may only seem due. An answer of a replica settles that.
+    // A newly started client has not learned of any recovery yet, so a repair may only appear to be due. A response
+    // from a replica settles that.
     if (repair.isDue) await network.client.height({ rejectStale: true })
     if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
     while (repair.isDue) {
@@ -272,7 +289,7 @@ export class Pipeline implements PipelineStatus {
     this.#refreshedMs = performance.now()
   }
 
-  /** Repeats a step while it finds work, for about one pass. Stops early if an answer of a replica reveals a recovery. */
+  /** Repeats a step while it finds work, for about one pass. Stops early if a replica's response reveals a recovery. */
   async #repeat(signal: AbortSignal, step: () => Promise<boolean>): Promise<void> {
     const endMs = performance.now() + this.#passMs
     while (!signal.aborted && !this.#repair.isDue) {

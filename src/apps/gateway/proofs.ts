@@ -13,15 +13,15 @@ import { need, type Rows, type Store } from './store/store.js'
  * @limit records: Further ones are found only by their id.
  */
 const SAME_COUNTER_MAX = 64
-/** Trees of batches that are kept for further proofs. */
+/** Number of batch trees cached for further proofs. */
 const TREES_KEPT = 4
 
 /** A record in the store. */
 export interface Found {
   readonly accepted: Accepted
-  /** Absent while the record waits, also after a recovery has left its block behind. */
+  /** Absent until the record is anchored, and again after a recovery has discarded its block. */
   readonly anchored: Anchored | undefined
-  /** `index`: position in the tree. */
+  /** Set if the record is anchored in a batch. `index` is its position in the batch's tree. */
   readonly inBatch?: { readonly batch: Batch; readonly index: number }
 }
 
@@ -33,7 +33,7 @@ export class Proofs {
   readonly #store: Store
   readonly #client: EtalonClient
   readonly #recoveries: Recoveries
-  /** By first page and root, oldest first. */
+  /** Cached trees, keyed by first page and root, oldest first. */
   readonly #trees = new Map<string, PagedTree>()
   /** The page that was read last. Programs tend to ask for records in the order in which they sent them. */
   #page: readonly (Accepted | null)[] = []
@@ -82,7 +82,10 @@ export class Proofs {
     return undefined
   }
 
-  /** Several records share a counter if they have different keys or streams, or if the instrument has repeated it. */
+  /**
+   * Returns an instrument's records with a counter. There can be several if they have different keys or streams, or if
+   * the instrument has reused the counter.
+   */
   async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
     const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
     const ids = await this.#store.read((stored) => {
@@ -98,7 +101,8 @@ export class Proofs {
   }
 
   /**
-   * Returns the file that `etalon verify` accepts. For a batch, it contains the current keys of the instrument.
+   * Returns a record's proof file for `etalon verify`. For a record in a batch, the file includes the instrument's
+   * current keys.
    * @throws EtalonError `gateway/not-anchored`, `gateway/busy`
    */
   async proof({ accepted, anchored, inBatch }: Found): Promise<string> {
@@ -115,7 +119,7 @@ export class Proofs {
           cause,
         })
       })
-    // That answer may have been the first sign of a recovery.
+    // Check again, because that response may have revealed a recovery.
     if (this.#recoveries.isLeftBehind(anchored)) throw notAnchored(accepted)
     return fleetRecordFile(accepted, { index, path, receipt, state })
   }

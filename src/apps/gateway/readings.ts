@@ -22,11 +22,14 @@ import { RowArchive } from './store/row-archive.js'
 import { type Anchored, pagesOf, streamName } from './store/rows.js'
 import type { Store } from './store/store.js'
 
-/** Describes the records of batches as `pki.anchor` describes a single one, so that both fit one table. */
+/**
+ * Describes batch-anchored records in the same shape as `pki.anchor` describes single ones, so that both can be
+ * exported to the same table.
+ */
 
 const ROWS_AT_ONCE = 256
 
-/** A page in its batch. `start`: the position of its first record. */
+/** The block that anchored a page. `start` is the position of the page's first record in its batch. */
 interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
   readonly transactionIndex: number
   readonly organization: string
@@ -34,8 +37,9 @@ interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
 }
 
 /**
- * Yields an event with its result for each anchored record of a batch.
- * @param store a private copy in `folder`. It gets a closing that the ledger never sees, which sorts the newest records.
+ * Yields an event, with its result, for each record in the period that was anchored in a batch.
+ * @param store a private copy in `folder`. This function adds a closing to it, never published, in order to group the
+ * newest records by instrument.
  */
 export async function* readingsOfBatches(store: Store, folder: string, period: Period): AsyncGenerator<object> {
   const archive = new RowArchive(store, folder)
@@ -72,7 +76,7 @@ async function blocksOfPages(store: Store): Promise<ReadonlyMap<number, PageBloc
   return blocks
 }
 
-/** Returns the records of a period in the order of their counters. */
+/** Returns an instrument's records in a period, sorted by key and counter. */
 async function recordsOf(
   archive: ArchiveStore,
   instrument: string,
@@ -107,7 +111,7 @@ function* eventsOf(
     const last = followsErasure ? undefined : before?.state
     const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial, last, latestMs: undefined })
     lastByStream.set(name, { state, timeMs: timeOf(archived) })
-    // A record with a transaction of its own is left out, because the export of the ledger has it.
+    // Skip records that were anchored in their own transaction, because the ledger export already contains them.
     if (place === undefined || block === undefined) continue
     const timeMs = judgedTime(signed) ?? block.timeMs
     const findings = withVerification(own, keys, signed, block.timeMs)

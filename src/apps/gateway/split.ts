@@ -15,7 +15,7 @@ import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import { formatOf } from '../verify/signatures.js'
 
-/** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */
+/** Splits a text that is too large for `readContainer` into pieces that can be parsed independently. */
 
 /**
  * Damaged places in one large file or delivery.
@@ -26,11 +26,11 @@ const DAMAGED_MAX = 100
 /** A record, or a small container. */
 export interface Piece {
   readonly text: string
-  /** Key that the container stated for it. */
+  /** The public key that the container gave for this piece. */
   readonly publicKey?: string | undefined
 }
 
-/** Yields the pieces of a text in their order, and last a problem if some of it is damaged. */
+/** Yields the pieces of a text in order. If any part is damaged, the last item is a `Problem` that describes it. */
 export function* split(text: string): Generator<Piece | Problem> {
   const damaged: string[] = []
   for (const piece of piecesOf(text.trim(), undefined, 0)) {
@@ -76,7 +76,7 @@ function contentsOf(text: string): Found {
   return isTooLarge(document) ? elementsOf(text, document) : textRecords(text)
 }
 
-/** The elements of the known containers in XML that hold one record each. */
+/** Matches the start tag of an element that holds one record, in the supported XML containers. */
 const ELEMENT = /<((?:\w{1,32}:)?(?:(value)|ChargingProcess|signedMeterValue))[\s>]/g
 
 /** Reads a document with too many elements one record at a time. */
@@ -101,7 +101,10 @@ function* elementsOf(xml: string, tooMany: Problem): Found {
   else if (!/<\/[^<>]+>/.test(xml.slice(end))) yield { problem: 'the XML ends too early' }
 }
 
-/** Returns the texts of records as `etalon meter sign` prints them: one per line, in an array, or a single one. */
+/**
+ * Splits the output of `etalon meter sign` into JSON records: one per line, an array, or a single object. Returns
+ * `undefined` for any other text.
+ */
 export function jsonRecords(text: string): readonly string[] | undefined {
   if (!text.includes('"message"')) return undefined
   const whole = parseJson(text)
@@ -112,7 +115,7 @@ export function jsonRecords(text: string): readonly string[] | undefined {
   return lines.slice(0, CONTAINER_RECORDS_MAX).some(isRecord) ? lines : undefined
 }
 
-/** Returns `undefined` if a text is not JSON. */
+/** Parses JSON, or returns `undefined` if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return parseExactJson(text)

@@ -21,7 +21,10 @@ export class Trimmer {
   readonly #archive: ArchiveStore
   readonly #holds = new HoldCache()
   #newest: { readonly height: Height; readonly timeMs: TimeMs } | undefined
-  /** The entries below `before` were set aside before any block above `height` was known. */
+  /**
+   * The set-aside entries that await a date: those below `before`, which existed while `height` was the newest known
+   * block.
+   */
   #undated: { readonly before: number; readonly height: Height } | undefined
 
   constructor(modules: CommonModules, network: Network, archive: ArchiveStore) {
@@ -30,7 +33,7 @@ export class Trimmer {
     this.#archive = archive
   }
 
-  /** Gives the entries that were set aside the time of a later block, from which their age counts. */
+  /** Dates the new set-aside entries with the time of a later block. `--keep` measures their age from that time. */
   async dateAside(): Promise<void> {
     const { store } = this.#modules
     const { nextAside, datedAside, height } = store.counts
@@ -47,8 +50,8 @@ export class Trimmer {
   }
 
   /**
-   * Deletes the oldest records and entries, if they have reached an age.
-   * @param archiver keeps other changes to the archive out while records are deleted
+   * Deletes the oldest records and set-aside entries, if they are at least `keepMs` old.
+   * @param archiver used to lock the archive while records are deleted
    * @returns whether more may be due
    */
   async trim(keepMs: number, archiver: Archiver): Promise<boolean> {
@@ -70,14 +73,17 @@ export class Trimmer {
     return this.#newest.timeMs
   }
 
-  /** Finds work only if the gateway does not close, or keeps records for a shorter time than between two closings. */
+  /**
+   * Deletes the oldest group of records that are in no closing, if it is due. This happens only if the gateway makes no
+   * closings, or if `--keep` is shorter than the interval between them.
+   */
   async #trimUnclosed(untilMs: TimeMs): Promise<boolean> {
     const { store, logger, totals, health } = this.#modules
     const key = KEYS.done(store.counts.done.first)
     const done = await store.get(key)
     if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
     const anchors = await store.read((rows) => anchorsOf(rows, done))
-    // A group has no anchors if a recovery or an erasure has taken all its records.
+    // A group has no anchors if a recovery or an erasure has removed all its records.
     const [newest] = anchors.toSorted((a, b) => b.height - a.height)
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {

@@ -27,11 +27,14 @@ export interface Unpacked {
 
 export interface ReadRecord {
   readonly record: BareRecord
-  /** The instrument is not known yet, so the record is read without an id, and as if its key were on P-256. */
+  /** The instrument is not known yet, so the record is parsed without an id, assuming a P-256 key. */
   readonly signed: SignedRecord
 }
 
-/** Returns the records of a delivery, or the delivery itself with a problem. Only messages of OCPP without a signature have none. Never throws. */
+/**
+ * Returns the records in a delivery, or the delivery itself with a problem if it cannot be read. The result is empty
+ * only for unsigned OCPP messages. Never throws.
+ */
 export function unpack(delivery: Delivery): readonly Unpacked[] {
   try {
     return recordsOf(delivery)
@@ -46,7 +49,7 @@ function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
   if (delivery.problem !== undefined) return whole(delivery.problem)
   const text = delivery.text.trim()
   if (text === '') return whole('it is empty')
-  // Most deliveries are one record in OCMF, and the search for containers costs as much as reading it.
+  // Fast path: most deliveries are a single OCMF record, and searching for containers costs as much as parsing it.
   if (text.startsWith('OCMF|') && text.endsWith('}') && !text.includes('OCMF|', 1)) {
     const read = readText(text)
     if (!isProblem(read)) return [{ delivery, read }]
@@ -89,7 +92,7 @@ function readBare(record: BareRecord): ReadRecord | Problem {
   if (record.message.length > RECORD_LENGTH_MAX) {
     return { problem: `the record has more than ${RECORD_LENGTH_MAX} characters` }
   }
-  // A leaf of a batch cannot hold such a signature.
+  // A batch leaf cannot encode a signature that contains a line break.
   if (record.signature?.includes('\n') === true) return { problem: 'the signature has a line break' }
   const signed = readCorrectedRecord('p256', { ...record, instrument: '' })
   if (isProblem(signed)) return signed

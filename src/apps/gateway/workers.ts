@@ -2,14 +2,14 @@ import { MIB } from '../../base/units.js'
 import { usableCores } from '../../node/machine/cgroup.js'
 import { memoryLimitBytes } from '../../node/machine/memory.js'
 
-/** The main thread of a gateway cannot keep more workers busy. */
+/** Default upper limit on worker threads. A gateway's main thread cannot keep more of them busy. */
 export const USUAL_WORKERS = 4
 /** Memory that is reserved for the main thread, with its store and a closing. */
 const MAIN_MEMORY_BYTES = 512 * MIB
-/** Memory that is reserved for each worker: a full cache of keys, and as much again for its heap. */
+/** Memory reserved for each worker: a full key cache, and as much again for its heap. */
 const WORKER_MEMORY_BYTES = 192 * MIB
 
-/** Returns the number of threads that check records if the operator names none. With 0, the main thread checks them. */
+/** Returns the default number of threads that check records. With 0, the main thread checks them. */
 export function usualWorkers(cores = usableCores(), memoryBytes = memoryLimitBytes()): number {
   if (cores === 1) return 0
   const fitting = Math.floor((memoryBytes - MAIN_MEMORY_BYTES) / WORKER_MEMORY_BYTES)

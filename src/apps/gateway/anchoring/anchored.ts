@@ -1,7 +1,7 @@
 import type { VerifiedReceipt } from '../../../client/index.js'
 import type { Anchored, Reason } from '../store/rows.js'
 
-/** Returns what the store keeps of a receipt. */
+/** Extracts the parts of a receipt that the store keeps. */
 export const anchoredBy = ({ transaction, height, timeMs, file }: VerifiedReceipt): Anchored => ({
   transaction,
   height,
@@ -9,7 +9,7 @@ export const anchoredBy = ({ transaction, height, timeMs, file }: VerifiedReceip
   receipt: file,
 })
 
-/** Where something that was set aside came from, and the number of its entry. */
+/** Describes a record that was set aside: the reason, its source, and the number of its entry in the set-aside list. */
 export interface AsideEvent extends Reason {
   readonly source: string
   readonly number: number
@@ -17,8 +17,8 @@ export interface AsideEvent extends Reason {
 
 /** Receives the results of anchoring, after they are stored. */
 export interface AnchoringEvents {
-  /** One transaction has anchored so many records. */
+  /** Called once per transaction, with the number of records that it anchored. */
   anchored(records: number): void
-  /** The network has refused records, which are now set aside. */
+  /** Called with the records that the network refused, which have been set aside. */
   setAside(entries: readonly AsideEvent[]): void
 }

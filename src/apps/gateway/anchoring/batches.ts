@@ -36,9 +36,9 @@ export function addPages(
   change.counts.paged += records.length
 }
 
-/** The tree of a batch. */
+/** The Merkle tree of a batch. */
 export interface PagedTree extends FleetBatch {
-  /** Position in the tree of the first record of each page. */
+  /** Maps each page number to the tree position of the page's first record. */
   readonly starts: ReadonlyMap<number, number>
 }
 
@@ -53,9 +53,9 @@ export async function treeOf(store: Store, span: Pick<Batch, 'firstPage' | 'last
 }
 
 export interface BatchOptions {
-  /** Most records in a batch. */
+  /** Maximum number of records in a batch. */
   readonly batchSize: number
-  /** Time for which a batch that is not full waits for more records, ms. */
+  /** How long a batch that is not full waits for more records, in ms. */
   readonly waitMs: number
 }
 
@@ -78,8 +78,8 @@ export class Batches {
 
   /**
    * Anchors the next batch, if one is due.
-   * @param flushBelowPage the pages below this one do not wait for others
-   * @returns whether there was one
+   * @param flushBelowPage pages below this number are anchored without waiting for a full batch
+   * @returns whether a batch was anchored
    */
   async anchor(flushBelowPage: number): Promise<boolean> {
     if (this.#store.counts.paged === 0) return false
@@ -102,7 +102,7 @@ export class Batches {
     return true
   }
 
-  /** Anchors the root of a batch again, after a recovery has left it behind. */
+  /** Anchors a batch's root again, after a network recovery has discarded its block. */
   async anchorAgain({ firstPage, lastPage, count, root }: Batch): Promise<void> {
     const batch = { firstPage, lastPage, count, root, organization: this.#network.organization }
     const anchored = anchoredBy(await this.#submit(batch))
@@ -110,7 +110,10 @@ export class Batches {
     this.#events.anchored(count)
   }
 
-  /** Fixes and stores the content of the next batch. Returns nothing while the batch should wait for more records. */
+  /**
+   * Chooses the pages of the next batch and stores that choice. Returns `undefined` if the batch should wait for more
+   * records.
+   */
   async #seal(flushBelowPage: number): Promise<Batch | undefined> {
     const store = this.#store
     const { batchSize, waitMs } = this.#options
@@ -119,7 +122,7 @@ export class Batches {
     const mayWait = pages.first >= flushBelowPage && Math.abs(Date.now() - writtenMs) < waitMs
     if (paged < batchSize && mayWait) return undefined
     let lastPage = pages.first - 1
-    // The batch takes pages while they fit, and always the first one.
+    // Add pages as long as they fit. The first page is always included, even if it exceeds the batch size.
     let count = 0
     while (count < batchSize && lastPage + 1 < pages.next) {
       const numbers = numbersIn({ first: lastPage + 1, next: Math.min(lastPage + 1 + PAGES_AT_ONCE, pages.next) })
@@ -144,7 +147,7 @@ export class Batches {
     return first
   }
 
-  /** Returns the receipt of the transaction that anchored a batch, if a replica knows one. */
+  /** Returns the receipt of the transaction that anchored a batch, or `undefined` if none is found. */
   async #receiptOf({ organization, root }: Batch, minHeight = 0): Promise<VerifiedReceipt | undefined> {
     const { client } = this.#network
     const { value } = await client.state(anchoredRootStateKey(organization, root), { minHeight })

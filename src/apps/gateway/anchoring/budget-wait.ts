@@ -4,27 +4,37 @@ import type { Health } from '../health.js'
 
 const OVER_BUDGET = 'identity/over-budget'
 
-/** Pauses anchoring while the organization has used up its daily budget. The gateway is healthy, and keeps its records. */
+/**
+ * Pauses anchoring while the organization's daily budget is exhausted. Meanwhile, the gateway stays healthy and keeps
+ * its records.
+ */
 export class BudgetWait {
   readonly #health: Health
   readonly #retryMs: number
   #nextTryMs = 0
-  /** Why anchoring waits, if it does. */
+  /** The reason why anchoring is paused, or `undefined` if it is not. */
   reason: string | undefined
 
-  /** @param retryMs short, because a vote can raise the budget at any time */
+  /** @param retryMs delay before the next attempt. Keep it short, because a vote can raise the budget at any time */
   constructor(health: Health, retryMs: number) {
     this.#health = health
     this.#retryMs = retryMs
   }
 
-  /** Ends the pause, because a vote may have raised the budget. The result tells whether the next try was refused. */
+  /**
+   * Allows the next attempt immediately, because a vote may have raised the budget.
+   * @returns a function that reports whether that attempt was refused too
+   */
   retryNow(): () => boolean {
     this.#nextTryMs = 0
     return () => this.reason !== undefined && this.#nextTryMs > 0
   }
 
-  /** Runs a step unless it has to wait. @param anchor returns whether it found work, as does this method */
+  /**
+   * Runs an anchoring step, unless anchoring is paused.
+   * @param anchor the step, which returns whether it found work
+   * @returns whether any work was done
+   */
   async attempt(anchor: () => Promise<boolean>): Promise<boolean> {
     if (performance.now() < this.#nextTryMs) return false
     try {

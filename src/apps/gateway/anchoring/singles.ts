@@ -19,7 +19,10 @@ import { addPages } from './batches.js'
  */
 const IN_FLIGHT_MAX = 256
 
-/** Queues a record for a transaction of its own. @param timeMs signed time, which orders records of one counter */
+/**
+ * Queues a record to be anchored in its own transaction.
+ * @param timeMs the record's signed time, which orders records with the same counter
+ */
 export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0): void {
   change.put(KEYS.record(accepted.id), accepted)
   change.put(KEYS.waitingSingle(accepted, timeMs), accepted.id)
@@ -27,7 +30,7 @@ export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0):
 }
 
 interface Submission {
-  /** The row that lists the record as waiting. */
+  /** Key of the row that lists the record as waiting. */
   readonly waitingKey: string
   readonly single: Single
   readonly transaction: EncodedTransaction
@@ -42,8 +45,9 @@ type Result =
   | { readonly kind: 'unknown'; readonly error: unknown }
 
 /**
- * Anchors records with `pki.anchor`, in rounds: the record with the lowest counter of each instrument. A transaction is
- * stored before it is sent, and replaced only when the SDK has evidence that it was not executed.
+ * Anchors records one by one with `pki.anchor`. It works in rounds, and each round submits at most one record per
+ * instrument: the next one in counter order. A transaction is stored before it is sent, and is replaced only when the
+ * SDK has evidence that it was not executed.
  */
 export class Singles {
   readonly #store: Store
@@ -60,7 +64,7 @@ export class Singles {
 
   /**
    * Runs one round.
-   * @param receivedByMs later records wait, because one with a lower counter may still arrive
+   * @param receivedByMs records received after this time wait, because one with a lower counter may still arrive
    * @returns whether another round may find work
    * @throws the first failure, if the round anchored nothing
    */
@@ -78,7 +82,7 @@ export class Singles {
     const waiting = await store.read((rows) =>
       heads.flatMap(([waitingKey, id]) => singlesIn(rows, [id]).map((single) => ({ waitingKey, single }))),
     )
-    // A time in the future shows that the clock was set back.
+    // An arrival time in the future means that the clock was set back, so such a record is due too.
     const due = waiting.filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
     if (due.length === 0) return last !== undefined || !isFromStart
     const encoded = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
@@ -136,10 +140,10 @@ export class Singles {
   }
 }
 
-/** Returns whether an erasure has removed a record, which can happen at any time. */
+/** Returns whether a record has been erased, which can happen at any time. */
 const isGone = (change: Change, { id }: Single): boolean => !isSingle(change.get(KEYS.record(id)))
 
-/** Stores what became of a transaction. @returns the entry, if the record is set aside */
+/** Stores the result of a transaction. @returns the set-aside entry, if the record was set aside */
 function storeResult(change: Change, { waitingKey, single }: Submission, result: Result): AsideEvent | undefined {
   if (result.kind === 'unknown' || isGone(change, single)) return undefined
   const { id, instrument, source, isAgain } = single
@@ -157,7 +161,7 @@ function storeResult(change: Change, { waitingKey, single }: Submission, result:
   const { code, detail } = result.reason
   const isOvertaken = code === 'pki/counter-replayed'
   if (isOvertaken && isAgain === true) {
-    // A later record reached the recovered network first. Only a batch can still give this one a proof.
+    // A later record reached the recovered network first, so this one can only get a proof as part of a batch.
     addPages(change, [unsent], 1)
     return undefined
   }

@@ -5,7 +5,7 @@ import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 
-/** What an archive needs from its storage. test/apps/gateway/slow/archive-store.test.ts is the suite for all stores. */
+/** The storage interface of an archive. Every implementation must pass test/apps/gateway/slow/archive-store.test.ts. */
 
 /** A record in an archive. */
 export interface ArchivedRecord {
@@ -14,12 +14,12 @@ export interface ArchivedRecord {
   readonly key: number
   readonly stream: string
   readonly counter: number | null
-  /** Its time in the chain: the signed one, or 0. */
+  /** The time that is hashed into the instrument's chain: the signed time, or 0 if there is none. */
   readonly timeMs: TimeMs
   readonly source: string
   readonly receivedMs: TimeMs
   readonly record: BareRecord
-  /** Where its batch has it. Absent for a record with a transaction of its own. */
+  /** The record's position in the pages of its batch. Absent if it was anchored in its own transaction. */
   readonly place?: readonly [page: number, index: number] | undefined
 }
 
@@ -32,47 +32,50 @@ export interface Erased {
 /** Consecutive entries that one closing added to the chain of an instrument. */
 export interface Run {
   readonly instrument: string
-  /** Position of the closing in this store, from 1. It counts on when a new archive is opened. */
+  /** Sequence number of the closing in this store, starting at 1. It is not reset when a new archive is opened. */
   readonly sequence: number
-  /** Position among the runs of this instrument and closing, from 0. */
+  /** Index among the runs of this instrument and closing, starting at 0. */
   readonly part: number
   readonly entries: readonly (ArchivedRecord | Erased)[]
 }
 
-/** Describes a run. A record without a plausible signed time counts both at its date and at its arrival. */
+/**
+ * Identifies a run and the time span of its records. For a record without a plausible signed time, the span includes
+ * both its date (see `dateOf`) and its arrival time.
+ */
 export interface RunSummary extends Pick<Run, 'sequence' | 'part'> {
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
 }
 
-/** The part of a closing's tree with one prefix of the key hashes. */
+/** The subtree of a closing's tree that holds all chains whose key hashes share a prefix. */
 export interface Bucket {
-  /** For each chain, in ascending order: 32 bytes of key hash, and 32 of its last link. */
+  /** For each chain, sorted by key hash: the 32-byte key hash, followed by the 32-byte last link. */
   readonly chains: Uint8Array
   /** The siblings from the root down to the bucket, 32 bytes each. */
   readonly branch: Uint8Array
 }
 
-/** The next closing, whose records are fixed, but which is not built and committed yet. */
+/** The next closing. Its set of records is fixed, but it has not been built and committed yet. */
 export interface PendingClosing {
   /** An upper bound on the number of its records. */
   readonly records: number
-  /** Instruments that the store knew when the closing was begun. */
+  /** Number of instruments in the store when the closing began. */
   readonly instruments: number
-  /** Time of the newest block with one of its records. Without records, the time at which it was begun. */
+  /** Time of the newest block that anchors one of its records. If it has no records, the time at which it began. */
   readonly anchoredMs: TimeMs
 }
 
 export interface Closing extends Pick<PendingClosing, 'anchoredMs'> {
   readonly sequence: number
   readonly records: number
-  /** Its number in its archive. */
+  /** The closing's number within its archive. */
   readonly closing: number
   readonly root: Digest
-  /** Length of the prefixes of its buckets. */
+  /** Length of the key hash prefix that selects a bucket, in bits. */
   readonly bits: number
   readonly chains: number
-  /** Absent until the ledger has it. */
+  /** Absent until the closing is on the ledger. */
   readonly final?: {
     readonly organization: string
     readonly archive: number
@@ -82,11 +85,11 @@ export interface Closing extends Pick<PendingClosing, 'anchoredMs'> {
   }
 }
 
-/** Where an archive stands. All positions are sequences of closings. */
+/** The progress of an archive. Closings are identified by their sequence number in the store. */
 export interface ArchiveState {
   /** Id of the archive on the ledger. `null` until one is chosen. */
   readonly id: Digest | null
-  /** Number of the archive on the ledger that this one may end; 0 for none. */
+  /** Number of the archive on the ledger that this one is allowed to replace, or 0 for none. */
   readonly replaces: number
   /** The closings up to this one belong to earlier archives. */
   readonly before: number
@@ -94,48 +97,51 @@ export interface ArchiveState {
   readonly closed: number
   /** Up to this closing, only held records remain. */
   readonly expired: number
-  /** The newest closing of which `--keep` has begun to delete records. Unlike `expired`, it never falls. */
+  /** The newest closing whose records `--keep` has begun to delete. Unlike `expired`, it never decreases. */
   readonly trimmed?: number
-  /** The trees before this closing are deleted. */
+  /** The trees of all closings before this one have been deleted. */
   readonly dropped: number
-  /** Time of the network at which the last closing was begun, or at which the store began to wait for the first one. */
+  /** Network time at which the last closing began, or at which the store started waiting for the first one. */
   readonly sinceMs: TimeMs | null
 }
 
-/** A period of one instrument. */
+/** A time period in the records of one instrument. */
 export interface Selection extends Period {
   readonly instrument: string
 }
 
-/** What an erasure found. If it was interrupted, only the last attempt counts. */
+/** The result of an erasure. If it was interrupted, the counts cover only the last attempt. */
 export interface Erasure {
   readonly records: number
-  /** Those of the records that were sent to the ledger whole, where they stay. */
+  /** How many of the erased records were sent to the ledger in full. They remain there. */
   readonly onLedger: number
-  /** Entries that were set aside. */
+  /** Number of set-aside entries that were erased. */
   readonly aside: number
-  /** Records that stay although their counters lie among the erased ones. Neither their time nor their arrival is in the period. */
+  /**
+   * Number of records that were kept although their counters lie between erased ones, because neither their date nor
+   * their arrival time is in the period.
+   */
   readonly outside: number
 }
 
 /**
- * Each method that writes is durable when it resolves, and can be repeated after a crash. One caller at a time writes, while
- * any number read and records keep arriving.
+ * Stores an archive. Every write is durable once it resolves, and can safely be repeated after a crash. Only one caller
+ * may write at a time, while any number may read and new records keep arriving.
  */
 export interface ArchiveStore {
   state(): Promise<ArchiveState>
   saveState(changed: Partial<Omit<ArchiveState, 'closed'>>): Promise<void>
   closing(sequence: number): Promise<Closing | undefined>
-  /** Replaces a closing that was committed. */
+  /** Overwrites a committed closing. */
   saveClosing(closing: Closing): Promise<void>
 
-  /** Returns the closing that was begun and is not committed yet. */
+  /** Returns the closing that has begun but is not committed yet, if any. */
   pendingClosing(): Promise<PendingClosing | undefined>
-  /** Fixes the records of the next closing. No other closing may be pending. */
+  /** Begins the next closing by fixing its set of records. No other closing may be pending. */
   beginClosing(nowMs: TimeMs): Promise<PendingClosing>
   /**
-   * Yields the records of the pending closing, for each prefix of the key hashes in ascending order, in lists of a bounded
-   * size. The same closing always gives the same lists.
+   * Yields the records of the pending closing, grouped by key hash prefix in ascending order. Each group is split into
+   * lists of bounded size. The same closing always yields the same lists.
    */
   pendingRecords(prefixBits: number): AsyncIterable<Iterable<readonly ArchivedRecord[]>>
   saveRuns(runs: readonly Run[]): Promise<void>
@@ -143,22 +149,31 @@ export interface ArchiveStore {
   /** Makes the pending closing the newest one. */
   commit(closing: Closing): Promise<void>
 
-  /** Lists the runs of an instrument in the order of its chain. It may include those of a closing that is not committed. */
+  /** Lists an instrument's runs in chain order. The list may include runs of an uncommitted closing. */
   summaries(instrument: string): Promise<readonly RunSummary[]>
   run(instrument: string, summary: RunSummary): Promise<Run | undefined>
-  /** Yields the records of an instrument that are in no run, and perhaps others of its records. */
+  /** Yields all of an instrument's records that are not in a run yet. It may also yield some that are. */
   unclosed(instrument: string): AsyncIterable<ArchivedRecord>
   bucket(sequence: number, prefix: number): Promise<Bucket | undefined>
 
-  /** Removes the content of records from all files, and refuses them from then on. No closing may be pending. */
+  /**
+   * Removes the content of the selected records from all files, and rejects them if they arrive again. No closing may
+   * be pending.
+   */
   erase(selection: Selection): Promise<Erasure>
-  /** Lists what was erased, by instrument. */
+  /** Lists the erased periods of up to `instruments` instruments, starting after `afterInstrument`. */
   erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]>
-  /** Completes the changes of rows that a crash has interrupted. */
+  /** Completes any updates that a crash interrupted. */
   finishInterrupted(): Promise<void>
-  /** Completes the index of the runs of earlier releases, which makes `summaries` fast. It may run beside the writer. */
+  /**
+   * Completes the index for runs written by earlier releases, which makes `summaries` fast. It may run concurrently
+   * with the writer.
+   */
   reindex(signal: AbortSignal): Promise<void>
-  /** Removes from the files what an interrupted erasure, or a second delivery of an erased record, has left there. */
+  /**
+   * Removes erased data that is still in the files, either after an interrupted erasure or because an erased record was
+   * delivered again.
+   */
   purge(): Promise<void>
 
   holds(): Promise<readonly Selection[]>
@@ -167,12 +182,12 @@ export interface ArchiveStore {
   trimmedUntil(): Promise<TimeMs | undefined>
   /**
    * Deletes the runs of a closing.
-   * @param held instruments whose runs stay
-   * @param chained instruments of whose records the times and hashes stay
+   * @param held instruments whose runs are kept in full
+   * @param chained instruments for which only the times and hashes of the records are kept
    * @returns the number of deleted records
    */
   expire(sequence: number, held: ReadonlySet<string>, chained?: ReadonlySet<string>): Promise<number>
-  /** Deletes the tree of the closing before this one, and the batches of this one. */
+  /** Deletes the batches of this closing, and the tree of the previous closing. */
   drop(sequence: number): Promise<void>
 }
 
@@ -184,11 +199,11 @@ export const hasContent = (entry: ArchivedRecord | Erased): entry is ArchivedRec
 
 type Timed = Pick<ArchivedRecord, 'timeMs' | 'receivedMs' | 'record' | 'instrument'>
 
-/** Returns the time by which a record is listed. */
+/** Returns the time under which a record is listed: its signed time, or its arrival time if it has none. */
 export const timeOf = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
   timeMs || receivedMs
 
-/** Reads what a stored record states, without checking its signature. Like `unpack`, it assumes a key on P-256. */
+/** Parses a stored record without checking its signature. Like `unpack`, it assumes a P-256 key. */
 export function signedOf({
   record,
   instrument,
@@ -198,8 +213,8 @@ export function signedOf({
 }
 
 /**
- * Returns the time by which a record belongs to a series. That is its signed time. If the meter's clock was not set, it is
- * the time that the record states, provided that this is plausible, and otherwise 0.
+ * Returns the time that determines which series a record belongs to. This is normally its signed time. If the meter's
+ * clock was not set, it is the time that the record states, or 0 if that is missing or implausible.
  */
 export function dateOf(timed: Timed): TimeMs {
   if (timed.timeMs > 0) return timed.timeMs
@@ -209,15 +224,18 @@ export function dateOf(timed: Timed): TimeMs {
 
 export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => timeMs >= fromMs && timeMs < toMs
 
-/** Returns whether the meter has signed a time at which the record can have been made. */
+/** Returns whether the record has a signed time that is plausible, given when it arrived. */
 export const hasPlausibleTime = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): boolean =>
   isPlausible(timeMs, receivedMs)
 
-/** Returns the signed time of a record if it is plausible, and otherwise the time of its arrival. */
+/** Returns a record's signed time if it is plausible, and otherwise its arrival time. */
 export const plausibleTimeOf = (it: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
   hasPlausibleTime(it) ? it.timeMs : it.receivedMs
 
-/** Returns whether a hold or an erasure covers a record. Without a plausible signed time, its arrival counts too. */
+/**
+ * Returns whether the period of a hold or an erasure covers a record. A record without a plausible signed time is also
+ * covered if it arrived in the period.
+ */
 export const covers = (period: Period, it: Timed): boolean =>
   isWithin(period, dateOf(it) || it.receivedMs) || (!hasPlausibleTime(it) && isWithin(period, it.receivedMs))
 

@@ -15,19 +15,22 @@ import { currentArchive, newArchiveId, publish } from './publish.js'
  * @limit holds: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096
-/** Time after which an archive is compared with the ledger again, in passes. */
+/** Interval at which the archive is compared with the ledger, in passes. */
 const CHECK_PASSES = 60
-/** Pause after a failure that may end by itself, in passes. */
+/** Delay before retrying after a failure that may be temporary, in passes. */
 const RETRY_PASSES = 8
 
 export interface ArchiverOptions {
-  /** A closing is due at each multiple of this time, ms. Absent or 0: only on request. */
+  /**
+   * A closing is due whenever the network time passes a multiple of this interval, in ms. If absent or 0, the archive
+   * is closed only on request.
+   */
   readonly closeEveryMs?: number | undefined
 }
 
-/** What the archiver needs from the pipeline. */
+/** The part of the pipeline that the archiver depends on. */
 export interface PipelineStatus {
-  /** Whether the network answers, and the store reflects its recoveries. */
+  /** Whether the network is reachable, and the store has been repaired after all known network recoveries. */
   readonly isReady: boolean
   /** Changes with each recovery of the network. */
   readonly recoveries: number
@@ -37,11 +40,11 @@ export interface PipelineStatus {
 const isSame = (a: Selection, b: Selection): boolean =>
   a.instrument === b.instrument && a.fromMs === b.fromMs && a.toMs === b.toMs
 
-/** Returns whether a failure lasts until somebody acts, so that an early retry is useless. */
+/** Returns whether a failure persists until an operator intervenes, so that retrying soon is pointless. */
 const needsOperator = (error: unknown): boolean =>
   ['gateway/other-archive', 'gateway/archive-behind', 'runtime/unknown-method'].includes((error as EtalonError).code)
 
-/** Returns the newest closing that the ledger has. */
+/** Returns the newest closing that is on the ledger. */
 export async function newestFinal(store: ArchiveStore): Promise<Closing | undefined> {
   const { closed } = await store.state()
   const newest = await store.closing(closed)
@@ -60,7 +63,7 @@ export class Archiver {
   readonly #publishLock = new AccessQueue()
   readonly #closeLock = new AccessQueue()
 
-  /** @param signal ends the work of the archiver. The next start continues it */
+  /** @param signal stops the archiver. Unfinished work resumes at the next start */
   constructor(
     options: ArchiverOptions,
     store: ArchiveStore,
@@ -74,7 +77,7 @@ export class Archiver {
     this.#signal = signal
   }
 
-  /** Runs a task while nothing else changes the archive, and after all that was interrupted is complete. */
+  /** Runs a task with exclusive write access to the archive, after completing any interrupted work. */
   exclusively<T>(task: () => Promise<T>): Promise<T> {
     return this.#changeLock.write(async () => {
       await this.#store.finishInterrupted()
@@ -84,12 +87,12 @@ export class Archiver {
     })
   }
 
-  /** Completes what was interrupted. */
+  /** Completes any interrupted work, such as a pending closing or an erasure. */
   finishInterrupted(): Promise<void> {
     return this.exclusively(() => this.#updateNewestClosing())
   }
 
-  /** Closes on time, and keeps the ledger in line with the archive, until the signal aborts. */
+  /** Makes closings on schedule and keeps the ledger in sync with the archive, until the signal aborts. */
   async run(pipeline: PipelineStatus, passMs: number): Promise<void> {
     const signal = this.#signal
     const { health } = this.#modules
@@ -122,7 +125,7 @@ export class Archiver {
     }
   }
 
-  /** Indexes the closings of earlier releases again. Nothing else waits for it, so a failure is only a warning. */
+  /** Reindexes the closings made by earlier releases. Nothing else waits for this, so a failure is only a warning. */
   async reindex(passMs: number): Promise<void> {
     const { store, logger } = this.#modules
     const signal = this.#signal
@@ -156,25 +159,25 @@ export class Archiver {
     }
   }
 
-  /** Compares the archive with the ledger, unless this gateway has never closed and does so only on request. */
+  /** Compares the archive with the ledger. Skipped if no archive has been opened and closings are not scheduled. */
   async #check(): Promise<void> {
     const { id } = await this.#store.state()
     if (id !== null || (this.#options.closeEveryMs ?? 0) > 0) await this.#publish(false)
     else this.#modules.health.clear('archive')
   }
 
-  /** Returns the time of the network if a closing is due. */
+  /** Returns the network time if a closing is due, and otherwise `undefined`. */
   async #dueAt(pipeline: PipelineStatus): Promise<TimeMs | undefined> {
     const { closeEveryMs = 0 } = this.#options
     const { closed, sinceMs } = await this.#store.state()
-    // A gateway that never got a record must not take the archive of its organization.
+    // A gateway that has never anchored a record must not claim its organization's archive.
     if (closeEveryMs === 0 || (closed === 0 && this.#modules.store.counts.done.next === 0)) return undefined
     const nowMs = await pipeline.networkTime()
     if (sinceMs === null) await this.exclusively(() => this.#store.saveState({ sinceMs: nowMs }))
     return Math.floor(nowMs / closeEveryMs) > Math.floor((sinceMs ?? nowMs) / closeEveryMs) ? nowMs : undefined
   }
 
-  /** Shows a failure in the health of the gateway. */
+  /** Reports a failure in the gateway's health status. */
   #report(error: unknown): void {
     const { health } = this.#modules
     const { code, message } = error as EtalonError
@@ -183,7 +186,7 @@ export class Archiver {
       health.report('archive', error)
       return
     }
-    // A gateway that cannot close still anchors, which is all that release 0.2.0 did. So it stays healthy.
+    // A gateway that cannot make closings still anchors records, as release 0.2.0 did, so it counts as healthy.
     health.clear('archive')
     health.warn(
       'not-closing',
@@ -205,13 +208,13 @@ export class Archiver {
   }
 
   /**
-   * Closes the anchored records, and returns when the closing is final.
+   * Makes a closing over the anchored records, and resolves when it is final.
    * @throws EtalonError `gateway/other-archive`, `gateway/archive-behind`, and the errors of the client
    */
   close(nowMs: TimeMs): Promise<Closing> {
     const store = this.#store
     const close = async (): Promise<Closing> => {
-      // Publishing first finds out whether the ledger is ahead of this archive, before a closing is built on a stale one.
+      // Publish first, to detect whether the ledger is ahead of this archive before building on a stale closing.
       await this.finishInterrupted()
       await this.#publish(true)
       const startMs = performance.now()
@@ -233,8 +236,8 @@ export class Archiver {
   }
 
   /**
-   * Ends the current archive of the organization, and opens a new one in this store.
-   * @param replaces its number, by which the operator confirms the decision
+   * Ends the organization's current archive, and opens a new one in this store.
+   * @param replaces the number of the current archive, which the operator passes as confirmation
    */
   replace(replaces: number): Promise<void> {
     const { client, organization } = this.#network
@@ -256,7 +259,7 @@ export class Archiver {
     })
   }
 
-  /** @throws EtalonError `gateway/held` */
+  /** Erases an instrument's records in a period. @throws EtalonError `gateway/held` */
   erase(selection: Selection): Promise<Erasure> {
     const { instrument, fromMs, toMs } = selection
     const { logger, totals } = this.#modules
@@ -282,7 +285,7 @@ export class Archiver {
       if (isHeld && holds.length >= HOLDS_MAX) {
         throw new EtalonError('gateway/invalid-request', `the gateway has ${HOLDS_MAX} holds; release one first`)
       }
-      // After a release, `--keep` must visit the expired closings again, because the hold has kept records in them.
+      // A released hold may have kept records in expired closings, so `--keep` must visit those again.
       const { expired, dropped, trimmed = 0 } = await store.state()
       if (!isHeld) await store.saveState({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))

@@ -16,34 +16,34 @@ import {
 import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.js'
 
 /**
- * Builds a closing: extends the chains by its records, and builds the tree over all chains. It divides the instruments into
- * shards by their key hashes, and holds one shard in memory at a time. Nothing counts before the commit, and a second attempt
- * writes the same rows.
+ * Builds a closing: appends its records to the instruments' chains, and builds the tree over all chains. Instruments
+ * are sharded by key hash, and only one shard is in memory at a time. The closing takes effect only when it is
+ * committed, and a second attempt writes the same rows.
  */
 
 const { sha256 } = nativeSuite
-/** A proof hashes one bucket, so a bucket has at most about this many chains. */
+/** Target number of chains per bucket. It is small because building a proof hashes a whole bucket. */
 const BUCKET_CHAINS = 64
-/** Records or chains that a shard should have. */
+/** Target number of records or chains per shard. */
 const SHARD_SIZE = 16_384
-/** A store may need a file for each shard. */
+/** Caps the number of shards, because a store may need one file per shard. */
 const SHARD_BITS_MAX = 10
-/** Most entries in a run, and about the number in one write. The inputs can write between two such writes. */
+/** Maximum number of entries in a run, and roughly the number per write. Inputs can write in between. */
 const RUN_ENTRIES = 1_024
 const BUCKETS_AT_ONCE = 32
 const BRANCHES_AT_ONCE = 1_024
 
-/** Returns the bits of a prefix that divide `count` items into groups of at most about `each`. */
+/** Returns how many prefix bits are needed to split `count` items into groups that average at most `each`. */
 const bitsFor = (count: number, each: number): number => Math.max(0, Math.ceil(Math.log2(count / each)))
 
 export const leafOf = (entry: ArchivedRecord | Erased): Uint8Array =>
   hasContent(entry) ? fleetLeaf(sha256, entry) : hashBytes(entry.leaf)
 
-/** Returns the link after some entries. */
+/** Appends entries to a chain and returns its new last link. An `undefined` link starts a new chain. */
 export const extended = (link: Uint8Array | undefined, entries: Run['entries']): Uint8Array =>
   entries.reduce((before, it) => nextLink(sha256, before, entryHash(sha256, it.timeMs, leafOf(it))), link ?? EMPTY_HASH)
 
-/** The chains of one shard, by their key hashes as text. */
+/** The chains of one shard, indexed by their key hash as a Latin-1 string. */
 type Chains = Map<string, Chain>
 
 const nameOf = (keyHash: Uint8Array): string => Buffer.from(keyHash).toString('latin1')
@@ -97,7 +97,7 @@ export async function buildClosing(
   return built
 }
 
-/** Reads the chains of a shard from the closing before. */
+/** Reads a shard's chains from the previous closing. */
 async function chainsOf(
   store: ArchiveStore,
   previous: Closing | undefined,
@@ -119,7 +119,10 @@ async function chainsOf(
   return chains
 }
 
-/** Extends the chains, and yields the new runs in groups. @param parts number of runs that each instrument has so far */
+/**
+ * Appends records to their chains, and yields the new runs in groups, one group per write.
+ * @param parts the number of runs that each instrument has in this closing so far
+ */
 function* runsOf(
   records: readonly ArchivedRecord[],
   sequence: number,

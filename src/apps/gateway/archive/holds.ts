@@ -10,19 +10,22 @@ import {
 import { select } from './select.js'
 import { planSeries } from './series.js'
 
-/** What a hold protects: the records of its period, and those around it that its series needs. */
+/** Determines which records a hold protects: those in its period, and the neighbours that its series needs. */
 
-/** The period may have no series, because it is too long, or the ledger lacks its closings. Its records are held anyway. */
+/**
+ * Plans the series of a hold. Resolves to `undefined` if there is none, for example because the period is too long or
+ * its closings are not on the ledger. The records are held either way.
+ */
 const planOf = (store: ArchiveStore, hold: Selection): ReturnType<typeof planSeries> =>
   planSeries(store, hold).catch((error: unknown) => {
     if (error instanceof EtalonError && /^(?:gateway\/not-|proof\/)/.test(error.code)) return undefined
     throw error
   })
 
-/** The records that the series of a hold needs, once the ledger has all closings. */
+/** The records that a hold's series will need once all closings are on the ledger. */
 export interface Needed {
   readonly records: readonly ArchivedRecord[]
-  /** The closings with such records that the ledger lacks. */
+  /** Sequence numbers of the closings that contain such records but are not on the ledger yet. */
   readonly unpublished: readonly number[]
   readonly plan: Awaited<ReturnType<typeof planSeries>>
 }
@@ -65,7 +68,7 @@ export interface HeldClosings {
   readonly last: number
 }
 
-/** Remembers the closings of each hold until the next closing, because finding them takes many reads. */
+/** Caches the closings that each hold needs, because finding them takes many reads. A new closing clears the cache. */
 export class HoldCache {
   #state = ''
   #byHold = new Map<string, HeldClosings>()

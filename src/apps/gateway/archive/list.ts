@@ -20,7 +20,10 @@ export interface Listed {
   readonly isClosed: boolean
 }
 
-/** Lists the first records of a period by their time. @returns also the time at which the next page begins */
+/**
+ * Returns the first page of a period's records, sorted by time. `nextMs` is the time at which the next page begins, or
+ * `undefined` if this is the last page.
+ */
 export async function listRecords(
   store: ArchiveStore,
   selection: Selection,
@@ -28,7 +31,7 @@ export async function listRecords(
   const { instrument, fromMs } = selection
   const byId = new Map<string, Listed>()
   let { toMs } = selection
-  /** Keeps only the first page of the records that were found, and moves the end of the period to the end of that page. */
+  /** Drops the collected records beyond the first page, and moves `toMs` to the end of that page. */
   const shrinkToPage = (): readonly Listed[] => {
     const all = [...byId.values()].sort(
       (a, b) => timeOf(a.archived) - timeOf(b.archived) || (a.archived.id < b.archived.id ? -1 : 1),

@@ -8,7 +8,10 @@ import type { Height } from '../../../protocol/types/index.js'
 import type { Network } from '../network.js'
 import type { ArchiveState, ArchiveStore } from './archive-store.js'
 
-/** Compares an archive with the ledger, and submits what the ledger lacks. It never submits a second version of anything. */
+/**
+ * Compares an archive with the ledger, and submits the closings that the ledger lacks. It never submits a closing that
+ * conflicts with one on the ledger.
+ */
 
 export const newArchiveId = (): string => randomBytes(32).toString('hex')
 
@@ -17,14 +20,15 @@ export async function currentArchive(
   { client, organization }: Network,
   minHeight: Height,
 ): Promise<ArchiveRecord | undefined> {
-  // Nothing can be proven before the first block, and no genesis has an archive.
+  // Nothing can be proven before the first block, and the genesis state never contains an archive.
   if (minHeight === 0) return undefined
   return (await client.state(archiveStateKey(organization), { minHeight })).value as ArchiveRecord | undefined
 }
 
 /**
- * Returns when the ledger has all closings of the store. After a recovery of the network, it submits the lost ones again.
- * @param opens whether to open the archive although it has no closing yet
+ * Submits closings until all of the store's closings are on the ledger. This includes any that were lost in a network
+ * recovery.
+ * @param opens whether to open the archive on the ledger even if it has no closing yet
  * @throws EtalonError `gateway/other-archive`, `gateway/archive-behind`, and the errors of the client
  */
 export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
@@ -52,7 +56,8 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
       await store.saveState({ id })
       receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
     }
-    // These two refusals show that the state has changed meanwhile, or that a replica was behind. The loop then reads it again.
+    // These two refusals mean that the state has changed in the meantime, or that a replica was behind. As after a
+    // success (the empty code), the loop then reads the state again.
     if (!['', 'pki/wrong-archive', 'pki/wrong-closing'].includes(receipt.code)) {
       throw EtalonError.reported(receipt.code, receipt.detail)
     }
@@ -60,7 +65,10 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
   }
 }
 
-/** Stores the block of the newest closing that both the store and the ledger have. @returns its root */
+/**
+ * Checks that the newest closing shared by the store and the ledger is the same in both, and stores its block.
+ * @returns the root of that closing, or `NO_DIGEST` if the ledger has none
+ */
 async function confirm(
   store: ArchiveStore,
   { client }: Network,

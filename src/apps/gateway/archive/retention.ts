@@ -4,10 +4,12 @@ import type { ArchiveStore } from './archive-store.js'
 import { HoldCache } from './holds.js'
 
 /**
- * Deletes the records of the next closing if all were anchored by a time. A hold keeps what its series needs: the runs of its
- * instrument, and the hashes of all closings from its first one on. Later runs of the instrument keep their hashes, because
- * a record of the period may still arrive, and its series then passes through them.
- * @returns whether it deleted a closing
+ * Deletes the records of the oldest unexpired closing, if all of them were anchored by `untilMs`.
+ *
+ * A hold keeps everything that its series needs: the instrument's runs, and the hashes of every closing from the first
+ * one it needs onwards. The instrument's later runs are reduced to their hashes instead of being deleted, because a
+ * record of the held period may still arrive, and the series would then have to span them.
+ * @returns whether a closing was expired
  */
 export async function expireClosing(
   store: ArchiveStore,

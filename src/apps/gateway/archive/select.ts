@@ -15,13 +15,15 @@ import {
   timeOf,
 } from './archive-store.js'
 
-/** Chooses the records that a series shows: those of the period, and no more of the others than a verifier needs. */
+/**
+ * Chooses the records that a series discloses: all those in the period, and only as many others as a verifier needs.
+ */
 
 export interface Selected {
   readonly shown: ReadonlySet<ArchivedRecord>
   /**
-   * The selection is final only if the candidates included every entry from `firstMs` to `lastMs`. A time is infinite if
-   * no candidate serves for that boundary.
+   * The selection is complete only if the candidates included every entry from `firstMs` to `lastMs`. Each of the two
+   * is infinite if no candidate can serve as that boundary.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -30,7 +32,7 @@ export interface Selected {
 type Counted = ArchivedRecord & { readonly counter: number }
 
 export function select(entries: readonly (ArchivedRecord | Erased)[], period: Period): Selected {
-  // A record without a signed time takes part as a copy with its date, which this map leads back to the original.
+  // A record without a signed time is replaced by a copy that carries its date. This map leads back to the originals.
   const originals = new Map(
     entries.filter(hasContent).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
   )
@@ -43,18 +45,19 @@ export function select(entries: readonly (ArchivedRecord | Erased)[], period: Pe
 function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[], period: Period): Selected {
   const { fromMs, toMs } = period
   const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
-  // Records with an implausible time cannot serve for a boundary, unless the period itself has such records.
+  // A record with an implausible time cannot serve as a boundary, unless the period itself contains such records.
   const isImplausible = (it: ArchivedRecord): boolean => it.timeMs > 0 && !hasPlausibleTime(it)
   const candidates = [...shown].some(isImplausible) ? all : all.filter((it) => !isImplausible(it))
   const names = new Set((shown.size > 0 ? [...shown] : candidates).map(({ stream }) => stream))
-  /** The times that the verifier needs of each stream. */
+  /** For each stream, the time range that the verifier needs. */
   const bounds: (readonly [TimeMs, TimeMs])[] = []
   let shownFromMs = fromMs
   for (const name of names) {
     const isOfStream = (it: ArchivedRecord): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
     const stream = candidates.filter(isOfStream)
     if (stream.length === 0) continue
-    // An erased entry can be the nearest one. The record beyond it would prove nothing, and may be another customer's.
+    // The nearest entry may be an erased one. Stop there: the record beyond it would prove nothing, and may belong to
+    // another customer.
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
     const beforeMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
     const afterMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
@@ -69,7 +72,7 @@ function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[],
     for (const it of [...needed, ...secondVersions(all.filter(isOfStream), needed)]) shown.add(it)
   }
   if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
-  // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
+  // The verifier rejects hidden entries of any stream between the records from which the energy is computed.
   const ends = bounds.map(([, endMs]) => endMs)
   const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
   for (const it of candidates) if (isWithin(range, it.timeMs)) shown.add(it)
@@ -78,14 +81,14 @@ function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[],
 
 const NOTHING_FOUND = { firstMs: Number.NEGATIVE_INFINITY, lastMs: Number.POSITIVE_INFINITY } as const
 
-/** Records of one moment's registers follow each other within this time. */
+/** A meter that signs each register separately produces all records of one readout within this time. */
 const SAME_MOMENT_MS = 60_000
-/** Most records in which a meter signs the registers of one moment. */
+/** Maximum number of records in one such readout. */
 const SAME_MOMENT_RECORDS_MAX = 16
 
 /**
- * Some meters sign each register in a record of its own, a moment apart. Returns the time of the outermost one that
- * belongs to the record at a boundary, so that each register has its reading.
+ * Some meters sign each register in a separate record, in quick succession. This widens a boundary to cover the whole
+ * readout, so that every register has a reading, and returns the time of the outermost record.
  */
 function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direction: 1 | -1): TimeMs {
   const distanceOf = ({ timeMs }: Counted): number => direction * (timeMs - nearestMs)
@@ -103,8 +106,9 @@ function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direc
 }
 
 /**
- * Returns the other records with the counter of a needed one, whatever time they state. One that continues the record
- * before or after it in time is no second version: the counter has wrapped, and the record may be another customer's.
+ * Returns the records that reuse the counter of a needed record, regardless of their time. A record is excluded if its
+ * counter is consecutive with that of its neighbour in time: the counter has then wrapped around, and the record may
+ * belong to another customer.
  */
 function secondVersions(stream: readonly Counted[], needed: readonly Counted[]): readonly Counted[] {
   const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
@@ -121,12 +125,15 @@ function secondVersions(stream: readonly Counted[], needed: readonly Counted[]):
   })
 }
 
-/** Returns whether a record has the counter of another one. That is no conflict at a meter whose counter never moves. */
+/**
+ * Returns whether a record conflicts with one of `others` by having the same counter. If a meter's counter never
+ * changes, an equal counter alone is not a conflict.
+ */
 function contradicts(record: ArchivedRecord, others: readonly ArchivedRecord[]): boolean {
   const ofStream = others.filter(({ stream, key }) => stream === record.stream && key === record.key)
   const rivals = ofStream.filter(({ counter }) => counter !== null && counter === record.counter)
   if (rivals.length < ofStream.length || rivals.length === 0) return rivals.length > 0
-  // Only the nearest charges can overlap it.
+  // All counters are equal, so compare the charges instead. Only the nearest ones can overlap this record.
   const own = signedOf(record)
   const before = rivals.filter(({ timeMs }) => timeMs <= record.timeMs).at(-1)
   const after = rivals.find(({ timeMs }) => timeMs > record.timeMs)
@@ -136,8 +143,8 @@ function contradicts(record: ArchivedRecord, others: readonly ArchivedRecord[]):
 }
 
 /**
- * Returns the records that a filter selects, and those that speak against them: other versions of them, and errors of the
- * meter that name no user.
+ * Returns the records that match a filter, plus those that cast doubt on them: conflicting records with the same
+ * counter, and meter errors that name no user.
  */
 export function filtered(
   shown: ReadonlySet<ArchivedRecord>,
@@ -161,8 +168,8 @@ function sessionIn(archived: ArchivedRecord | undefined): string | undefined {
 }
 
 /**
- * Returns the earlier records of a transaction that is open at the begin of the period and ends in it, or nothing if its
- * begin is not among the candidates.
+ * Returns the earlier records of a charging transaction that is open at the start of the period and ends within it. The
+ * result is empty if there is no such transaction, and `undefined` if its start is not among the candidates.
  */
 function beginOfTransaction(
   stream: readonly Counted[],
@@ -175,7 +182,8 @@ function beginOfTransaction(
   const before = stream.slice(0, stream.indexOf(first))
   const session = sessionIn(first)
   if (session !== undefined && session === sessionIn(own[1])) {
-    // Such a format does not sign which record begins a session. The last record of the session before proves it instead.
+    // Formats with sessions do not sign which record starts a session. The last record of the previous session proves
+    // the start instead.
     const other = before.findLastIndex((earlier) => sessionIn(earlier) !== session)
     return other === -1 ? undefined : before.slice(other)
   }

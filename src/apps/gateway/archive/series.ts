@@ -33,7 +33,7 @@ import { extended, leafOf } from './close.js'
 import { filtered, type Selected, select } from './select.js'
 import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 
-/** Writes series. It reads the runs and buckets of one instrument and period, so the size of the archive does not matter. */
+/** Writes series. It reads only the runs and buckets of one instrument and period, never the whole archive. */
 
 /**
  * Runs searched on each side of a period for its boundary records. A run covers about a day.
@@ -43,12 +43,15 @@ const NEIGHBOURS_MAX = 64
 
 type Final = Closing & Required<Pick<Closing, 'final'>>
 
-/** Returns the sequence after which the archive of a closing begins. */
+/** Returns the sequence number of the last closing before this closing's archive began, or 0 in the first archive. */
 const beforeArchiveOf = ({ sequence, closing }: Closing): number => sequence - closing
 
-/** What a series consists of. */
+/** The closings and records that make up a series. */
 interface Plan {
-  /** Sequence of the closing before its first entries. If the series begins with the empty archive, the file omits it. */
+  /**
+   * Sequence number of the closing just before the series' first entries. If the series starts at the beginning of its
+   * archive, the file omits this closing.
+   */
   readonly base: number
   readonly last: Final
   readonly shown: Selected['shown']
@@ -87,7 +90,7 @@ class Chain {
     return this.#store.bucket(sequence, prefixOf(this.#keyHash, bits))
   }
 
-  /** Returns the link after a closing, or nothing if its tree is deleted. */
+  /** Returns the chain's last link as of a closing, or `undefined` if that closing's tree has been deleted. */
   async link(closing: Closing): Promise<Uint8Array | undefined> {
     const bucket = await this.bucket(closing)
     return bucket && (linkIn(bucket, this.#keyHash) ?? EMPTY_HASH)
@@ -107,7 +110,7 @@ async function finalOf(store: ArchiveStore, sequence: number): Promise<Final> {
   throw new EtalonError('gateway/not-closed', 'a closing that this series needs is not on the ledger')
 }
 
-/** Returns the runs of the archive that has the period, as far as the ledger has their closings. */
+/** Returns the instrument's runs in the archive that covers the period, limited to closings on the ledger. */
 async function summariesFor(store: ArchiveStore, selection: Selection): Promise<readonly RunSummary[]> {
   let all = await store.summaries(selection.instrument)
   for (;;) {
@@ -121,7 +124,7 @@ async function summariesFor(store: ArchiveStore, selection: Selection): Promise<
     }
     const before = beforeArchiveOf(closing)
     const own = all.filter(({ sequence }) => sequence > before)
-    // The runs of later archives, and of closings that the ledger lacks, are at the end.
+    // Drop the trailing runs that belong to later archives, or to closings that are not on the ledger.
     while (own.length > 0) {
       const it = await store.closing((own.at(-1) as RunSummary).sequence)
       if (it?.final !== undefined && beforeArchiveOf(it) === before) break
@@ -131,7 +134,7 @@ async function summariesFor(store: ArchiveStore, selection: Selection): Promise<
   }
 }
 
-/** Finds the records and closings of a series. @returns nothing if the instrument has no closed record */
+/** Finds the records and closings of a series. @returns `undefined` if the instrument has no closed record */
 export async function planSeries(store: ArchiveStore, selection: Selection): Promise<Plan | undefined> {
   const summaries = await summariesFor(store, selection)
   const chain = new Chain(store, selection.instrument)
@@ -139,7 +142,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   const earlier = summaries.filter(({ lastMs }) => lastMs < selection.fromMs).sort((a, b) => b.lastMs - a.lastMs)
   const later = summaries.filter(({ firstMs }) => firstMs >= selection.toMs).sort((a, b) => a.firstMs - b.firstMs)
   let selected: Selected
-  // Each round reads twice as many runs on each side that the selection still reaches into.
+  // While the selection extends into unread runs on either side, read more of them, doubling the count each round.
   for (let count = 1; ; count *= 2) {
     const entries = chain.runs.flatMap((run) => run.entries)
     selected = select(entries, selection)
@@ -150,7 +153,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
     for (const it of wanted) await chain.read(it)
   }
   const { shown } = selected
-  // Erased entries of the period are listed too, so that the verifier names them.
+  // Erased entries in the period are included too, so that the verifier can report them.
   const isNeeded = (it: ArchivedRecord | Erased): boolean =>
     hasContent(it) ? shown.has(it) : it.timeMs >= selection.fromMs && it.timeMs <= selection.toMs
   const sequences = chain.runs.filter(({ entries }) => entries.some(isNeeded)).map(({ sequence }) => sequence)
@@ -159,7 +162,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   const last = await finalOf(store, lastSequence)
   const earliestMs = [...shown].reduce((it, archived) => Math.min(it, timeOf(archived)), selection.fromMs)
   let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
-  // A verifier demands that the series begins with a closing which is too old to contain any of its records.
+  // A verifier requires the series to start with a closing that is too old to contain any of its records.
   for (; base > beforeArchiveOf(last) && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
     if (closing.final.timeMs + HOUR_MS < earliestMs) break
@@ -177,8 +180,9 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
 }
 
 /**
- * Returns the text of a series.
- * @param only selects the records to show. All others are hidden together with their times, as they may be other customers'
+ * Returns the content of a series file.
+ * @param only selects the records to show. All others are hidden along with their times, because they may belong to
+ * other customers
  * @throws EtalonError `gateway/not-closed`, `gateway/not-found`, `gateway/busy`, `proof/too-large`
  */
 export async function writeSeries(

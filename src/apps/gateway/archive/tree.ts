@@ -13,15 +13,15 @@ import type { SeriesClosing } from '../../../client/series/file.js'
 import type { Bucket } from './archive-store.js'
 
 /**
- * The tree of a closing. It hashes like the state tree, but has inner nodes at all levels above its buckets. So a bucket is
- * built by itself, and a proof needs only one.
+ * The Merkle tree of a closing. It is hashed like the state tree, but is complete at all levels above its buckets. Each
+ * bucket can therefore be built independently, and a proof needs only one bucket.
  */
 
 const { sha256 } = nativeSuite
 const HASH_BYTES = 32
 const CHAIN_BYTES = 2 * HASH_BYTES
 
-/** The end of a chain: the hash of the instrument's id, and the last link. */
+/** The head of an instrument's chain: the hash of the instrument's id, and the last link. */
 export type Chain = readonly [keyHash: Uint8Array, link: Uint8Array]
 
 export const keyHashOf = (instrument: string): Uint8Array => stateKeyHash(sha256, instrument)
@@ -45,7 +45,7 @@ export function chainsIn(bytes: Uint8Array): readonly Chain[] {
   ])
 }
 
-/** Returns the row of a bucket and its hash. */
+/** Returns a bucket's serialized chains and its subtree hash. */
 export function buildBucket(
   closing: number,
   bits: number,
@@ -70,7 +70,7 @@ function halves(chains: readonly Chain[], depth: number): readonly [readonly Cha
   return right === -1 ? [chains, []] : [chains.slice(0, right), chains.slice(right)]
 }
 
-/** Builds the levels above the buckets. @param hashes of all buckets; their number is a power of two */
+/** Builds the levels above the buckets. @param hashes the hashes of all buckets, whose count must be a power of two */
 export function buildTop(hashes: readonly Uint8Array[]): { root: Uint8Array; branch(prefix: number): Uint8Array } {
   const levels: (readonly Uint8Array[])[] = []
   let level = hashes
@@ -86,11 +86,11 @@ export function buildTop(hashes: readonly Uint8Array[]): { root: Uint8Array; bra
   }
 }
 
-/** Returns the last link of a chain, or nothing if the tree lacks it. */
+/** Returns the last link of a chain, or `undefined` if the bucket does not contain the chain. */
 export const linkIn = (bucket: Bucket, keyHash: Uint8Array): Uint8Array | undefined =>
   chainsIn(bucket.chains).find(([it]) => equalBytes(it, keyHash))?.[1]
 
-/** Returns the proof of a chain, or of its absence. */
+/** Returns the inclusion proof of a chain, or a proof of its absence. */
 export function proofIn(closing: number, bucket: Bucket, keyHash: Uint8Array): SeriesClosing['proof'] {
   const hashes = hashesIn(bucket.branch)
   let chains = chainsIn(bucket.chains)

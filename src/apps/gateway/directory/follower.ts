@@ -12,22 +12,23 @@ import { KEYS, RANGES } from '../store/keys.js'
 import type { Store } from '../store/store.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
-/** Blocks that are requested at the same time. */
+/** Number of blocks requested concurrently. */
 const BLOCKS_AT_ONCE = 8
-/** Blocks after which the position is stored. */
+/** The follower stores its position at every multiple of this height, and at the tip. */
 const BLOCKS_PER_WRITE = 32
-/** Missed blocks that are always read one by one, because that is cheap enough. */
+/** Up to this many missed blocks are always read one by one, because that is cheap enough. */
 const FEW_BLOCKS = 100
-/** Rows of the directory that are deleted in one write. */
+/** Number of directory rows deleted per write. */
 const ROWS_AT_ONCE = 4_096
-/** Events that name an instrument and leave its record as it is. */
+/** Events that name an instrument without changing its state. */
 const UNCHANGING_EVENTS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
 
 const hasCode = (error: unknown, code: string): boolean => error instanceof EtalonError && error.code === code
 
 /**
- * Keeps the directory current. It lists all instruments once. From then on, the proven events of each block say which
- * ones to read again, so the cost does not depend on the size of the fleet.
+ * Keeps the directory, the gateway's copy of the instruments on the ledger, up to date. It lists all instruments once.
+ * After that, it rereads only those named in each block's proven events, so the cost does not depend on the size of the
+ * fleet.
  */
 export class Follower {
   readonly #store: Store
@@ -41,21 +42,22 @@ export class Follower {
   }
 
   /**
-   * Makes the directory reflect every block that is final now. Continues where an interrupted call ended.
-   * @param compares whether to look in each block for records of the organization that the store lacks
+   * Updates the directory to the newest final block, resuming where an interrupted call stopped.
+   * @param compares whether to check each block for records that the organization anchored but the store lacks
    */
   async catchUp(compares = false): Promise<void> {
     const tip = await this.#network.client.height({ rejectStale: true })
     const { height, filling, instruments, aside } = this.#store.counts
     if (aside > 0) await retryAwaiting(this.#store)
-    // Reading a block costs about as much as listing a page of instruments, so listing all can be the cheaper way.
+    // Reading a block costs about as much as listing a page of instruments, so a full listing can be cheaper.
     const isFar = height === null || (!compares && tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX))
     if (filling !== null || isFar) await this.#fill(tip)
     try {
       await this.#follow(tip, compares)
     } catch (error) {
       const from = (this.#store.counts.height ?? 0) + 1
-      // An unreachable replica may be the only one that has the blocks. If the others have pruned them, the gateway does not wait.
+      // An unreachable replica may be the only one that still has the blocks. If the others have pruned them, list all
+      // instruments instead of waiting for it.
       const cause = hasCode(error, 'client/unreachable')
         ? await this.#network.client.block(from).catch((it) => it)
         : error
@@ -66,7 +68,10 @@ export class Follower {
     }
   }
 
-  /** Forgets all instruments, and lists them again. A recovery can undo registrations, which no block does. */
+  /**
+   * Clears the directory and lists all instruments again. This is needed after a recovery, which can undo
+   * registrations, unlike any block.
+   */
   async startOver(): Promise<void> {
     const store = this.#store
     await store.update(({ counts }) => {
@@ -126,14 +131,14 @@ export class Follower {
     }
   }
 
-  /** Returns the answer of f + 1 replicas. A gateway with fewer addresses has to trust its replicas. */
+  /** Runs a query and has f + 1 replicas confirm it. A gateway with fewer addresses trusts a single replica. */
   async #ask<const Q extends string>(
     query: Q,
     args: QueryArgs<'pki', Q>,
     minHeight: Height,
   ): Promise<QueryResult<'pki', Q>> {
     const { client, urls } = this.#network
-    // A single address may be an observer's, which confirms nothing.
+    // A single address may belong to an observer, whose response does not count as a confirmation.
     if (urls.length < Math.max(2, witnessesOf(this.#network))) return client.query('pki', query, args, { minHeight })
     return (await client.confirmedQuery('pki', query, args, { minHeight })).value
   }
@@ -156,7 +161,7 @@ export class Follower {
   }
 }
 
-/** Returns the instruments whose record these events have changed. */
+/** Returns the ids of the instruments whose state these events changed. */
 function changedIn(events: readonly DatedEvent[]): readonly string[] {
   return events
     .filter(({ name }) => name.startsWith('pki/') && !UNCHANGING_EVENTS.has(name))

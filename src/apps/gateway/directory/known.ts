@@ -2,7 +2,10 @@ import type { ArchiveStore } from '../archive/archive-store.js'
 import { KEYS } from '../store/keys.js'
 import type { Store } from '../store/store.js'
 
-/** Whether the directory or the archive has an instrument. After a recovery of the network, only the archive may have it. */
+/**
+ * Returns whether an instrument is in the directory or the archive. After a network recovery, it may be in the archive
+ * only.
+ */
 export async function isKnown(
   { store, archive }: { readonly store: Store; readonly archive: ArchiveStore },
   instrument: string,

@@ -7,14 +7,17 @@ import type { Delivery } from '../store/rows.js'
 import type { Change, Rows } from '../store/store.js'
 import type { ReadRecord } from '../unpack.js'
 
-/** The directory: a copy of the instruments on the ledger, and the names by which a record leads to them. */
+/**
+ * The directory is the gateway's copy of the instruments on the ledger. It is indexed by names (ids, serial numbers and
+ * keys), which are used to match a record to its instrument.
+ */
 
 /**
  * Instruments with the same serial number or key in a gateway's directory.
  * @limit instruments: Further ones are found only by another name, such as their id.
  */
 const SAME_NAME_MAX = 32
-/** Longer than any id or serial number on the ledger. */
+/** Names are truncated to this length, which exceeds that of any id or serial number on the ledger. */
 const NAME_LENGTH = 100
 
 const ID = 'id '
@@ -28,13 +31,16 @@ export const namesOf = ({ serial, keys }: InstrumentRecord): readonly string[] =
   ...keys.map(({ key }) => keyName(key)),
 ]
 
-/** Yields the names in a record, cheapest first. An id that the sender gave excludes all others. */
+/**
+ * Yields the names under which a record's instrument may be listed, cheapest to look up first. If the sender gave an
+ * instrument id, that is the only name.
+ */
 export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }: ReadRecord): Generator<string> {
   if (instrument !== undefined) {
     yield idName(instrument)
     return
   }
-  // OCMF names the gateway of the station first, but its meter is more likely the instrument.
+  // OCMF lists the charging station's gateway first, but the meter is more likely to be the instrument.
   const serials = (signed.serials ?? []).toReversed()
   yield* serials.map(serialName)
   for (const text of [publicKey, signed.publicKey]) {
@@ -47,14 +53,17 @@ export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }
   if (jws !== undefined && !isProblem(jws) && jws.subject !== undefined) yield idName(jws.subject)
 }
 
-/** Returns the one id that a name stands for, if it needs no look at the directory. */
+/** Returns the id contained in an id name, as a list of one. Returns `undefined` for names that need a lookup. */
 export const idIn = (name: string): readonly string[] | undefined =>
   name.startsWith(ID) ? [name.slice(ID.length)] : undefined
 
-/** Returns the ids of the instruments that may have a name. */
+/** Returns the ids of the instruments that a name may refer to. */
 export const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
 
-/** Adds an instrument to the directory, or replaces it. The ledger never takes a name away from it. */
+/**
+ * Adds an instrument to the directory, or replaces it. Old names need no cleanup, because the ledger never removes a
+ * name from an instrument.
+ */
 export function putInstrument(change: Change, record: InstrumentRecord): void {
   const { instrument } = record
   if (change.get(KEYS.instrument(instrument)) === undefined) change.counts.instruments += 1

@@ -3,11 +3,11 @@ import type { FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { isLoopback } from '../../../node/checkup/open-reads.js'
 
-/** Bearer tokens of a gateway. Without any, it serves the programs of its own machine. */
+/** A gateway's bearer tokens. Without an operator token, it serves only programs on its own machine. */
 export interface Tokens {
-  /** Opens all routes. */
+  /** Grants access to all routes. */
   readonly operator?: string | undefined
-  /** Only delivers records. */
+  /** Grants access only to the routes that deliver records. */
   readonly sender?: string | undefined
 }
 

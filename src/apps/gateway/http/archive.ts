@@ -37,7 +37,7 @@ const selectionDocument = ({ instrument, fromMs, toMs }: Selection): object => (
   to: isoTime(toMs),
 })
 
-/** The routes for closings, series, erasures and holds. */
+/** Registers the routes for closings, series, erasures and holds. */
 export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): void {
   const { archive, ask, client, knows } = modules
 
@@ -53,7 +53,7 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
     const only = filterOf(request.query)
     const { instrument } = selection
     if (!(await knows(instrument))) {
-      // Released programs expect this code for every instrument without a closed record.
+      // For compatibility with released clients, every instrument without a closed record gets this code.
       const detail = `the archive has no closed record of ${instrument}, and the gateway does not know this instrument`
       throw new EtalonError('gateway/not-closed', detail)
     }
@@ -65,7 +65,8 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
     const asked = selectionOf(request)
     const nowMs = Date.now()
     if (asked.fromMs >= nowMs) throw new EtalonError('gateway/invalid-request', 'the period has not begun')
-    // The gateway refuses later records of an erased period, so a distant end would lose those of the next customer.
+    // The gateway rejects records that arrive later for an erased period, so an end far in the future would drop the
+    // next customer's records.
     const selection = { ...asked, toMs: asked.toMs > nowMs + ERASED_AHEAD_MS_MAX ? nowMs : asked.toMs }
     return { ...selectionDocument(selection), ...(await ask('erase', selection)) }
   })

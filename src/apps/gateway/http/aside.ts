@@ -17,7 +17,7 @@ interface Selection {
   Querystring: { code?: string; after?: string }
 }
 
-/** The routes that list, retry and discard what was set aside. */
+/** Registers the routes that list, retry and discard set-aside entries. */
 export function asideRoutes(app: FastifyInstance, common: CommonModules): void {
   const { store } = common
   const entryOf = async (number = ''): Promise<Aside> => {

@@ -15,9 +15,9 @@ export const GATEWAY_CALL_MS_MAX = 300_000
 export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864
 
 /**
- * Returns the text of a successful answer.
- * @param path such as `/v1/closings`, with its parts already encoded
- * @throws EtalonError `cli/usage`, `gateway/no-answer`, and the code with which the gateway refuses
+ * Sends a GET request to a gateway, and returns the body of a successful response.
+ * @param path such as `/v1/closings`, with its segments already URL-encoded
+ * @throws EtalonError `cli/usage`, `gateway/no-answer`, or the code that the gateway returns
  */
 export async function callGateway(
   gateway: string,

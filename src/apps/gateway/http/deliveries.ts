@@ -11,12 +11,15 @@ import type { Outcome } from '../sorting/placer.js'
  */
 const OUTCOME_WAIT_MS_MAX = 5_000
 
-/** Requests that wait for the outcomes of their delivery, by ticket. Without outcomes, a request is answered at once. */
+/**
+ * Callbacks for the requests that are waiting for the outcomes of their delivery, indexed by ticket. Calling one
+ * without outcomes makes its request respond with 202 immediately.
+ */
 export type Tickets = Map<string, (outcomes?: readonly Outcome[]) => void>
 
 type Request = FastifyRequest<{ Params: { instrument?: string }; Querystring: { wait?: string }; Body?: Buffer }>
 
-/** The routes that take records. */
+/** Registers the routes that receive records. */
 export function deliveryRoutes(
   app: FastifyInstance,
   { inbox, health }: InputModules,

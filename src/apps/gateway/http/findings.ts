@@ -16,7 +16,7 @@ interface Selection {
   Querystring: { instrument?: string; code?: string; after?: string }
 }
 
-/** The routes that list and dismiss conflicts, gaps and decreases. */
+/** Registers the routes that list and dismiss findings: counter conflicts, counter gaps and decreasing values. */
 export function findingRoutes(app: FastifyInstance, store: Store): void {
   async function* selected(query: Selection['Querystring']): AsyncGenerator<readonly Key<Finding>[]> {
     demandOnly(query, ['instrument', 'code', 'after'])

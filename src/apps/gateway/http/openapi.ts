@@ -15,7 +15,10 @@ import {
 } from '../../../node/api/description.js'
 import { FINDING_CODES } from '../store/rows.js'
 
-/** The description of a gateway's routes. It filters neither requests nor answers; a test compares it with both. */
+/**
+ * The OpenAPI description of a gateway's routes. It is not used to validate requests or responses at run time, but a
+ * test checks it against both.
+ */
 
 const TAGS = {
   Records: 'Deliver records, and read them with their proofs',
@@ -25,7 +28,7 @@ const TAGS = {
 
 interface Route extends Answer<keyof typeof TAGS> {
   readonly summary: string
-  /** Parameters that the query must have, and those that it may have. */
+  /** The required (`needs`) and optional (`takes`) query parameters. */
   readonly needs?: readonly Parameter[]
   readonly takes?: readonly Parameter[]
 }

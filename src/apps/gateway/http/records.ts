@@ -11,7 +11,7 @@ interface ByCounter {
   Querystring: { key?: string; stream?: string }
 }
 
-/** The routes that show accepted records and their proofs. */
+/** Registers the routes that return accepted records and their proofs. */
 export function recordRoutes(
   app: FastifyInstance,
   proofs: Proofs,

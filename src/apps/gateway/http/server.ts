@@ -16,7 +16,7 @@ import { demandAccess, type Tokens } from './access.js'
  * @limit connections: Further ones are closed.
  */
 const CONNECTIONS_MAX = 1_024
-/** Longer than any id of a record, also in percent-encoding. */
+/** Maximum length of a path parameter. It exceeds that of any record id, even when percent-encoded. */
 const PARAMETER_LENGTH = 512
 const RETRY_AFTER_SECONDS = 2
 
@@ -27,7 +27,7 @@ export interface HttpOptions {
   readonly tls?: TlsFiles | undefined
 }
 
-/** Creates the server of a gateway without its routes. Every body is passed on as bytes. */
+/** Creates a gateway's HTTP server without any routes. Request bodies reach the handlers as raw bytes. */
 export function createServer({ tokens, tls }: HttpOptions, logger: Logger): FastifyInstance {
   const onProblem = (why: string): void => logger.warn({ problem: why }, 'the old certificate stays in use')
   const certificate = tls && new TlsCertificate(tls, onProblem)

@@ -4,7 +4,7 @@ import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import type { Selection } from '../archive/archive-store.js'
 
-/** Reads a number in a path or a query. @throws EtalonError `gateway/invalid-request` */
+/** Parses a non-negative integer from a path or query. @throws EtalonError `gateway/invalid-request` */
 export function wholeNumber(what: string, text: string): number {
   if (/^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text)
   throw new EtalonError('gateway/invalid-request', `${what} is not a whole number`)
@@ -31,7 +31,11 @@ export interface OfPeriod {
   Querystring: Readonly<Record<string, string | undefined>>
 }
 
-/** @param others further parameters that the route takes. @throws EtalonError `gateway/invalid-request` */
+/**
+ * Parses the instrument and period of a request.
+ * @param others additional query parameters that the route accepts
+ * @throws EtalonError `gateway/invalid-request`
+ */
 export function selectionOf(
   { params: { instrument }, query }: { readonly params: OfPeriod['Params']; readonly query: OfPeriod['Querystring'] },
   others: readonly string[] = [],

@@ -19,9 +19,11 @@ export const derivedId = (purpose: readonly string[], attempt: number): string =
   `etalon${hash('sha256', JSON.stringify([...purpose, attempt])).slice(0, 16)}`
 
 /**
- * The name of a gateway's session at the broker. A new data folder derives it from the network, the organization and the
- * topics, so that a replacement finds the queue of a gateway whose folder is lost. Gateways that run side by side with the
- * same options try further ids until each has one of its own. From then on, the folder keeps it.
+ * The MQTT client id, which identifies a gateway's session at the broker.
+ *
+ * A new data folder derives it from the network, the organization and the topics, so that a replacement for a gateway
+ * whose folder was lost takes over its queue. Gateways that run side by side with the same options try further ids
+ * until each has its own. The chosen id is then stored in the folder.
  */
 export class ClientId {
   readonly #folder: DataFolder | undefined
@@ -32,8 +34,8 @@ export class ClientId {
   #provisionalUntilMs = 0
 
   /**
-   * @param folder absent with a database, where the id is always given
-   * @param purpose network, organization and topic filters
+   * @param folder absent with a shared database, in which case `given` is always set
+   * @param purpose the network, organization and topic filters, from which the id is derived
    */
   constructor(given: string | undefined, folder?: DataFolder, purpose: readonly string[] = []) {
     this.#folder = folder
@@ -50,12 +52,12 @@ export class ClientId {
     return this.#folder === undefined ? KEYS.sessionOf(this.#value) : KEYS.session
   }
 
-  /** Whether this start has chosen the id, and another gateway may still turn out to have it. */
+  /** Whether the id was chosen during this run and may still change, if another gateway turns out to use it. */
   get isProvisional(): boolean {
     return performance.now() < this.#provisionalUntilMs
   }
 
-  /** Whether the folder is of a release that did not store whether it had a session. */
+  /** Whether the folder comes from a release that did not record whether it had a broker session. */
   get mayHaveHadSession(): boolean {
     return this.#folder !== undefined && this.#folder.isNamed === undefined
   }
@@ -64,7 +66,7 @@ export class ClientId {
     this.#provisionalUntilMs = Math.min(this.#provisionalUntilMs, performance.now() + PROVISIONAL_MS)
   }
 
-  /** Takes the next id. */
+  /** Switches to the next derived id, and stores it in the folder. */
   useNext(): void {
     const id = derivedId(this.#purpose, this.#attempt)
     this.#attempt += 1

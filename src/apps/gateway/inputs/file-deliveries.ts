@@ -12,7 +12,7 @@ import type { Delivery } from '../store/rows.js'
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024
 
-/** Reads a file. @returns its deliveries in their order: at least one, and none larger than `DELIVERY_BYTES_MAX` */
+/** Reads a file. @returns its deliveries in order: at least one, and none larger than `DELIVERY_BYTES_MAX` */
 export async function fileDeliveries(path: Buffer, source: string, size: number): Promise<Iterable<Delivery>> {
   if (size > FILE_BYTES_MAX) return [tooLarge(source, size, FILE_BYTES_MAX)]
   const bytes = await readFile(path)
@@ -32,11 +32,12 @@ function* inPieces(text: string, source: string, size: number): Generator<Delive
       else if (piece.text.length > DELIVERY_BYTES_MAX) yield tooLarge(source, piece.text.length)
       else yield { source, receivedMs: Date.now(), ...piece }
     }
-    // A log of heartbeats is no error. An empty message stands for it, because a file has at least one delivery.
+    // A log that contains only unsigned OCPP messages, such as heartbeats, is not an error. Every file must yield a
+    // delivery, so an empty OCPP message stands in for it.
     if (isEmpty && isUnsignedOcpp(text)) yield { source, receivedMs: Date.now(), text: '[3,"",{}]' }
     else if (isEmpty) yield unreadable(source, `it has ${size} bytes, and no record was found in them`)
   } catch (error) {
-    // Otherwise the file would be read again and again.
+    // Report the error as a delivery, because throwing would make every scan read the file again.
     yield unreadable(source, `it cannot be read: ${(error as Error).message}`)
   }
 }

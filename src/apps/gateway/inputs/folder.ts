@@ -23,53 +23,62 @@ const WATCHED_MS = 600_000
  * @limit files: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
-/** One scan in so many also checks the files that were read already. */
+/** Every this many scans, the files that were already read are checked too. */
 const SCANS_PER_SWEEP = 10
-/** Leaves room for the stamp within the 255 bytes of a name. */
+/** A file name is cut to this length, so that it still fits in 255 bytes with the prefix from `stamped`. */
 const NAME_BYTES = 160
 
-/** Hidden files, and the names that programs use while they write. */
+/** Matches hidden files, and the temporary names that programs use while they write. */
 const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp))$|^(?:thumbs\.db|desktop\.ini)$/i
-/** The name of a file that was read: the time of reading, its version, a random part (absent in 0.2.0), and its own name. */
+/**
+ * Matches the name of a file that has been read: the time it was read, its version, a random part (absent in release
+ * 0.2.0), and its original name.
+ */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
 /** Subfolders that hold no new records. */
 const EXPECTED = ['taken', 'done', 'lost+found']
 
 export interface FolderOptions {
   readonly path: string
-  /** Replace `SETTLED_MS`, `WATCHED_MS` and `SCAN_SIZE`. */
+  /** These override `SETTLED_MS`, `WATCHED_MS` and `SCAN_SIZE`. */
   readonly settledMs?: number
   readonly watchedMs?: number
   readonly scanSize?: number
 }
 
-/** Names are bytes in Latin-1, because they need not be UTF-8. */
+/** A file in the input folder. Names are raw bytes decoded as Latin-1, because they need not be valid UTF-8. */
 interface File {
   /** Path within the folder. */
   readonly at: string
-  /** Name that its writer gave it. */
+  /** The file's original name. */
   readonly name: string
   readonly stats: Pick<Stats, 'size' | 'mtimeMs' | 'ctimeMs'>
 }
 
-/** Tells whether a file has changed. The inode is left out, because some file systems change it when a file is renamed. */
+/**
+ * Returns a string that changes when the file does. The inode is left out, because some file systems change it when a
+ * file is renamed.
+ */
 const versionOf = ({ size, mtimeMs }: File['stats']): string => `${size}-${Math.round(mtimeMs)}`
 const displayName = (name: string): string => Buffer.from(name, 'latin1').toString()
 
 const byName = new Intl.Collator('en', { numeric: true }).compare
-/** Single records must be anchored in the order of their counters, which is most likely that of their files. */
+/** Sorts oldest first. Single records must be anchored in counter order, which usually matches their files' age. */
 const byAge = (a: File, b: File): number => a.stats.mtimeMs - b.stats.mtimeMs || byName(a.name, b.name)
 
-/** Returns a name that no other file has, because a move replaces its target. A long name is cut between characters. */
+/**
+ * Returns a unique name for a file that has been read, because a move would overwrite an existing file. A long name is
+ * cut at a UTF-8 character boundary.
+ */
 function stamped({ name, stats }: File): string {
   const end = name.length > NAME_BYTES ? name.slice(-NAME_BYTES).replace(/^[\x80-\xbf]{1,3}/, '') : name
   return `${Date.now()}-${versionOf(stats)}-${randomBytes(8).toString('hex')}_${end}`
 }
 
 /**
- * Reads the files that appear in a folder. A file whose content is safe moves to `taken`, with its size and time in its
- * name. It is read again if these change, and otherwise moves on to `done`. No file is deleted. The folder is polled,
- * because network shares report no changes.
+ * Reads the files that appear in a folder. Once a file's content is stored durably, the file moves to `taken`, with its
+ * size and modification time added to its name. It is read again if either changes, and otherwise later moves to
+ * `done`. No file is ever deleted. The folder is polled, because network shares do not report changes.
  */
 export class FolderInput implements Input {
   readonly #path: string
@@ -98,7 +107,7 @@ export class FolderInput implements Input {
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
-    // An earlier start may have left files unread, so single records must wait for the first scan.
+    // A previous run may have left files unread, so single records must wait for the first scan.
     modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input
@@ -137,7 +146,7 @@ export class FolderInput implements Input {
     if (error.code !== 'ENOENT') this.#note(error)
   }
 
-  /** Takes the oldest files. @returns whether others are left */
+  /** Reads the oldest files. @returns whether more files are waiting */
   async #scan(isSweep: boolean): Promise<boolean> {
     const { inbox, logger } = this.#modules
     let files: File[] = []
@@ -188,7 +197,10 @@ export class FolderInput implements Input {
     }
   }
 
-  /** Moves the files that were watched long enough to `done`. @param changed receives those that must be read again */
+  /**
+   * Moves the files in `taken` that have been watched long enough to `done`.
+   * @param changed called for each file that has changed and must be read again
+   */
   async #sweep(changed: (file: File) => void): Promise<void> {
     await mkdir(this.#full('done'), { recursive: true })
     for await (const file of this.#files('taken/')) {
@@ -202,7 +214,7 @@ export class FolderInput implements Input {
     }
   }
 
-  /** Stores the content of files in their order, and moves them when all of it is safe. */
+  /** Stores the content of the files in order, and moves them to `taken` once all of it is durable. */
   async #take(files: readonly File[]): Promise<void> {
     const { inbox } = this.#modules
     const { signal } = this.#stop
@@ -236,7 +248,7 @@ export class FolderInput implements Input {
   }
 }
 
-/** Yields the files that are read together. */
+/** Splits files into groups that are read together, limited by count and total size. */
 function* groupsOf(files: readonly File[]): Generator<readonly File[]> {
   let group: File[] = []
   let bytes = 0

@@ -4,6 +4,6 @@ export type InputModules = Omit<CommonModules, 'totals'>
 
 /** A running input. */
 export interface Input {
-  /** Takes nothing more, and acknowledges what is safe. */
+  /** Stops receiving, and acknowledges the deliveries that are stored durably. */
   close(): Promise<void>
 }

@@ -12,9 +12,9 @@ import type { Topics } from './topics.js'
  * @limit messages: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024
-/** Bytes of such messages from which the connection is not read. */
+/** The connection stops being read while the unacknowledged messages exceed this size. */
 const UNACKNOWLEDGED_BYTES = 4 * DELIVERY_BYTES_MAX
-/** Pause before the next attempt to connect or to subscribe, ms. */
+/** Delay before the next attempt to connect or subscribe. */
 const PAUSE_MS = 1_000
 const PUBACK = 0x40
 
@@ -24,11 +24,11 @@ export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password
   readonly clientId: ClientId
   /** 4 stands for MQTT 3.1.1. */
   readonly protocolVersion: 4 | 5
-  /** Replaces `PAUSE_MS`. */
+  /** Overrides `PAUSE_MS`. */
   readonly pauseMs?: number
 }
 
-/** Messages of one connection that share a sync. */
+/** Messages from one connection that are stored with the same disk sync. */
 interface Group {
   readonly synced: Promise<void>
   readonly stream: MqttClient['stream']
@@ -38,13 +38,15 @@ interface Group {
   bytes: number
 }
 
-/** Given an error, the library sends no PUBACK and continues with the next packet. */
+/** Passing an error to the MQTT library's callback makes it skip its own PUBACK and continue with the next packet. */
 const ACKNOWLEDGED_LATER = new Error('the message is acknowledged after the sync')
 
 /**
- * Subscribes with QoS 1 in a persistent session, and acknowledges a message when it is safe. The library would wait for
- * each acknowledgement before it reads on, which means one sync per message. So this class writes the PUBACKs itself, in
- * the order of the messages. While the inbox is full it withholds them, which makes the broker pause.
+ * Subscribes with QoS 1 in a persistent session, and acknowledges each message once it is stored durably.
+ *
+ * The MQTT library would wait for each acknowledgement before reading the next message, which would cost one disk sync
+ * per message. So this class writes the PUBACKs itself, in message order. It withholds them while the inbox is full,
+ * which makes the broker pause.
  */
 export class MqttInput implements Input {
   readonly #topics: Topics
@@ -56,7 +58,7 @@ export class MqttInput implements Input {
   #acknowledged: Promise<void> = Promise.resolve()
   #messages = 0
   #bytes = 0
-  /** Lets the library read on. */
+  /** Set while reading is paused. Calling it lets the library read the next packet. */
   #resume: (() => void) | undefined
 
   constructor({ url, topics, clientId, pauseMs = PAUSE_MS, ...options }: MqttOptions, modules: InputModules) {
@@ -113,7 +115,7 @@ export class MqttInput implements Input {
     this.#group.bytes += payload.length
     this.#messages += 1
     this.#bytes += payload.length
-    // A broker can exceed the limit: it does not apply to QoS 0, and MQTT 3.1.1 has no way to announce it.
+    // A broker can exceed the receive maximum: it does not apply to QoS 0, and MQTT 3.1.1 cannot announce it.
     if (this.#isOverrun()) this.#resume = readOn
     else readOn()
   }
@@ -135,10 +137,10 @@ export class MqttInput implements Input {
 
   async #acknowledge(group: Group): Promise<void> {
     await group.synced
-    // These messages are safe even if the wait for room fails.
+    // The messages are already durable, so acknowledge them even if the wait for room fails.
     await this.#modules.inbox.room(this.#stop.signal).catch(() => undefined)
     const { stream, ids, messages, bytes } = group
-    // Packet ids are valid only on their connection. After a new one, the broker sends the messages again.
+    // Packet ids are valid only on their own connection. After a reconnect, the broker resends the messages.
     if (stream.writable) stream.write(Buffer.from(ids.flatMap((id) => [PUBACK, 2, id >> 8, id & 0xff])))
     this.#messages -= messages
     this.#bytes -= bytes

@@ -5,24 +5,27 @@ import type { InputModules } from './input.js'
 import type { Topics } from './topics.js'
 
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
-/** Reason code of a DISCONNECT in MQTT 5. */
+/** The MQTT 5 DISCONNECT reason code for "another client has connected with the same id". */
 const SESSION_TAKEN_OVER = 0x8e
-/** After so many short connections in a row, the gateway concludes that another client has the same id. */
+/** After this many short connections in a row, the gateway concludes that another client has the same id. */
 const SHORT_CONNECTIONS = 3
-/** A connection is short if it ends within so many pauses. The other client reconnects after one. */
+/**
+ * A connection counts as short if it ends within this many times `pauseMs`. A competing gateway would reconnect after
+ * one `pauseMs`.
+ */
 const SHORT_PAUSES = 5
-/** Time between two warnings of messages on an old topic, ms. */
+/** Minimum interval between two warnings about messages on an old topic. */
 const WARNING_PAUSE_MS = 600_000
 const HOW_TO_END = 'to end it, start once with its filter as --topic, and then without it'
 
-/** What a session needs of the client of MQTT. */
+/** The part of the MQTT client that a session uses. */
 interface Subscriber {
   readonly options: { clientId?: string }
   subscribeAsync(filter: string, options: { readonly qos: 1 }): Promise<readonly { readonly qos: number }[]>
   unsubscribeAsync(filter: string): Promise<unknown>
 }
 
-/** What the broker says when it accepts a connection. */
+/** The CONNACK packet, with which the broker accepts a connection. */
 interface Connack {
   readonly sessionPresent: boolean
   readonly properties?: { readonly sessionExpiryInterval?: number }
@@ -31,24 +34,33 @@ interface Connack {
 export interface SessionOptions {
   readonly topics: Topics
   readonly clientId: ClientId
-  /** Pause before the next attempt to connect or to subscribe, ms. */
+  /** Delay before the next attempt to connect or subscribe, in ms. */
   readonly pauseMs: number
 }
 
-/** Keeps the session at the broker subscribed to the topics, ends earlier subscriptions, and reports what endangers its queue. */
+/**
+ * Keeps the broker session subscribed to the configured topics, and removes outdated subscriptions. It also reports
+ * anything that puts the session's queued messages at risk.
+ */
 export class Session {
   readonly #client: Subscriber
   readonly #options: SessionOptions
   readonly #modules: InputModules
-  /** Present while the broker has accepted a connection. */
+  /** The current connection, from the time the broker accepts it until it ends. */
   #connection: { readonly sinceMs: number; readonly end: AbortController } | undefined
   #isSubscribed = false
-  /** A broker may refuse a subscription by closing the connection, which another id would not change. */
+  /**
+   * Whether subscribing has ever succeeded. A broker may refuse a subscription by closing the connection. That looks
+   * like a client id conflict, but another id would not help.
+   */
   #wasSubscribed = false
   #shortConnections = 0
-  /** Monotonic time before which no message causes a warning. */
+  /** Monotonic time until which warnings about messages on an old topic are suppressed. */
   #quietUntilMs = 0
-  /** Old filters that the broker has not ended, with its reason. It may refuse by disconnecting, so they wait for a restart. */
+  /**
+   * Old filters that could not be unsubscribed, with the reason. They are not retried until a restart, because the
+   * broker may refuse by disconnecting.
+   */
   readonly #refused = new Map<string, string>()
 
   constructor(client: Subscriber, options: SessionOptions, modules: InputModules) {
@@ -68,7 +80,7 @@ export class Session {
     void this.#maintain(connack, end.signal)
   }
 
-  /** Ends the work on the connection. */
+  /** Cancels the work in progress on the current connection. */
   end(): void {
     this.#isSubscribed = false
     this.#connection?.end.abort()
@@ -86,8 +98,8 @@ export class Session {
         isExamined = true
         await this.#adjust(connack, missing, signal)
         this.#wasSubscribed = true
-        // After a conflict, a connection counts only once it has lasted. Otherwise two gateways with one id would each
-        // look healthy half of the time.
+        // After a client id conflict, report success only once the connection has stayed up for a while. Otherwise two
+        // gateways with the same id would each look healthy half of the time.
         if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
         this.#isSubscribed = true
         health.clear('mqtt')
@@ -99,7 +111,7 @@ export class Session {
     }
   }
 
-  /** Reports what the broker says of the session. */
+  /** Checks the CONNACK, and warns if the client id has changed or the session was lost or will expire. */
   async #examine({ sessionPresent, properties }: Connack): Promise<void> {
     const { store, health, logger } = this.#modules
     const { clientId } = this.#options
@@ -124,9 +136,9 @@ export class Session {
   }
 
   /**
-   * Subscribes first and only then ends old subscriptions, so that no message is lost between. It ends only those that the
-   * store lists, because MQTT cannot list the subscriptions of a session.
-   * @param missing loses each filter that the broker grants
+   * Subscribes to the current filters before unsubscribing from the old ones, so that no message is lost in between. It
+   * can remove only the filters recorded in the store, because MQTT cannot list a session's subscriptions.
+   * @param missing the filters still to subscribe to. Each is removed from the set once the broker grants it
    */
   async #adjust({ sessionPresent }: Connack, missing: Set<string>, signal: AbortSignal): Promise<void> {
     const { store, health } = this.#modules
@@ -136,7 +148,7 @@ export class Session {
       signal.throwIfAborted()
     }
     const known = await store.get(clientId.noteKey)
-    // An id that this start has derived from the topics belongs to a session with these topics.
+    // A provisional id was just derived from the topics, so an existing session with that id has the same topics.
     const isInherited = sessionPresent && known?.clientId !== clientId.value && !clientId.isProvisional
     if (isInherited && topics.unshared.length > 0) {
       const doubt = `the session ${clientId.value} may have an earlier subscription such as ${topics.unshared[0]}`
@@ -171,8 +183,8 @@ export class Session {
   }
 
   /**
-   * Ends a subscription. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also ends the equivalent
-   * filters of this gateway. These are therefore subscribed again.
+   * Unsubscribes from a filter. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also removes this
+   * gateway's equivalent filters. This method therefore subscribes to those again.
    */
   async #unsubscribe(filter: string, missing: Set<string>, signal: AbortSignal): Promise<void> {
     try {
@@ -186,7 +198,7 @@ export class Session {
     await this.#subscribe(missing, signal)
   }
 
-  /** Warns of a message that none of the topics explains. */
+  /** Warns if a message's topic matches none of the configured filters. */
   received(topic: string): void {
     if (!this.#isSubscribed || this.#options.topics.matches(topic)) return
     const nowMs = performance.now()
@@ -195,7 +207,10 @@ export class Session {
     this.#modules.health.warn('old-topic', `an earlier subscription brought a message on ${topic}; ${HOW_TO_END}`)
   }
 
-  /** Reports a connection that has ended or failed. @param reasonCode of the broker's DISCONNECT, if it sent one */
+  /**
+   * Handles a connection that has ended or failed.
+   * @param reasonCode the code in the broker's DISCONNECT packet, if it sent one
+   */
   closed(reasonCode: number | undefined): void {
     const { health } = this.#modules
     const { clientId, pauseMs } = this.#options

@@ -1,8 +1,8 @@
 import { EtalonError } from '../../../base/errors.js'
 
-/** Level of a topic filter that stands for the id of the instrument. */
+/** Placeholder for the topic level that contains the instrument's id. */
 const INSTRUMENT = '{instrument}'
-/** Prefix of a shared subscription, which the topic of a message lacks. EMQX also has the second form. */
+/** Matches the prefix of a shared subscription, which message topics do not include. `$queue/` is EMQX's variant. */
 const SHARED = /^(?:\$share\/[^/]*|\$queue)\//
 
 /** Returns a filter without the prefix of a shared subscription. */
@@ -10,11 +10,11 @@ const bare = (filter: string): string => filter.replace(SHARED, '')
 
 /** The topic filters of a gateway. */
 export class Topics {
-  /** As the broker takes them. */
+  /** The filters as sent to the broker, with `+` in place of the instrument placeholder. */
   readonly filters: readonly string[]
   /** The shared filters without their prefix. */
   readonly unshared: readonly string[]
-  /** Levels of each pattern as the topic of a message has them. */
+  /** Each pattern split into levels, without the shared subscription prefix, for matching against message topics. */
   readonly #levels: readonly (readonly string[])[]
 
   /** @throws EtalonError `cli/usage` */
@@ -35,12 +35,12 @@ export class Topics {
     return this.#levels.some((levels) => matches(levels, parts))
   }
 
-  /** Returns the own filters that differ from another one at most by the prefix of a shared subscription. */
+  /** Returns the configured filters that equal `other` when shared subscription prefixes are ignored. */
   equivalentsOf(other: string): readonly string[] {
     return this.filters.filter((filter) => bare(filter) === bare(other))
   }
 
-  /** Returns the id of the instrument in a topic, if a filter says where it is. */
+  /** Returns the instrument id in a topic, or `undefined` if no matching pattern has the placeholder. */
   instrumentIn(topic: string): string | undefined {
     const parts = topic.split('/')
     const levels = this.#levels.find((it) => it.includes(INSTRUMENT) && matches(it, parts))

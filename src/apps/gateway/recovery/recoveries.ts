@@ -8,35 +8,35 @@ import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.js'
 import { answersNeeded, type Network } from '../network.js'
 import type { Anchored, Recovery } from '../store/rows.js'
 
-/** Time for which a replica may take to name its views, ms. */
+/** Timeout for fetching a page of views from a replica. */
 const TIMEOUT_MS = 2_000
-/** Time for which readers stop asking the replicas after none has answered, ms. */
+/** How long `learnIfStale` stops asking after no replica has responded. */
 const SILENT_MS = 30_000
 
-/** What a gateway knows of the recoveries of its network (ADR 12). */
+/** Tracks the recoveries of a gateway's network (ADR 12). */
 export class Recoveries {
   readonly #network: Network
   readonly #freshMs: number
   #learning: Promise<void> | undefined
-  /** Monotonic time from which a reader asks the replicas again. */
+  /** Monotonic time from which `learnIfStale` asks the replicas again. */
   #staleMs = 0
-  /** Why the client rejects the views of all replicas that answered last. */
+  /** Set if the client rejected the views of every replica that responded last time. It holds the reason. */
   #conflict: string | undefined
 
-  /** @param freshMs time for which readers rely on the last answers */
+  /** @param freshMs how long `learnIfStale` relies on the last responses */
   constructor(network: Network, freshMs: number) {
     this.#network = network
     this.#freshMs = freshMs
   }
 
-  /** The recoveries that are proven to the client. */
+  /** The recoveries that the light client has verified. */
   get proven(): readonly Recovery[] {
     return this.#network.client.light.recoveries.map(({ view, height, timeMs }) => ({ view, height, timeMs }))
   }
 
   /**
-   * Asks the replicas for new views. The client alone learns of a recovery only from the first block after it, and an
-   * idle network makes none. Never rejects.
+   * Asks the replicas for new views. Otherwise the client would learn of a recovery only from the next block, and an
+   * idle network produces none. Never rejects.
    */
   learn(): Promise<void> {
     const network = this.#network
@@ -58,7 +58,10 @@ export class Recoveries {
     if (performance.now() >= this.#staleMs) await this.learn()
   }
 
-  /** Passes all links of a replica to the client, also those that it knows. @returns why it rejects one */
+  /**
+   * Feeds all of a replica's view links to the light client, including those that it already has.
+   * @returns the reason why a link was rejected, or `undefined` if none was
+   */
   async #follow(url: string, signal: AbortSignal, observers: Set<string>): Promise<string | undefined> {
     const { light } = this.#network.client
     let after = 0
@@ -76,7 +79,8 @@ export class Recoveries {
   }
 
   /**
-   * A client never gives up a view that it has followed, even if a recovery has left that view behind.
+   * Checks that the client's views still match the replicas'. A client never abandons a view that it has followed, even
+   * if a recovery has discarded that view.
    * @throws EtalonError `gateway/busy` in that case
    */
   demandSameViews(): void {
@@ -86,9 +90,9 @@ export class Recoveries {
   }
 
   /**
-   * Returns whether a known recovery has left the block of a receipt behind. A recovery uses the heights above its base
-   * again, so a height alone does not tell. A receipt stays valid if its views include the recovery, or if they end before
-   * it and its certificate is at or below the base.
+   * Returns whether a known recovery has discarded a receipt's block. The height alone does not show this, because a
+   * recovery reuses the heights above its base. A receipt stays valid if its views include the recovery, or if they end
+   * before it and its certificate is at or below the base.
    */
   isLeftBehind({ receipt }: Anchored): boolean {
     const { proven } = this

@@ -11,9 +11,11 @@ import { type Change, need } from '../store/store.js'
 import type { Recoveries } from './recoveries.js'
 
 /**
- * Brings the store in line with a network that has recovered. The records of lost blocks become deliveries again, so
- * they are judged by the instruments that the network has now. A closed batch is anchored again as it is. Each step can be
- * repeated, and the store lists the recoveries only at the end, so an interrupted repair simply begins again.
+ * Repairs the store after a network recovery. Records in lost blocks become deliveries again, so that they are judged
+ * against the recovered network's instruments. A batch that is already part of a closing is anchored again unchanged.
+ *
+ * Each step is idempotent, and the recoveries are marked as handled only at the end, so an interrupted repair simply
+ * starts over.
  */
 export class Repair {
   readonly #modules: CommonModules
@@ -53,7 +55,8 @@ export class Repair {
       if (!hasRequeued) break
       signal.throwIfAborted()
     }
-    // The blocks of the repair are read without a comparison, because `missingIn` would not find the roots of their old batches.
+    // Skip the check for missing records in the blocks made during the repair, because `missingIn` would not find the
+    // roots of the old batches that they anchor again.
     await this.#follower.catchUp()
     const { trimmedHeight, recoveries: repaired } = store.counts
     const isBeyondRepair = proven.some(
@@ -70,7 +73,11 @@ export class Repair {
     })
   }
 
-  /** Queues the records of a group again if their block is lost, or anchors their closed batch again. @returns their number */
+  /**
+   * Repairs a group of anchored records if a recovery discarded its block: requeues the records, or anchors their batch
+   * again if it is part of a closing.
+   * @returns the number of affected records
+   */
   async #repairGroup(number: number): Promise<number> {
     const { store, logger } = this.#modules
     const key = KEYS.done(number)
@@ -132,8 +139,9 @@ function requeueBatch(change: Change, { firstPage, lastPage }: Batch): void {
 }
 
 /**
- * Queues the records of the last waiting page again, because a lost block may have entitled their keys. A sealed batch stays,
- * since it may be anchored already. @returns whether there was such a page
+ * Requeues the records of the last waiting page, because their keys may have been entitled only by a lost block. The
+ * pages of a sealed batch are left alone, since it may be anchored already.
+ * @returns whether there was such a page
  */
 function requeueWaitingPage(change: Change): boolean {
   const { counts } = change

@@ -62,7 +62,10 @@ export class RequestForwarder {
     }
   }
 
-  /** Begins the unanswered requests. One whose answer cannot be stored is carried out again, as if it were repeated. */
+  /**
+   * Starts serving the unanswered requests. If a response cannot be stored, the request is executed again later, as if
+   * the sender had repeated it.
+   */
   serve(leader: Leader, term: Term): void {
     for (const [id, request] of Object.entries(term.counts.sharing.orders)) {
       if (request.answer !== undefined || this.#served.get(id) === term) continue

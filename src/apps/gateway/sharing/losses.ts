@@ -6,7 +6,7 @@ import { KEYS } from '../store/keys.js'
 import { containsCounter } from '../store/rows.js'
 import type { Rows, Store } from '../store/store.js'
 
-/** Finds and reports what a failover or a restore of the database has lost. */
+/** Detects and reports data that was lost in a database failover or restore. */
 
 export interface DatedEvent {
   readonly name: string
@@ -17,16 +17,16 @@ export interface DatedEvent {
 interface Anchoring {
   readonly organization: string
   readonly height: Height
-  /** Of a batch. */
+  /** Set for a batch. */
   readonly root?: string
   readonly count?: number
-  /** Of a single record. */
+  /** Set for a single record. */
   readonly instrument?: string
   readonly key?: number
   readonly counter?: number
 }
 
-/** Returns what an organization anchored in new blocks, although its store knows nothing of it. */
+/** Returns the batches and single records that an organization anchored in these events, but that its store lacks. */
 export async function missingIn(
   store: Store,
   organization: string,
@@ -37,7 +37,7 @@ export async function missingIn(
     .map(({ data, height }) => ({ ...(data as Anchoring), height }))
     .filter((it) => it.organization === organization)
   if (own[0] === undefined) return []
-  // The leader reads the new blocks in every pass, so only the newest batches can be in them.
+  // The leader checks new blocks whenever it refreshes the directory, so they can contain only the newest batches.
   const roots = new Set([(await store.get(KEYS.sealed))?.root])
   let batch = await store.get(KEYS.batch(store.counts.pages.first - 1))
   while (batch !== undefined && batch.height >= own[0].height) {
@@ -64,7 +64,10 @@ export function noteMissing(sharing: Sharing, missing: readonly Anchoring[]): vo
   }
 }
 
-/** Warns of lost commits and missing records. Both are stored in the database, so every gateway shows them, also after a restart. */
+/**
+ * Warns of lost commits and missing records. Both are recorded in the database, so every gateway shows the warnings,
+ * even after a restart.
+ */
 export function warnOfLosses({ lostMs, missing }: Sharing, health: Health): void {
   if (lostMs === undefined || !isRecent(lostMs)) {
     health.withdraw('lost-commits')

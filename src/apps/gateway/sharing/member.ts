@@ -20,25 +20,26 @@ const SILENT_BEATS_MAX = 10
  * @limit heartbeats: It steps down, since other gateways may reach them.
  */
 const FAILING_BEATS_MAX = 30
-/** Shortest time between two heartbeats, whatever the time of a pass, ms. */
+/** Minimum interval between heartbeats, however short a pass is. */
 const BEAT_MS_MIN = 200
-/** How often the writes of the others are read in each pass. */
+/** How many times per pass a gateway polls the database for the other gateways' writes. */
 const READS_PER_PASS = 5
-/** Time after which a database that does not answer counts as failing, ms. */
+/** A database that has not responded for this long is reported as failing. */
 const SLOW_MS = 5_000
-/** The parts that only the leader has, and whose problems all members show. */
+/** The components that run only on the leader. All members report their problems. */
 const LEADERS_PARTS = ['network', 'archive'] as const
 
 export interface MemberOptions extends LeaderOptions {
-  /** Replaces `SILENT_BEATS_MAX`. */
+  /** Overrides `SILENT_BEATS_MAX`. */
   readonly silentBeats?: number
 }
 
 type Modules = LeaderModules & { readonly spillFolder: string }
 
 /**
- * One of the gateways that share a database. It shows that it is alive, removes those that are not, and leads if nobody
- * does. It compares no clocks, and a wrong suspicion costs only time, because a `Term` fences the old leader.
+ * One of the gateways that share a database. It writes heartbeats, removes members that have stopped writing, and
+ * becomes the leader if there is none. It never compares clocks between machines. Wrongly suspecting the leader costs
+ * only time, because `Term` fences off the old leader.
  */
 export class Member implements Leadership {
   readonly #options: MemberOptions
@@ -48,7 +49,7 @@ export class Member implements Leadership {
   readonly #passMs: number
   readonly #forwarder: RequestForwarder
   #leading: { readonly term: Term; readonly leader: Leader; readonly running: Promise<unknown> } | undefined
-  /** The last commit of each member, and the heartbeats since it was first seen. */
+  /** For each member, the version of its last commit, and for how many heartbeats that version has been unchanged. */
   #watched = new Map<string, { readonly version: number; readonly beats: number }>()
   #failingBeats = 0
 
@@ -70,7 +71,8 @@ export class Member implements Leadership {
     if (this.#leading === undefined) return this.#forwarder.ask(name, ...args)
     const { leader, term } = this.#leading
     return leader.ask(name, ...args).catch(async (error: unknown) => {
-      // The error of a former leader may be wrong. An empty write fails in that case, which tells the sender to try again.
+      // If this gateway has lost the leadership, the error may be misleading. An empty write fails in that case, with
+      // an error that tells the sender to retry.
       await term.update(() => undefined)
       throw error
     })
@@ -91,7 +93,7 @@ export class Member implements Leadership {
         } else {
           await this.#beat()
           health.clear('database')
-          // The next heartbeat goes with the poll that is nearest to its time.
+          // Subtract half a poll interval, so that the next heartbeat falls on the poll nearest to its due time.
           beatDueMs = performance.now() + beatMs - pollMs / 2
         }
         if (this.#leading !== undefined) this.#forwarder.serve(this.#leading.leader, this.#leading.term)
@@ -131,8 +133,9 @@ export class Member implements Leadership {
   }
 
   /**
-   * Makes the changes of one heartbeat: removes silent members, publishes the state of this one, and takes or passes the lead.
-   * @param token begins a term, if this member becomes the leader
+   * Applies one heartbeat to the shared state: removes silent members, publishes this member's state, and takes or
+   * hands over the leadership.
+   * @param token the first token of the new term, used if this member becomes the leader
    */
   #applyBeat(sharing: Sharing, token: string): Sharing {
     const { inbox, health } = this.#modules
@@ -176,7 +179,7 @@ export class Member implements Leadership {
     })
   }
 
-  /** Lets the others take over at once. If that fails, they do so a little later. */
+  /** Removes this member, so that the others take over immediately. If that fails, they do so after a timeout. */
   async leave(): Promise<void> {
     await this.#modules.store.update(({ counts }) => remove(counts.sharing, this.#id)).catch(() => undefined)
   }

@@ -2,20 +2,21 @@ import { DAY_MS } from '../../../base/units.js'
 import type { Health } from '../health.js'
 import type { Sharing } from '../store/counts.js'
 
-/** Retention belongs to the archive. While its gateways have different values for `--keep`, the longest one holds. */
+/** Retention applies to the whole archive. If its gateways have different `--keep` values, the longest one wins. */
 
-/** 0 is for ever. */
+/** Returns the longest retention time, where 0 means forever. */
 const longest = (values: readonly number[]): number => (values.includes(0) ? 0 : Math.max(...values))
 
-/** Returns the age at which the leader deletes records, ms. */
+/** Returns the age at which the leader deletes records, in ms. 0 means never. */
 export function keepOfArchive(ownMs: number, { keeps = {}, disputedKeep }: Sharing): number {
   return longest([ownMs, ...Object.values(keeps), disputedKeep?.keepMs ?? ownMs])
 }
 
 /**
- * Stores the `--keep` of a member. A disagreement stays stored until as many gateways agree, so that the shorter time does
- * not win while the gateway with the longer one is down.
- * @param running the members that are known to run. One that has crashed is listed for a while, but starts no disagreement
+ * Stores a member's `--keep`. A disagreement stays recorded until as many gateways agree as took part in it, so that
+ * the shorter time does not win while the gateway with the longer one is down.
+ * @param running the members known to be running. A crashed member stays listed for a while, but cannot start a
+ * disagreement
  */
 export function noteKeep(sharing: Sharing, member: string, ownMs: number, running: readonly string[]): void {
   const listed = Object.entries({ ...sharing.keeps, [member]: ownMs }).filter(([id]) => id in sharing.members)

@@ -16,8 +16,9 @@ export interface SharedSessionOptions {
 type Connection = Input & { readonly isSubscribed: boolean }
 
 /**
- * Divides the sessions at a broker among the gateways of a database. A broker keeps giving the session of a dead gateway its
- * share of the messages, so another gateway with the same broker and topics connects in its place, until a new one starts.
+ * Assigns broker sessions to the gateways that share a database. A broker keeps queueing a share of the messages for a
+ * dead gateway's session, so another gateway with the same broker and topics takes that session over until a
+ * replacement starts.
  */
 export class SharedSessions implements Input {
   readonly #options: SharedSessionOptions
@@ -74,21 +75,24 @@ export class SharedSessions implements Input {
     if (this.isSubscribed) health.clear('mqtt')
   }
 
-  /** Returns whether this gateway serves a session. Two that were given the same id both do, and then report the conflict. */
+  /**
+   * Returns whether this gateway serves a session. If two gateways were given the same client id, both serve it, and
+   * they report the conflict.
+   */
   #isHeld(clientId: string): boolean {
     const { counts, engine } = this.#modules.store
     return clientId === this.#options.given || counts.sharing.sessions[clientId]?.member === engine.member
   }
 
   /**
-   * Takes one session as the member's own, and takes over those that nobody serves. Deletes the sessions whose broker and
-   * topics no gateway has.
+   * Claims one session as the member's own, and takes over the matching sessions that no gateway serves. Deletes the
+   * sessions whose broker and topics no gateway uses.
    * @returns the client ids of the deleted sessions
    */
   #claim({ sessions, members }: Sharing, member: string): readonly string[] {
     const purpose = this.#purpose
     const isServed = (id: string): boolean => members[sessions[id]?.member ?? ''] !== undefined
-    /** A session that a gateway has only taken over can become the own one of a new gateway. */
+    /** A new gateway may claim a session that another gateway has only taken over temporarily. */
     const isFree = (id: string): boolean => !isServed(id) || sessions[id]?.isOwn !== true
     const fitting = Object.keys(sessions).filter((id) => sessions[id]?.purpose === purpose)
     let own =

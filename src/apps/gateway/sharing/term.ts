@@ -5,8 +5,9 @@ import type { Engine } from '../store/engine.js'
 import { type Change, type Rows, Store } from '../store/store.js'
 
 /**
- * The store as a leader uses it. Each of its writes demands the token of its last one, and leaves a new token. So it never
- * acts on a state that another leader, a lost commit, or a commit whose answer was lost has changed: its term ends instead.
+ * The store as seen by a leader during one term, with fencing. Each write checks the token left by the previous write,
+ * and stores a new one. The token does not match if another leader has taken over, a commit was lost, or a commit
+ * succeeded but its response was lost. The term then ends instead of acting on an unexpected state.
  */
 export class Term extends Store {
   readonly #ended = new AbortController()
@@ -26,7 +27,7 @@ export class Term extends Store {
     this.#ended.abort(new EtalonError('gateway/busy', 'the gateways are changing their leader'))
   }
 
-  /** The next leader may have deleted rows, which must not look like a damaged store. */
+  /** Checks the leadership first, because rows deleted by the next leader must not look like a damaged store. */
   override read<T>(task: (rows: Rows) => T, expected?: readonly string[]): Promise<T> {
     return super.read((rows) => {
       if (rows.counts.sharing.leader?.member !== this.engine.member) this.end()

@@ -9,32 +9,38 @@ export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
 
 type Rows = readonly (string | undefined)[]
 
-/** A message to a worker. It begins a job, brings the rows that the job asked for, or, with neither, abandons it. */
+/**
+ * A message to a worker. With `judging` it starts a job, with `rows` it supplies the rows that the job requested, and
+ * with neither it discards the job.
+ */
 export interface JudgeRequest {
   readonly job: number
   readonly judging?: Judging
   readonly rows?: Rows
 }
 
-/** The keys that a job needs, or its result in JSON, which is parsed faster than a message with objects. */
+/**
+ * A worker's response: either the keys of the rows that the job needs, or the job's result as JSON. Parsing JSON is
+ * faster than receiving the objects in a message.
+ */
 export type JudgeAnswer = readonly string[] | string
 
 interface Thread {
   readonly worker: Worker
-  /** A worker answers its messages in order. */
+  /** The requests that await a response. A worker responds in order. */
   readonly pending: { resolve(answer: JudgeAnswer): void; reject(error: unknown): void }[]
   jobs: number
   failure?: Error
 }
 
-/** Runs `judgeAll` in worker threads, which start when they are needed. One that dies fails its jobs, and is replaced. */
+/** Runs `judgeAll` in worker threads that start on demand. If a thread dies, its jobs fail and it is replaced. */
 export class JudgePool {
   readonly #count: number
   readonly #read: (keys: readonly string[]) => Promise<Rows>
   readonly #threads = new Set<Thread>()
   #jobs = 0
 
-  /** @param count 0: this thread judges */
+  /** @param count maximum number of worker threads. With 0, jobs run on the calling thread */
   constructor(count: number, read: (keys: readonly string[]) => Promise<Rows>) {
     this.#count = count
     this.#read = read

@@ -17,51 +17,52 @@ import type { Accepted, Delivery, Mode, Reason } from '../store/rows.js'
 import { type ReadRecord, type Unpacked, unpack } from '../unpack.js'
 
 /**
- * The costly part of sorting, which runs in worker threads: reads records, finds their instruments in the directory, and
- * decides whether they may be anchored. It has no store, and asks for the rows that it needs.
+ * The expensive part of sorting, which runs in worker threads. It parses records, looks up their instruments in the
+ * directory, and decides whether they may be anchored. It has no access to the store, and requests the rows that it
+ * needs.
  */
 
 export interface Judging {
   /** Rows of a queue, in JSON. */
   readonly rows: readonly string[]
   readonly mode: Mode
-  /** Organization that anchors. */
+  /** The organization that anchors the records. */
   readonly organization: string
   readonly nowMs: TimeMs
 }
 
-/** A record that may be anchored, unless the store has it. */
+/** A record that may be anchored, unless it is already in the store. */
 export interface Approved {
   readonly accepted: Accepted
   readonly facts: TrackedFacts
   /** Its leaf in a batch, in base64. */
   readonly leaf: string
-  /** Present if it needs a transaction of its own. */
+  /** Present if the record is to be anchored in its own transaction. */
   readonly single?: { readonly timeMs: TimeMs | undefined; readonly namesUser: boolean } | undefined
 }
 
 export interface Refused {
   readonly reason: Reason
-  /** Names in the directory whose change may change the judgement. */
+  /** The directory names whose changes could alter the judgement. */
   readonly awaits: readonly string[]
-  /** The rows of the directory on which the refusal rests, in JSON. If one changes, the record is judged again. */
+  /** The directory rows that the refusal is based on, as JSON. If one has changed, the record is judged again. */
   readonly basis: readonly (readonly [key: string, value: string | null])[]
 }
 
 /**
- * `objected` has the record once for each key that signed it, but under which it may not be anchored now. The store may
- * have accepted it earlier under such a key, and it is then a duplicate.
+ * The verdict on one record. `objected` contains the record once for each key that signed it but under which it may not
+ * be anchored at present. If the store accepted it earlier under such a key, it is a duplicate.
  */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 
 export interface Judged extends Pick<Delivery, 'source' | 'ticket' | 'again'> {
-  /** In the order of `unpack`. */
+  /** One judgement per record, in the order in which `unpack` returns them. */
   readonly records: readonly Judgement[]
 }
 
 type Row = string | undefined
 
-/** The judgement of one record, which pauses whenever it needs a row. */
+/** A judgement in progress, which is suspended whenever it needs a row. */
 interface Unfinished {
   readonly steps: ReturnType<typeof judge>
   /** The key of the row that it waits for. Empty before its first step. */
@@ -72,9 +73,9 @@ interface Unfinished {
 }
 
 /**
- * Judges all records side by side, so that one read of the store serves them all. Yields the keys that it needs, and is
+ * Judges all records in lockstep, so that one store read serves all of them. Yields the keys that it needs, and must be
  * resumed with their rows.
- * @returns for each row of the queue its deliveries
+ * @returns the judged deliveries of each queue row
  */
 export function* judgeAll(
   judging: Judging,
@@ -145,7 +146,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
       const instrument = yield* lookUp(byId, basis)
       if (instrument === undefined) continue
       found.push(id)
-      // The signature decides between instruments of the same name.
+      // If several instruments share a name, the signature determines the right one.
       const signer = signerOf(instrument, read)
       if (signer === undefined) continue
       const accepted = acceptedOf(signer, delivery, read)
@@ -171,7 +172,7 @@ const approved = (accepted: Accepted, signed: SignedRecord, mode: Mode, objected
   objected,
 })
 
-/** Returns why no key was found that signed a record. */
+/** Returns the reason for refusing a record whose signing key was not found. */
 function unsigned(names: readonly string[], found: readonly string[]): Reason {
   if (found.length > 0) return { code: 'records/bad-signature', detail: `no key of ${found.join(', ')} signed it` }
   const detail =
@@ -181,9 +182,10 @@ function unsigned(names: readonly string[], found: readonly string[]): Reason {
   return { code: 'gateway/unknown-instrument', detail }
 }
 
-/** Returns the key of an instrument that signed a record. Tries the newest one first. */
+/** Returns the instrument's key that signed a record, or `undefined` if none did. Tries the newest key first. */
 function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadRecord): Signer | undefined {
-  // Only these formats must be read again for each key. What the others sign depends on neither the instrument nor its curve.
+  // Only these formats must be parsed again for each key. In the others, the signed bytes depend on neither the
+  // instrument nor the curve.
   const isBound = record.format !== 'ocmf' && CONTRACT_FORMATS.some((format) => format === record.format)
   for (const key of instrument.keys.toReversed()) {
     const signed = isBound ? readCorrectedRecord(key.curve, { ...record, instrument: instrument.instrument }) : first
@@ -192,7 +194,10 @@ function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadR
   return undefined
 }
 
-/** The id covers what is signed, but not the signature: anyone can turn a signature of ECDSA into another good one. */
+/**
+ * Builds the stored form of a record. Its id hashes the signed bytes but not the signature, because anyone can turn a
+ * valid ECDSA signature into a different valid one.
+ */
 function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, { record }: ReadRecord): Accepted {
   const { instrument } = signer.instrument
   const { seals, stream, counter = null } = signer.signed
@@ -214,9 +219,12 @@ function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, 
   }
 }
 
-/** Applies the rules of `pki.anchor` on keys, which the proof of a record in a batch applies again. */
+/**
+ * Returns the reason why a record may not be anchored under its key, or `undefined` if it may. These are the key rules
+ * of `pki.anchor`, which are applied again when the proof of a batched record is verified.
+ */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // The time on which the replicas agree may be before that of the block which activated the key.
+  // The time on which the replicas agree may be earlier than the time of the block that activated the key.
   const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)

@@ -11,11 +11,11 @@ import type { Change } from '../store/store.js'
 import { type Unpacked, unpack } from '../unpack.js'
 import type { Approved, Judged, Judgement } from './judge.js'
 
-/** What became of one record of a delivery. */
+/** The outcome for one record of a delivery. */
 export type Outcome =
-  /** `findings`: what the record reveals, if anything. */
+  /** `findings` lists the irregularities that the record revealed, if any. */
   | { readonly outcome: 'accepted'; readonly id: string; readonly findings?: readonly FindingCode[] }
-  /** `erased`: its period is erased, so it is dropped. */
+  /** `erased` is set if the record was dropped because its period has been erased. */
   | { readonly outcome: 'duplicate'; readonly id: string; readonly erased?: true }
   | ({ readonly outcome: 'set-aside'; readonly number: number } & Reason)
 
@@ -31,7 +31,7 @@ export interface JudgedRow {
   readonly deliveries: readonly Judged[]
 }
 
-/** Returns the keys that placing these rows usually reads. */
+/** Returns the store keys that `Placer` is likely to read for these rows, so that they can be prefetched. */
 export function keysFor(rows: readonly JudgedRow[], { isTrimmed, hasErased }: Change['counts']): readonly string[] {
   const keys = rows.map(({ key }) => key)
   for (const it of rows.flatMap(({ deliveries }) => deliveries).flatMap(({ records }) => records)) {
@@ -44,16 +44,16 @@ export function keysFor(rows: readonly JudgedRow[], { isTrimmed, hasErased }: Ch
 }
 
 /**
- * Passes each judged record on to be anchored, or sets it aside. The same change removes its delivery, so neither a crash
- * nor a second gateway loses or repeats a record.
+ * Queues each judged record for anchoring, or sets it aside. Its delivery is removed in the same atomic change, so
+ * neither a crash nor a second gateway can lose or duplicate a record.
  */
 export class Placer {
   readonly sorted: Sorted[] = []
-  /** Whether a record with the id of a user is about to go on the ledger. */
+  /** Whether a record that contains a user id is about to go on the ledger. */
   namesUser = false
   readonly #change: Change
   readonly #tracker: FindingTracker
-  /** The records for batches by their id, which are written at the end. */
+  /** The records to be anchored in batches, indexed by id. `save` writes them. */
   readonly #paged = new Map<string, Approved>()
 
   constructor(change: Change) {
@@ -61,12 +61,16 @@ export class Placer {
     this.#tracker = new FindingTracker(change)
   }
 
-  /** @returns whether the row has left its queue. It stays if a refusal rests on rows of the directory that have changed since */
+  /**
+   * Places the records of a queue row, and removes the row. The row stays queued if one of its refusals is based on
+   * directory rows that have changed since.
+   * @returns whether the row has left its queue
+   */
   take({ key, text, deliveries }: JudgedRow): boolean {
     const change = this.#change
     if (change.stored(key) === undefined) return true
     const basis = deliveries.flatMap(({ records }) => records.flatMap((it) => ('basis' in it ? it.basis : [])))
-    // All rows are read, without stopping at the first difference, so that the store loads them together.
+    // Read all rows instead of stopping at the first difference, so that the store loads them in one request.
     const changed = basis.filter(([row, value]) => (change.stored(row) ?? null) !== value)
     if (changed.length > 0) return false
     change.delete(key)
@@ -81,7 +85,7 @@ export class Placer {
           outcomes.push(placed)
           continue
         }
-        // Few records are set aside, so only these are unpacked in this thread.
+        // A delivery is parsed again on this thread only if one of its records is set aside, which is rare.
         whole ??= JSON.parse(text) as readonly Delivery[]
         unpacked ??= unpack(whole[at] as Delivery)
         const awaits = 'awaits' in judgement ? judgement.awaits : []
@@ -131,7 +135,7 @@ export class Placer {
     return false
   }
 
-  /** @param batchSize most records in a batch */
+  /** Writes the new pages and the tracker's state. @param batchSize maximum number of records in a batch */
   save(batchSize: number): void {
     const paged = [...this.#paged.values()]
     const leaves = paged.map(({ leaf }) => Buffer.from(leaf, 'base64'))

@@ -8,15 +8,18 @@ import { type Mode, QUEUES, type Queue } from '../store/rows.js'
 import { JudgePool } from './judge-pool.js'
 import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.js'
 
-/** Rows at the head of a queue among which the gateways divide the work. It bounds how far one runs ahead of another. */
+/**
+ * Number of rows at the head of a queue that the gateways divide among themselves in one round. It limits how far one
+ * gateway can run ahead of another.
+ */
 const ROUND_ROWS = 256
-/** Rows that are read together. Each can be as large as a delivery. */
+/** Number of rows read at once. It is small because each can be as large as a whole delivery. */
 const ROWS_AT_ONCE = 8
-/** Length of the rows from which they are judged and written together, characters. */
+/** Rows are collected into one job, which is judged and written as a unit, until they total this many characters. */
 const JOB_LENGTH = 192 * 1024
-/** A worker needs further jobs while the directory is read for its first one. */
+/** Several jobs per worker keep it busy while one of them waits for directory rows. */
 const JOBS_PER_WORKER = 3
-/** How often an idle sorter looks for work in each pass. */
+/** How many times per pass an idle sorter checks for work. */
 const LOOKS_PER_PASS = 20
 
 const USER_ON_LEDGER =
@@ -24,9 +27,9 @@ const USER_ON_LEDGER =
 
 export interface SorterOptions {
   readonly mode: Mode
-  /** Most records in a batch. */
+  /** Maximum number of records in a batch. */
   readonly batchSize: number
-  /** Threads that read records and check signatures. Absent or 0: the main thread does. */
+  /** Number of threads that parse records and check signatures. If absent or 0, the main thread does this. */
   readonly workers?: number
 }
 
@@ -39,18 +42,21 @@ type Modules = CommonModules & { readonly network: Network; readonly events: Sor
 /** The rows at the head of a queue. */
 interface Round {
   readonly queue: Queue
-  /** Those that are not known to be sorted, in their order. */
+  /** Keys of the rows that are not known to be sorted, in queue order. */
   left: readonly string[]
-  /** Number after the last one. */
+  /** The row number just past the end of the round. */
   readonly end: number
-  /** Returns whether neither a recovery of the network nor a failover has happened since they were listed. */
+  /** Returns false if a network recovery or a database failover has happened since the rows were listed. */
   isCurrent(counts: Counts): boolean
 }
 
 /** Returns the number of the first row that is not known to be sorted. */
 const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
 
-/** Passes the deliveries that the leader has admitted to the judges, and writes the results in the order of arrival. */
+/**
+ * Sorts the deliveries that the leader has admitted: has their records judged by the `JudgePool`, and writes the
+ * results in arrival order.
+ */
 export class Sorter {
   readonly #options: SorterOptions
   readonly #modules: Modules
@@ -99,7 +105,10 @@ export class Sorter {
     })
   }
 
-  /** A row goes to the gateway at which requests wait for it. The other rows are divided by their numbers. */
+  /**
+   * Returns whether this gateway should sort a row. A row goes to the gateway where requests are waiting for it, and
+   * all other rows are distributed by row number.
+   */
   #isOwn(key: string): boolean {
     const { counts, engine } = this.#modules.store
     const members = Object.keys(counts.sharing.members)
@@ -107,12 +116,13 @@ export class Sorter {
     return engine.member === (members.includes(member) ? member : members[number % members.length])
   }
 
-  /** @returns whether this gateway had rows in the round */
+  /** Sorts this gateway's share of a round. @returns whether it had any rows */
   async #sort(round: Round, signal: AbortSignal): Promise<boolean> {
     const { store, network } = this.#modules
     const { mode, workers = 0 } = this.#options
     const own = round.left.filter((key) => this.#isOwn(key))
-    // A gateway advances the queue only past rows that it knows to be sorted, so the position can lag when several share it.
+    // A gateway advances the queue only past rows that it knows are sorted, so a shared queue's position can lag. An
+    // empty write moves it forward.
     if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
     const running: Promise<readonly JudgedRow[]>[] = []
     for await (const rows of this.#jobsOf(own)) {
@@ -121,7 +131,7 @@ export class Sorter {
       const job = this.#judges
         .judge({ rows: rows.map(({ text }) => text), mode, organization: network.organization, nowMs: admitted.nowMs })
         .then((judged) => rows.map((row, index) => ({ ...row, deliveries: judged[index] ?? [] })))
-      // The job is awaited later, in its order. Until then, its failure must not count as unhandled.
+      // The job is awaited later, in order. Until then, a failure must not count as an unhandled rejection.
       job.catch(() => undefined)
       running.push(job)
       if (running.length <= JOBS_PER_WORKER * workers) continue

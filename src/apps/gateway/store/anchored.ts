@@ -14,9 +14,9 @@ import {
 } from './rows.js'
 import { type Change, need, type Rows, type Store } from './store.js'
 
-/** Finds and deletes the records that are in pages, or in rows of their own. An erased one is simply absent. */
+/** Finds and deletes records that are stored in pages or in their own rows. Erased records are simply absent. */
 
-/** Rows of the index that are read at once. The row of a single record is large, because it includes the receipt. */
+/** Number of record rows read at once. A single record's row is large, because it includes the receipt. */
 const INDEX_ROWS = 256
 const PAGES_AT_ONCE = 4
 
@@ -46,14 +46,14 @@ export async function* recordsIn(
     const numbers = pagesOf({ firstPage: first, lastPage: Math.min(first + PAGES_AT_ONCE - 1, lastPage) })
     const pages = await store.needAll(numbers.map(KEYS.page))
     for (const [offset, records] of pages.entries()) {
-      // The records were just parsed, so they get their place without the cost of a copy.
+      // The records were just parsed, so `place` can be added to them without making copies.
       const page = first + offset
       yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
     }
   }
 }
 
-/** Yields the records of an instrument that have a page or a row of their own. */
+/** Yields an instrument's records that are stored in a page or in their own row. */
 export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & ArchivedRecord> {
   let page: { readonly number: number; readonly records: readonly (Accepted | null)[] | undefined } | undefined
   for await (const keys of store.keys(RANGES.records(`${instrument}~`), INDEX_ROWS)) {
@@ -63,7 +63,7 @@ export async function* unclosedOf(store: Store, instrument: string): AsyncGenera
       const [number, index] = row
       if (page?.number !== number) page = { number, records: await store.get(KEYS.page(number)) }
       const accepted = page.records?.[index]
-      // A repair may have used the page again since the row was read.
+      // A repair may have reused the page number since the row was read.
       if (accepted?.instrument === instrument) yield { ...accepted, place: row }
     }
   }
@@ -78,14 +78,18 @@ export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void 
   change.delete(KEYS.batch(lastPage))
 }
 
-/** Returns whether a trimmed record is recognized by its counter and its time. Of any other, the id is kept. */
+/**
+ * Returns whether a record can be recognized by its counter and time after it has been trimmed. For all other records,
+ * the id is kept instead.
+ */
 export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
   accepted.counter !== null && hasPlausibleTime(accepted)
 
 /** Deletes a record, and keeps only what is needed to refuse it if it arrives again. */
 export function trimRecord(change: Change, accepted: Accepted): void {
   const { counts } = change
-  // An earlier release stored no time of what it trimmed. Those records had arrived before this one, which bounds their times.
+  // Earlier releases did not store the times of the records they trimmed. Those records arrived before this one, which
+  // gives an upper bound on their times.
   if (counts.trimmedUntilMs === null && counts.isTrimmed) counts.hasUntimedFloors = true
   counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
   counts.isTrimmed = true
@@ -99,8 +103,11 @@ export function trimRecord(change: Change, accepted: Accepted): void {
 }
 
 /**
- * Returns the highest trimmed counter if a record may have been trimmed. A counter can jump or begin again, so a record
- * that is newer than all trimmed ones is new whatever its counter is. One without a plausible time is known by its id.
+ * If a record may be a repeat of one that `--keep` has trimmed, returns the highest trimmed counter of its stream.
+ * Otherwise returns `undefined`.
+ *
+ * Counters can jump or restart, so a record that is newer than all trimmed ones counts as new regardless of its
+ * counter. A trimmed record without a plausible time is recognized by its id instead.
  */
 export function trimmedCounterFor(rows: Rows, accepted: Accepted): number | undefined {
   const { isTrimmed, trimmedUntilMs, hasUntimedFloors } = rows.counts

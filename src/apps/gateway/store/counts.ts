@@ -2,11 +2,11 @@ import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import type { ArchiveState, PendingClosing, Selection } from '../archive/archive-store.js'
 import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.js'
 
-/** The one row of the store that changes with every commit. */
+/** The `counts` row of the store, which is written with every commit. */
 
-/** The directory is newer than the rows of each queue below these numbers, so they may be judged. */
+/** For each queue, the rows below this number may be judged, because the directory was refreshed after they arrived. */
 export interface Admitted extends Readonly<Record<Queue, number>> {
-  /** Time of the network. */
+  /** The network time at which to judge them. */
   readonly nowMs: TimeMs
 }
 
@@ -19,94 +19,103 @@ export interface ForwardedRequest {
   answer?: { readonly value?: unknown; readonly error?: Reason }
 }
 
-/** What the gateways of one database know of each other. It stays empty in a folder. */
+/** The state shared by the gateways that use one database. It stays empty in a data folder. */
 export interface Sharing {
   /** Grows with every commit. */
   version: number
-  /** The gateways that run, each with the version of its last commit. */
+  /** Maps each running gateway to the version of its last commit. */
   members: Record<string, number>
-  /** `token` changes with each of its commits as the leader. */
+  /** The current leader. `token` changes with each commit that it makes as the leader. */
   leader: { readonly member: string; token: string } | null
-  /** The part of the health that only the leader knows, and that all members show. */
+  /** The leader's part of the health status, which all members report. */
   report: {
     readonly hasCaughtUp: boolean
     readonly network?: string | undefined
     readonly archive?: string | undefined
   }
-  /** For each member with unread files in its folder, the time since which it has had any. */
+  /** For each member with unread files in its input folder, the time since which files have been waiting. */
   piles: Record<string, TimeMs>
   /** The requests that members have passed on to the leader, by a random id. */
   orders: Record<string, ForwardedRequest>
-  /** The sessions at brokers by client id. `isOwn`: the member has not merely taken it over from one that is gone. */
+  /**
+   * The broker sessions, indexed by client id. `isOwn` is false if the member has only taken the session over from a
+   * gateway that is gone.
+   */
   sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
-  /** The `--keep` of each member, ms; 0 is for ever. */
+  /** Each member's `--keep` in ms, where 0 means forever. */
   keeps?: Record<string, number>
-  /** The longest `--keep` of gateways that disagreed. It holds until as many gateways agree. */
+  /** The longest `--keep` among gateways that disagreed. It applies until `members` gateways agree. */
   disputedKeep?: { readonly keepMs: number; readonly members: number }
   /** When a gateway last found that commits were lost. */
   lostMs?: TimeMs
-  /** Records of the organization that the ledger has and the database lacks. */
+  /** Summarizes the organization's records that are on the ledger but missing from the database. */
   missing?: { readonly records: number; readonly first: Height; readonly last: Height; readonly foundMs: TimeMs }
 }
 
 /**
- * Positions and totals. They are written with every change, so their names are part of the format. Those that an earlier
- * release lacks start as in `initialCounts`.
+ * Positions and totals, which are written with every change. The field names are part of the storage format. Fields
+ * that an earlier release did not write take their values from `initialCounts`.
  */
 export interface Counts {
   inbox: Span
   retries: Span
   /** `null` until the directory is filled, and during a repair. */
   admitted: Admitted | null
-  /** Pages that are in no anchored batch. */
+  /** The pages that are not in an anchored batch yet. */
   pages: Span
   /** The groups of anchored records that are not trimmed yet. */
   done: Span
   /** Deliveries in `inbox` and `retries`. */
   unread: number
-  /** Accepted records that are not anchored yet: those for transactions of their own, and those in pages. */
+  /**
+   * Number of accepted records that are not anchored yet. `singles` counts those that get their own transaction, and
+   * `paged` those that wait in pages for a batch.
+   */
   singles: number
   paged: number
   aside: number
   nextAside: number
-  /** The entries below this number have an `AsideDate`. */
+  /** The set-aside entries below this number have an `AsideDate`. */
   datedAside: number
   instruments: number
   /** The directory reflects at least this block. `null` before it is first filled. */
   height: Height | null
-  /** Progress of a listing of all instruments. */
+  /** Progress of a full listing of the instruments, or `null` if none is in progress. */
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
-  /** The newest plausible time of a trimmed record. `null`: none is trimmed, or only by an earlier release. */
+  /** The newest plausible time of any trimmed record. `null` if nothing was trimmed, or only by an earlier release. */
   trimmedUntilMs: TimeMs | null
-  /** Whether 0.3.0 or 0.2.0 has trimmed records. They kept only the counter, also of a record without a plausible time. */
+  /**
+   * Whether release 0.2.0 or 0.3.0 has trimmed records. Those releases kept only the counter, even for a record without
+   * a plausible time.
+   */
   hasUntimedFloors?: true
-  /** Newest block with a trimmed record. */
+  /** Height of the newest block that anchored a trimmed record. */
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */
   recoveries: readonly Recovery[]
   /** The state of the archive. */
   books: ArchiveState
-  /** The pending closing, with its rows of `done`. */
+  /** The pending closing, with the range of `done` rows that it covers. */
   cut: (PendingClosing & { readonly rows: Readonly<Span> }) | null
-  /** The rows of `done` below this one are closed. */
+  /** The `done` rows below this number are part of a closing. */
   closedDone: number
-  /** Those below this one have no pages any more. */
+  /** The `done` rows below this number have had their pages deleted. */
   pagedDone: number
-  /** Entries in the list of findings. */
+  /** Number of listed findings, per code. */
   findings: Record<FindingCode, number>
   /** The erasure that is under way. */
   erasing: Selection | null
   hasErased: boolean
-  /** How often a purge was scheduled: by an erasure, or by a second delivery of an erased record. */
+  /** How many times a purge has been scheduled, either by an erasure or by a repeated delivery of an erased record. */
   purgesAsked: number
   /** Whether the files may still have erased records. */
   isPurgeDue: boolean
-  /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
+  /** The key up to which an `etalon-gateway-1` store has been converted, or `null` if nothing is left to convert. */
   migrated: string | null
   /**
-   * Up to this closing, the index of runs has every time by which a record can be found. 0.3.0 noted only one time of
-   * each record, and nothing tells its runs from those of 0.4.0.
+   * Up to this closing, the run index covers every time under which a record can be looked up. Release 0.3.0 indexed
+   * only one time per record, and its runs cannot be distinguished from those of 0.4.0.
    */
   indexed: number
   sharing: Sharing

@@ -2,45 +2,48 @@ import type { EtalonError } from '../../../base/errors.js'
 import type { Counts } from './counts.js'
 import type { Range } from './keys.js'
 
-/** What the store of a gateway needs from a database: rows in the order of their keys, and one writer at a time. */
+/** The database interface behind a gateway's store: key-value rows in key order, with one writer at a time. */
 
-/** JSON, or bytes for the keys of `isBinary`. */
+/** A row's value: a JSON string, or bytes if `isBinary` is true for its key. */
 export type Value = string | Uint8Array
 
 export interface Transaction {
   readonly counts: Counts
-  /** Only an embedded database has it. */
+  /** Synchronous read, available only in an embedded database. */
   readonly getSync?: (key: string) => Value | undefined
   getMany(keys: readonly string[]): Promise<readonly (Value | undefined)[]>
   /** Returns the first keys of a range. */
   keys(range: Range<unknown>, limit: number): Promise<readonly string[]>
-  /** Returns the first rows of a range with values in JSON. */
+  /** Returns the first rows of a range, with their values as JSON strings. */
   list(range: Range<unknown>, limit: number): Promise<readonly (readonly [key: string, value: string])[]>
 }
 
 export interface Written {
   readonly counts: Counts
-  /** `undefined`: deleted. */
+  /** The changed rows. A value of `undefined` deletes its row. */
   readonly written: ReadonlyMap<string, Value | undefined>
 }
 
 export interface Engine {
-  /** As of the newest transaction of this process. */
+  /** The counts as of this process's most recent transaction. */
   readonly counts: Counts
-  /** Names this process among those that share the database. Absent if no other can. */
+  /** Identifies this process among those that share the database. Absent if the database cannot be shared. */
   readonly member?: string
-  /** Changes with a failover or a restore, which may have undone what was read before. */
+  /** Changes after a failover or a restore, either of which may invalidate data that was read earlier. */
   readonly epoch?: string
-  /** Time for which this process has kept the others from writing, ms. */
+  /** Total time for which this process has held the write lock, in ms. */
   readonly lockedMs?: number
-  /** Resolves when no write can succeed any more. */
+  /** Resolves if the database has failed permanently, so that no further write can succeed. */
   readonly failed: Promise<EtalonError>
   read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T>
-  /** Runs a task while nothing else writes. Resolves when its rows are durable. After an error, they may be too. */
+  /**
+   * Runs a task with exclusive write access, and resolves when the rows that it returns are durable. If it rejects, the
+   * rows may still have been written.
+   */
   write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T>
-  /** Deletes the runs or the tree of one closing, except some rows. */
+  /** Deletes the runs or the tree of one closing, except for the keys in `kept`. */
   clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void>
-  /** Frees the space of deleted rows. Writers go on meanwhile. */
+  /** Reclaims the space of deleted rows. Other writes can proceed in the meantime. */
   compact(ranges: readonly Range<unknown>[]): Promise<void>
   /** Removes the deleted and replaced values of these ranges from the files, as far as the database can. */
   purge(ranges: readonly Range<unknown>[]): Promise<void>

@@ -27,7 +27,10 @@ import { type Accepted, type Delivery, type Finding, isPlace, isSingle, streamNa
 import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
 import { type Change, need, type Rows, type Store } from './store.js'
 
-/** Erases records from the store. The first write notes the task, so the next start completes an interrupted one. */
+/**
+ * Erases records from the store. The first write records the erasure as in progress, so that an interrupted one is
+ * completed at the next start.
+ */
 
 /**
  * Separate erased periods per instrument.
@@ -36,7 +39,7 @@ import { type Change, need, type Rows, type Store } from './store.js'
 const ERASED_PERIODS_MAX = 4_096
 const ROWS_AT_ONCE = 256
 
-/** Returns whether a record must not be stored again. */
+/** Returns whether a record is covered by an earlier erasure, and so must not be stored again. */
 export function isErased(rows: Rows, accepted: Accepted): boolean {
   if (!rows.counts.hasErased) return false
   const periods = rows.get(KEYS.erasures(accepted.instrument))
@@ -76,7 +79,7 @@ class Tally {
   readonly #erased = new Set<string>()
   /** The lowest and the highest erased counter of each key and stream. */
   readonly #spans = new Map<string, readonly [number, number]>()
-  /** Key and stream, and counter, of the records without a plausible time that stay. */
+  /** The kept records that have no plausible time. Maps each id to the record's stream name and counter. */
   readonly #staying = new Map<string, readonly [string, number]>()
 
   note({ id, key, stream, counter }: ArchivedRecord, isErased: boolean): void {
@@ -97,7 +100,7 @@ class Tally {
   }
 }
 
-/** Deletes the rows of the erasure that is under way. The files may still have them afterwards. */
+/** Deletes the rows for the erasure in progress. Their data may remain in the files until the next purge. */
 export async function finishErasure(store: Store): Promise<Erasure> {
   const selection = store.counts.erasing
   if (selection === null) return { records: 0, onLedger: 0, aside: 0, outside: 0 }
@@ -114,7 +117,7 @@ export async function finishErasure(store: Store): Promise<Erasure> {
     await store.update((change) => eraseUnclosed(change, it, selection))
     if ((it.sent ?? it.anchored) !== undefined) onLedger += 1
   }
-  // Every run is read, because an earlier release left the times of arrival out of the index of runs.
+  // Read every run, because an earlier release did not include arrival times in the run index.
   for (const summary of await store.read((rows) => summariesOf(rows, instrument))) {
     const run = await store.read((rows) => readRun(rows, instrument, summary))
     const records = run?.entries.filter(hasContent) ?? []
@@ -149,8 +152,8 @@ function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, 
 }
 
 /**
- * Deletes the runs of an instrument that are in no index. `--keep` takes a run out of the index before it deletes it, and
- * a dump of the database can delay the deletion.
+ * Deletes an instrument's runs that are no longer in the index. `--keep` removes a run from the index before it deletes
+ * it, and a database dump can delay that deletion.
  */
 async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
   const { dropped, closed } = store.counts.books
@@ -167,7 +170,7 @@ async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
   }
 }
 
-/** Notes that the files must be purged. @param starts prefixes of the keys whose old values must leave the files */
+/** Schedules a purge of the files. @param starts key prefixes whose old values must be removed from the files */
 export function schedulePurge(change: Change, starts: readonly string[] = []): void {
   if (starts.length > 0) change.put(KEYS.unpurged, [...new Set([...(change.get(KEYS.unpurged) ?? []), ...starts])])
   change.counts.isPurgeDue = true
@@ -178,7 +181,7 @@ export function schedulePurge(change: Change, starts: readonly string[] = []): v
 export async function purgeErased(store: Store): Promise<void> {
   const { purgesAsked, books } = store.counts
   const starts = await store.read((rows) => {
-    // PostgreSQL cannot clean the table of a closing that `--keep` has dropped since.
+    // Skip the runs that `--keep` has deleted since, because PostgreSQL cannot vacuum a dropped table.
     const isDropped = (key: string): boolean =>
       isBinary(key) && isTrimmed(books, runOfKey(key).sequence) && !isListed(rows, runOfKey(key))
     return (rows.get(KEYS.unpurged) ?? []).filter((key) => !isDropped(key))
@@ -190,7 +193,10 @@ export async function purgeErased(store: Store): Promise<void> {
   })
 }
 
-/** Deletes the id of a record too, because it includes a hash of the content, from which the content could be guessed. */
+/**
+ * Deletes the row under a record's id, because the id includes a hash from which the content could be guessed. If the
+ * erased period alone does not identify the record, it stores a marker that rejects the record in future.
+ */
 function deleteId(change: Change, archived: ArchivedRecord, selection: Selection): void {
   change.delete(KEYS.record(archived.id))
   if (archived.timeMs === 0 || !isWithin(selection, archived.timeMs)) change.put(KEYS.erasedRecord(archived), true)
@@ -221,8 +227,8 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
 }
 
 /**
- * Returns whether a delivery has a record of a selection. An unreadable one counts at the time of its arrival, if it names
- * the id or the serial number of the instrument.
+ * Returns whether a delivery contains a selected record. An unreadable delivery matches if it arrived in the period and
+ * mentions the instrument's id or serial number.
  */
 function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection
@@ -239,7 +245,7 @@ function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean
   })
 }
 
-/** Deletes the findings of the period, the last values, and the ids of records that were refused. */
+/** Deletes the period's findings, the last register values, and the noted ids of refused records. */
 async function eraseNotes(store: Store, selection: Selection): Promise<void> {
   const { instrument } = selection
   const isOfPeriod = (it: Finding | undefined): boolean =>

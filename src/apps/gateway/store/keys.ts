@@ -28,7 +28,7 @@ import {
 /** The key of a row whose value has the type `T`. */
 export type Key<T> = string & { readonly value?: T }
 
-/** Pads a number, because keys sort as texts. */
+/** Zero-pads a number, because keys sort as strings. */
 const sorted = (number: number): string => String(number).padStart(16, '0')
 
 /** Sorts after every character that follows a prefix. */
@@ -40,10 +40,10 @@ export interface Range<T> {
   readonly lt: Key<T>
 }
 
-/** Returns the range of the keys that continue a prefix. */
+/** Returns the range of keys that start with a prefix, excluding the prefix itself. */
 export const within = <T>(prefix: string): Range<T> => ({ gt: prefix, lt: prefix + END })
 
-/** Returns the part of their ids that the records of an instrument with one counter share. */
+/** Returns the id prefix shared by all of an instrument's records with this counter. */
 export const idPrefix = (instrument: string, counter: number | null): string => `${instrument}~${counter ?? ''}~`
 
 /** Returns the rest of a range after a key. */
@@ -55,19 +55,19 @@ export const KEYS = {
   /** The batch that is being anchored. */
   sealed: 'sealed' as Key<Batch>,
   session: 'session' as Key<SessionNote>,
-  /** Takes the place of `session` in a database. */
+  /** Used instead of `session` in a shared database. */
   sessionOf: (clientId: string): Key<SessionNote> => `session/${clientId}`,
-  /** @param member the gateway at which requests wait for the outcomes */
+  /** A row of deliveries in a queue. @param member the gateway where requests are waiting for the outcomes */
   queued: (queue: Queue, number: number, member?: string): Key<readonly Delivery[]> =>
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
-  /** Names that have changed in the directory, until the entries that await them are retried. */
+  /** Directory names that have changed. They are kept until the set-aside entries waiting for them are retried. */
   changedNames: 'changed-names' as Key<readonly string[]>,
-  /** A record without a counter or without a plausible time leaves the value `trimmed` when it is deleted. */
+  /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
-  /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
+  /** Holds the id of a waiting single record. An instrument's keys sort in the order that the contract requires. */
   waitingSingle: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
     `turn/${instrument} ${sorted(key)} ${sorted(counter ?? 0)} ${sorted(Math.max(0, timeMs))} ${id}`,
-  /** `null`: erased. */
+  /** A page of records for a batch. An erased record is replaced by `null`. */
   page: (number: number): Key<readonly (Accepted | null)[]> => `page/${sorted(number)}`,
   leaves: (page: number): Key<PageLeaves> => `leaves/${sorted(page)}`,
   batch: (lastPage: number): Key<Batch & Anchored> => `batch/${sorted(lastPage)}`,
@@ -75,21 +75,21 @@ export const KEYS = {
   /** Highest counter of the trimmed records that have a plausible time. */
   floor: ({ instrument, key, stream }: Accepted): Key<number> => `floor/${instrument} ${key} ${stream}`,
   aside: (number: number): Key<Aside> => `aside/${sorted(number)}`,
-  /** Number of the entry with this content. */
+  /** Maps a delivery's hash to the number of its set-aside entry. */
   asideHash: (hash: string): Key<number> => `aside-hash/${hash}`,
   asideDate: (before: number): Key<AsideDate> => `aside-date/${sorted(before)}`,
   awaiting: (name: string, number: number): Key<number> => `awaiting/${JSON.stringify(name)}${sorted(number)}`,
   instrument: (id: string): Key<InstrumentRecord> => `instrument/${id}`,
-  /** Ids of the instruments with a serial number or a key. */
+  /** Maps a serial number or public key to the ids of the instruments that have it. */
   name: (name: string): Key<readonly string[]> => `name/${name}`,
-  /** By key and stream. */
+  /** The counters and last values seen from an instrument, indexed by `streamName`. */
   seen: (instrument: string): Key<Record<string, Seen>> => `seen/${instrument}`,
-  /** Time of a record whose counter is in `seen`, although the store does not have it now. */
+  /** Holds the time of a record whose counter is in `seen`, but which is no longer in the store. */
   noted: (id: string): Key<TimeMs> => `noted/${id}`,
   finding: ({ instrument, key, stream }: Accepted, counter: number, code: FindingCode): Key<Finding> =>
     `finding/${instrument} ${key} ${stream} ${sorted(counter)} ${code}`,
   closing: (sequence: number): Key<Closing> => `closing/${sorted(sequence)}`,
-  /** The row of `done` after the last one of a closing. */
+  /** Holds the number of the first `done` row after a closing. */
   closedDone: (sequence: number): Key<number> => `closed-done/${sorted(sequence)}`,
   /** Sorted by closing, so that new runs do not make LevelDB rewrite the old ones. */
   run: (sequence: number, instrument: string, part: number): Key<Uint8Array> =>
@@ -99,15 +99,18 @@ export const KEYS = {
   bucket: (sequence: number, part: keyof Bucket, prefix: number): Key<Uint8Array> =>
     `tree/${sorted(sequence)} ${part} ${sorted(prefix)}`,
   erasures: (instrument: string): Key<readonly Period[]> => `erased/${instrument}`,
-  /** Refuses an erased record that the period does not identify, because its signed time is missing or outside it. */
+  /**
+   * Marks an erased record that the erased period does not identify, because its signed time is missing or lies outside
+   * the period. The record is rejected if it arrives again.
+   */
   erasedRecord: ({ instrument, key, stream, counter, id, timeMs }: Accepted): Key<true> =>
     `erased-record/${instrument} ${key} ${stream} ${counter ?? id}${timeMs === 0 ? '' : ` ${timeMs}`}`,
-  /** Starts of the keys whose erased values the files may still have. */
+  /** Key prefixes whose erased values may still be in the files. */
   unpurged: 'unpurged' as Key<readonly string[]>,
   holds: 'holds' as Key<readonly Selection[]>,
 } as const
 
-/** Returns whether the value of a row is bytes. These are the rows that belong to one closing. */
+/** Returns whether a row's value is binary. This is true for runs and trees, which each belong to one closing. */
 export const isBinary = (key: string): boolean => key.startsWith('run/') || key.startsWith('tree/')
 
 export const RANGES = {
@@ -124,7 +127,7 @@ export const RANGES = {
     within(`run/${sorted(sequence)} ${instrument === undefined ? '' : `${instrument} `}`),
   buckets: (sequence: number): Range<Uint8Array> => within(`tree/${sorted(sequence)} `),
   erasures: within<readonly Period[]>(KEYS.erasures('')),
-  /** Where the text of a delivery can be. */
+  /** All ranges that can contain the text of a delivery. */
   deliveries: ['inbox/', 'retries/', 'aside'].map((prefix) => within<unknown>(prefix)),
   waitingSingles: within<string>('turn/'),
   /** Batches that end with this page or a later one. */

@@ -8,9 +8,9 @@ import { isBinary, KEYS, type Range } from './keys.js'
 const AS_BYTES = { valueEncoding: 'view' } as const
 const ROWS_AT_ONCE = 1_024
 
-/** The rows of a gateway in LevelDB. Iterators and writers take turns, as those of the ledger do (ADR 18). */
+/** Stores a gateway's rows in LevelDB. As in the ledger, iterators and writes never overlap (ADR 18). */
 export class LevelEngine implements Engine, Transaction {
-  /** LevelDB accepts no write after one has failed. */
+  /** Resolves at the first failed write, because LevelDB accepts no further writes after that. */
   readonly failed: Promise<EtalonError>
   counts: Counts
   readonly #level: Level
@@ -21,7 +21,7 @@ export class LevelEngine implements Engine, Transaction {
   constructor(level: Level) {
     this.#level = level
     const stored = level.getSync(KEYS.counts)
-    // The counts of the first format lack the position of the migration.
+    // Counts in the `etalon-gateway-1` format have no `migrated` field, so it defaults to the first key.
     this.counts = stored === undefined ? initialCounts() : { ...initialCounts(), migrated: '', ...JSON.parse(stored) }
     this.failed = new Promise((resolve) => {
       this.#fail = resolve
@@ -92,8 +92,9 @@ export class LevelEngine implements Engine, Transaction {
 
   async purge(ranges: readonly Range<unknown>[]): Promise<void> {
     const counts = { gt: KEYS.counts, lt: KEYS.counts }
-    // A compaction first writes the log into a table, which can land on the lowest level with erased values in it. LevelDB
-    // rewrites such a table only if a newer one overlaps it. An empty write makes sure of that, as every write has the counts.
+    // A compaction first flushes the log into a table, which can land on the lowest level with erased values still in
+    // it. LevelDB rewrites such a table only if a newer one overlaps it. The empty write creates that overlap, because
+    // every write includes the counts row.
     await this.compact([counts])
     await this.#delete([])
     await this.compact([counts, ...ranges])

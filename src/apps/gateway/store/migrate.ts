@@ -7,12 +7,12 @@ import { type Accepted, isSingle } from './rows.js'
 import { decodeRun, spanOf, type TimeSpan, widenIndex } from './runs.js'
 import type { Store } from './store.js'
 
-/** Pages, rows of the index, and runs that are converted in one write. */
+/** How many pages, record rows and runs are converted per write. */
 const AT_ONCE = { pages: 4, records: 1_024, runs: 64 }
 
 /**
- * Converts a store of the format `etalon-gateway-1`: each record gets its signed time, and its counter is noted as if it had
- * just arrived. Each write includes the position, so a crash repeats nothing.
+ * Converts an `etalon-gateway-1` store: adds each record's signed time, and tracks its counter as if it had just
+ * arrived. Each write also stores the progress, so no work is repeated after a crash.
  */
 export async function migrate(store: Store): Promise<void> {
   for (const name of ['pages', 'records'] as const) {
@@ -45,8 +45,8 @@ export async function migrate(store: Store): Promise<void> {
 }
 
 /**
- * Completes the index of the runs that an earlier release wrote. It only widens spans, so other changes may come between
- * its steps. A crash repeats one closing.
+ * Completes the index for runs written by an earlier release. It only widens time spans, so other changes can safely
+ * happen between its steps. After a crash, at most one closing is processed again.
  */
 export async function reindex(store: Store, signal: AbortSignal): Promise<void> {
   for (;;) {

@@ -11,41 +11,42 @@ import { LevelEngine } from './level.js'
 import { Store } from './store.js'
 
 const FORMAT = 'etalon-gateway-2'
-/** migrate.ts converts its store. */
+/** The older format, which migrate.ts converts. */
 const FIRST_FORMAT = 'etalon-gateway-1'
 export const MARKER_FILE = 'gateway.json'
 export const STORE_FOLDER = 'store'
 const LEVEL_OPTIONS = {
   /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
   writeBufferSize: 16 * 1024 * 1024,
-  /** LevelDB maps each open table into memory, and a closing reads hundreds of them once. */
+  /** Kept low, because LevelDB maps each open table into memory, and a closing reads hundreds of tables only once. */
   maxOpenFiles: 100,
 } as const
 
-/** The file `gateway.json`, which says whose store the folder holds. */
+/** The content of `gateway.json`, which identifies the format and owner of a data folder's store. */
 interface Marker {
   readonly format: typeof FORMAT | typeof FIRST_FORMAT
   /** Network id, hexadecimal. */
   readonly network: string
-  /** Name of this gateway at a broker. */
+  /** This gateway's MQTT client id. */
   readonly id: string
-  /** `false` until the gateway first uses that name. Absent in a folder of 0.2.0, which may have used it. */
+  /** `false` until the gateway first uses that id. Absent in folders from release 0.2.0, which may have used it. */
   readonly isNamed?: boolean
-  /** The archive goes on in a database. */
+  /** Set once the archive has been moved to a database. */
   readonly isMoved?: boolean
 }
 
 /** The open data folder of a gateway. */
 export interface DataFolder extends Omit<Marker, 'format'> {
   readonly store: Store
-  /** Stores the name at a broker for later starts. */
+  /** Stores the MQTT client id for later runs. */
   name(id: string): void
   markMoved(): void
 }
 
 /**
- * Opens the data folder of a gateway, or creates it.
- * @param network without it, the folder must exist, and may be one that was moved
+ * Opens a gateway's data folder, or creates it.
+ * @param network the expected network id. If omitted, the folder must exist, and is opened even if its archive was
+ * moved to a database
  * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
  */
 export async function openStore(folder: string, network?: string): Promise<DataFolder> {
@@ -76,7 +77,7 @@ export async function openStore(folder: string, network?: string): Promise<DataF
     if (found.format !== FORMAT) write(marker)
     return opened(marker)
   }
-  // The marker is written before the first row.
+  // The marker is always written before the first row, so rows without a marker mean that it was lost.
   if (network === undefined || (await level.keys({ limit: 1 }).all()).length > 0) {
     await level.close()
     throw failed(`${folder} has a store, but ${path} is missing`)
@@ -87,9 +88,9 @@ export async function openStore(folder: string, network?: string): Promise<DataF
 }
 
 /**
- * Copies a data folder that a gateway may be writing. The copy is what a crash at one moment would have left.
+ * Copies a data folder while a gateway may be writing to it. The copy is crash-consistent.
  * @returns the id of its network
- * @throws EtalonError `gateway/store-failed`, `release/newer`, and as `copyLiveDatabase`
+ * @throws EtalonError `gateway/store-failed`, `release/newer`, and the errors of `copyLiveDatabase`
  */
 export function copyDataFolder(from: string, to: string): string {
   demandFolder(from)

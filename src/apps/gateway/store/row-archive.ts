@@ -22,19 +22,19 @@ import { decodeRun, encodeRun, isListed, joinSpans, putRun, readRun, spanOf, sum
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
 
-/** Rows that are deleted in one write. */
+/** Number of rows that are read or deleted at once. */
 const ROWS_AT_ONCE = 64
-/** A gateway spends at most about this share of its time on removing erased records from its files in the background. */
+/** Roughly the largest fraction of its time that a gateway spends on background purges of erased records. */
 const PURGE_SHARE = 0.1
 
-/** The archive in the store of a gateway, which also has the records that are not closed yet. */
+/** Implements `ArchiveStore` on top of the gateway's store, which also holds the records that are not closed yet. */
 export class RowArchive implements ArchiveStore {
   readonly #store: Store
   readonly #spillFolder: string
   /** Monotonic time before which no purge begins. */
   #nextPurgeMs = 0
 
-  /** @param spillFolder where a closing sorts its records */
+  /** @param spillFolder folder for the temporary files in which a closing sorts its records */
   constructor(store: Store, spillFolder: string) {
     this.#store = store
     this.#spillFolder = spillFolder
@@ -111,7 +111,8 @@ export class RowArchive implements ArchiveStore {
     return this.#store.update((change) => {
       for (const [run, bytes] of encoded) {
         putRun(change, run, bytes)
-        // The index of the runs now finds a record by its counter. A single record keeps its row, which has the receipt.
+        // From here on, the run index finds a batched record by its counter. A single record keeps its own row, which
+        // holds the receipt.
         for (const { id, counter, place } of run.entries.filter(hasContent)) {
           if (place === undefined) continue
           if (counter === null) change.put(KEYS.record(id), { sequence: run.sequence })
@@ -147,7 +148,7 @@ export class RowArchive implements ArchiveStore {
     }))
     const summaries: RunSummary[] = []
     for (const summary of listed) {
-      // Series and holds must be right before `reindex` has reached a run, so its records are read instead.
+      // Series and holds must be correct even before `reindex` has reached a run, so compute its span from its records.
       const run = summary.sequence > indexed ? await this.run(instrument, summary) : undefined
       summaries.push(run === undefined ? summary : { ...summary, ...joinSpans(summary, spanOf(run)) })
     }
@@ -200,7 +201,7 @@ export class RowArchive implements ArchiveStore {
     }
   }
 
-  /** Deletes the pages whose records are in runs now. Their leaves stay, for the proofs of batches. */
+  /** Deletes the pages whose records have been moved into runs. Their leaves are kept for batch proofs. */
   async #deletePages(): Promise<void> {
     const store = this.#store
     let lastPage: number | undefined
@@ -214,7 +215,8 @@ export class RowArchive implements ArchiveStore {
       await store.update((change) => {
         change.counts.pagedDone = number
         for (const key of pages.map(KEYS.page)) {
-          // A closed single record that a recovery moved into a batch is in no run of this closing, so its page must stay.
+          // A single record that was already closed when a recovery moved it into a batch is not in any run of this
+          // closing, so its page must stay.
           const mustStay = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
           if (mustStay !== true) change.delete(key)
         }
@@ -242,7 +244,8 @@ export class RowArchive implements ArchiveStore {
     let records = 0
     const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
-      // An interrupted attempt may have taken a run out of the index, and a later hold does not bring it back.
+      // Keep only the held runs that are still in the index. An interrupted attempt may have removed a run from it, and
+      // a later hold does not restore that run.
       const isOfHold = ({ instrument }: Pick<Run, 'instrument'>): boolean =>
         held.has(instrument) || chained.has(instrument)
       const ofHolds = keys.filter((key) => isOfHold(runOfKey(key)))
@@ -303,8 +306,8 @@ export class RowArchive implements ArchiveStore {
 }
 
 /**
- * Returns the records of a run that `trimRecord` must see. These are all that are remembered by their id or have a row of
- * their own, the one with the highest counter of each key and stream, and the newest one.
+ * Returns the records of a run that must be passed to `trimRecord`: all that are remembered by id or have their own
+ * row, the one with the highest counter for each key and stream, and the newest one.
  */
 function recordsToRemember(entries: readonly ArchivedRecord[]): readonly ArchivedRecord[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))

@@ -3,40 +3,42 @@ import type { ProvenRecovery } from '../../../client/light-client.js'
 import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import type { ArchivedRecord } from '../archive/archive-store.js'
 
-/** The values in the store of a gateway, which are JSON or bytes. Format `etalon-gateway-2`. */
+/** The types of the values in a gateway's store (format `etalon-gateway-2`). They are stored as JSON or bytes. */
 
-/** How a gateway anchors: each record by a transaction of its own, or many by one root. */
+/** How a gateway anchors records: each in its own transaction, or many under one Merkle root. */
 export type Mode = 'single' | 'batch'
 
-/** What an input received: a record or a container of records. */
+/** The data that an input received in one piece: a record, or a container of records. */
 export interface Delivery {
-  /** The input, with the name of the file or the topic. */
+  /** The input that received it, followed by the file name, topic or sender address. */
   readonly source: string
   readonly receivedMs: TimeMs
   readonly text: string
   /** Id of the instrument, if the sender named it. */
   readonly instrument?: string | undefined
-  /** Key that a container stated for the record. Anyone can have written it. */
+  /** The public key that a container gave for the record. It is untrusted: anyone could have written it. */
   readonly publicKey?: string | undefined
-  /** Why the input kept no text. */
+  /** Set if the input could not keep the text. It holds the reason. */
   readonly problem?: string | undefined
-  /** Names the request that waits for the outcome. */
+  /** Identifies the HTTP request that is waiting for the outcome. */
   readonly ticket?: string | undefined
-  /** The mode in which the record was accepted before a recovery of the network. */
+  /**
+   * Set if the record is being resubmitted after a network recovery. It holds the mode in which it was first accepted.
+   */
   readonly again?: Mode | undefined
-  /** Such a record is in a closing already. */
+  /** Whether such a resubmitted record is already part of a closing. */
   readonly isClosed?: boolean | undefined
 }
 
-/** A record whose signature is good. */
+/** A record whose signature has been verified. */
 export interface Accepted extends Omit<ArchivedRecord, 'place'>, Pick<Delivery, 'isClosed'> {}
 
-/** A record that is anchored by a transaction of its own. */
+/** A record that is anchored in its own transaction. */
 export interface Single extends Accepted {
   /** A transaction that may have been sent, with its bytes in base64. */
   readonly sent?: (Omit<EncodedTransaction, 'bytes'> & { readonly bytes: string }) | undefined
   readonly anchored?: Anchored
-  /** A recovery has left its first transaction behind. */
+  /** Whether the record is being anchored again, because a recovery discarded its first transaction. */
   readonly isAgain?: boolean
 }
 
@@ -44,23 +46,26 @@ export interface Anchored {
   readonly transaction: string
   readonly height: Height
   readonly timeMs: TimeMs
-  /** Receipt file. */
+  /** The content of the receipt file. */
   readonly receipt: string
 }
 
-/** Place of a record that is anchored in a batch. */
+/** The position of a batched record: its page number, and its index in that page. */
 export type Place = readonly [page: number, index: number]
 
 /**
- * What the id of a record leads to. A closed record of a batch has no such row, because the index of runs finds it by its
- * counter. If it has no counter, its row names the sequence of its closing.
+ * The row stored under a record's id. A batched record loses this row once it is closed, because the run index then
+ * finds it by its counter. If it has no counter, the row holds its closing's sequence number instead.
  */
 export type RecordRow = Single | Place | { readonly sequence: number } | 'trimmed'
 
 export const isSingle = (row: unknown): row is Single => typeof row === 'object' && row !== null && 'id' in row
 export const isPlace = (row: RecordRow | undefined): row is Place => Array.isArray(row)
 
-/** The runs of an instrument in some closings: their times, and their lowest and highest counter. */
+/**
+ * One row of the run index. It lists an instrument's runs in a range of closings, each with its time span and its
+ * lowest and highest counter.
+ */
 export type RunIndex = readonly (readonly [
   sequence: number,
   part: number,
@@ -70,7 +75,7 @@ export type RunIndex = readonly (readonly [
   high: number | null,
 ])[]
 
-/** Closings in one row of that index. */
+/** Number of closings covered by one row of the run index. */
 export const SUMMARY_CLOSINGS = 32
 
 /** A range of counters that includes both ends. */
@@ -79,13 +84,13 @@ export type CounterRange = readonly [low: number, high: number]
 export const containsCounter = (ranges: readonly CounterRange[], counter: number): boolean =>
   ranges.some(([low, high]) => counter >= low && counter <= high)
 
-/** Names the sequence of counters to which a record belongs. Each key and stream of an instrument counts by itself. */
+/** Returns the name of a record's counter sequence. An instrument has a separate one for each key and stream. */
 export const streamName = ({ key, stream }: Pick<ArchivedRecord, 'key' | 'stream'>): string => `${key} ${stream}`
 
-/** What has arrived of one key and stream. */
+/** The counters and register values received so far for one key and stream. */
 export interface Seen {
   readonly ranges: readonly CounterRange[]
-  /** Below it, the ranges include counters that never arrived. */
+  /** Below this counter, `ranges` is inexact: it includes counters that never arrived. */
   readonly exactFrom?: number
   /** The last value of each register, kWh. */
   readonly values: Readonly<Record<string, string>>
@@ -103,7 +108,7 @@ export interface Finding extends Pick<ArchivedRecord, 'instrument' | 'key' | 'st
   readonly count: number
 }
 
-/** What a batch needs to know about a page of records. */
+/** The data from a page of records that is needed to build a batch. */
 export interface PageLeaves {
   readonly count: number
   readonly writtenMs: TimeMs
@@ -132,11 +137,11 @@ export interface Aside extends Reason {
   readonly number: number
   readonly asideMs: TimeMs
   readonly delivery: Delivery
-  /** Names in the directory. A change of one of them makes the gateway try again. */
+  /** Directory names that the entry is waiting for. If one of them changes, the gateway retries the entry. */
   readonly awaits: readonly string[]
 }
 
-/** The entries with a number below `before` were set aside before the block of this time. */
+/** Dates the set-aside entries numbered below `before`: they were set aside before the block with time `timeMs`. */
 export interface AsideDate {
   readonly before: number
   readonly timeMs: TimeMs
@@ -145,13 +150,13 @@ export interface AsideDate {
 /** A recovery of the network. `height` is its base. */
 export type Recovery = Pick<ProvenRecovery, 'view' | 'height' | 'timeMs'>
 
-/** The session at the broker, with every topic filter that it may have. */
+/** The stored state of a broker session: its client id, and every topic filter that it may be subscribed to. */
 export interface SessionNote {
   readonly clientId: string
   readonly filters: readonly string[]
 }
 
-/** Anchored records that are trimmed together. `doneMs` is by the clock of this machine, and is never compared. */
+/** Anchored records that are trimmed together. `doneMs` comes from the local clock, and is never compared. */
 export type AnchoredGroup = { readonly doneMs: TimeMs } & (
   | { readonly ids: readonly string[] }
   | { readonly batch: Batch }
@@ -167,7 +172,7 @@ export interface Span {
 export const QUEUES = ['retries', 'inbox'] as const
 export type Queue = (typeof QUEUES)[number]
 
-/** Returns the numbers from one up to, but not including, another. */
+/** Returns the numbers from `first` up to, but not including, `next`. */
 export const numbersIn = ({ first, next }: Readonly<Span>): readonly number[] =>
   Array.from({ length: next - first }, (_, index) => first + index)
 

@@ -15,7 +15,7 @@ import type { Change, Rows } from './store.js'
 
 /** The closed records of an instrument: one compressed row per run, and an index of the runs. */
 
-/** Below this length, starting the compressor costs more than it saves. */
+/** Shorter runs are stored uncompressed, because starting the compressor would cost more than it saves. */
 const COMPRESSED_LENGTH_MIN = 2_048
 const COMPRESSED = 0
 
@@ -76,7 +76,7 @@ const isEntryOf = ([sequence, part]: RunIndex[number], run: Pick<Run, 'sequence'
 
 export type TimeSpan = Pick<RunSummary, 'firstMs' | 'lastMs'>
 
-/** Returns the span of all times by which a record of a run can be found. It is empty if all are erased. */
+/** Returns the span of all times under which a run's records can be looked up. It is empty if all are erased. */
 export function spanOf({ entries }: Run): TimeSpan {
   const times = entries
     .filter(hasContent)
@@ -84,13 +84,13 @@ export function spanOf({ entries }: Run): TimeSpan {
   return { firstMs: Math.min(...times), lastMs: Math.max(...times) }
 }
 
-/** Returns a span that includes both. The span of a run never shrinks, because a series names its erased entries too. */
+/** Returns a span that covers both spans. A run's span never shrinks, because a series also lists erased entries. */
 export const joinSpans = (a: TimeSpan, b: TimeSpan): TimeSpan => ({
   firstMs: Math.min(a.firstMs, b.firstMs),
   lastMs: Math.max(a.lastMs, b.lastMs),
 })
 
-/** Adds a new run, or the same one again. */
+/** Stores a run and adds it to the index. Storing the same run again is safe. */
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
   const { firstMs, lastMs } = spanOf(run)
@@ -104,7 +104,7 @@ export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   change.put(KEYS.run(sequence, instrument, part), encoded)
 }
 
-/** Makes the index of a run include a span. A run that is not listed stays so. */
+/** Widens a run's time span in the index to include `span`. Does nothing if the run is not in the index. */
 export function widenIndex(change: Change, run: Omit<Run, 'entries'>, span: TimeSpan): void {
   const key = KEYS.runIndex(run.instrument, run.sequence)
   const index = change.get(key) ?? []
@@ -145,7 +145,10 @@ const summaryOf = ([sequence, part, firstMs, lastMs]: RunIndex[number]): RunSumm
 export const summariesOf = (rows: Rows, instrument: string): readonly RunSummary[] =>
   [...indexOf(rows, instrument)].reverse().map(summaryOf)
 
-/** Yields the closed records with a counter, newest first. Those without one are found by the sequence of their closing. */
+/**
+ * Yields an instrument's closed records with this counter, newest run first. If `counter` is `null`, `sequence` selects
+ * the closing to search.
+ */
 export function* closedRecords(
   rows: Rows,
   instrument: string,

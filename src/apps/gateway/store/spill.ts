@@ -5,14 +5,17 @@ import type { ArchivedRecord } from '../archive/archive-store.js'
 import { keyHashOf, prefixOf } from '../archive/tree.js'
 import { entryOf, rowOf } from './runs.js'
 
-/** Records that wait in memory before they are appended to their files, characters. */
+/** Number of characters buffered in memory before they are appended to the files. */
 const BUFFER_LENGTH = 8 * 1024 * 1024
-/** Part of a file that is read at once, bytes. */
+/** Number of bytes read from a file at once. */
 const LIST_BYTES = 16 * 1024 * 1024
 const NEWLINE = 0x0a
 const SPACE = 0x20
 
-/** Sorts more records than fit into memory by the prefix of their instrument's key hash, in temporary files. */
+/**
+ * Groups records by the prefix of their instrument's key hash, using temporary files because they may not fit in
+ * memory.
+ */
 export class Spill {
   readonly #folder: string
   readonly #bits: number

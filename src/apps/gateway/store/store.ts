@@ -6,20 +6,20 @@ import type { Key, Range } from './keys.js'
 const parsed = <T>(value: Value | undefined): T | undefined =>
   typeof value === 'string' ? JSON.parse(value) : (value as T | undefined)
 
-/** Reads rows. */
+/** Read access to the store's rows. */
 export interface Rows {
   readonly counts: Readonly<Counts>
   get<T>(key: Key<T>): T | undefined
 }
 
-/** Returns a row that another one names. @throws EtalonError `gateway/store-failed` */
+/** Returns a row that must exist, because another row refers to it. @throws EtalonError `gateway/store-failed` */
 export function need<T>(rows: Rows, key: Key<T>): T {
   const value = rows.get(key)
   if (value === undefined) throw new EtalonError('gateway/store-failed', `the store lacks the row ${key}`)
   return value
 }
 
-/** Changes that are written together or not at all. Reads see them at once. */
+/** A set of changes that are written atomically. `get` sees them immediately. */
 export class Change implements Rows, Written {
   readonly counts: Counts
   readonly written = new Map<string, Value | undefined>()
@@ -45,8 +45,9 @@ export class Change implements Rows, Written {
 }
 
 /**
- * Runs a synchronous task on rows that may be in another process. A row that is not loaded counts as absent at first.
- * All such rows are then loaded together, and the task runs again unless they really are absent.
+ * Runs a synchronous task against rows that may have to be fetched asynchronously. A row that has not been loaded
+ * appears absent at first. All such rows are then loaded together, and the task runs again unless they really are
+ * absent.
  */
 async function run<T>(
   transaction: Transaction,
@@ -56,7 +57,7 @@ async function run<T>(
   const { getSync } = transaction
   const loaded = new Map<string, Value | undefined>()
   const missed = new Set(expected)
-  /** @returns whether any of the missed rows exists */
+  /** Loads the rows in `missed`. @returns whether any of them exists */
   const loadMissed = async (): Promise<boolean> => {
     const keys = [...missed]
     const values = keys.length === 0 ? [] : await transaction.getMany(keys)
@@ -86,8 +87,8 @@ async function run<T>(
 }
 
 /**
- * The rows of a gateway. **A task may run several times**, and only its last run sees the true rows, so it must have no
- * effect but on its `Change`. Naming the keys that it is `expected` to read saves those runs.
+ * A gateway's key-value store. **A task may run several times**, and only its last run sees the actual rows, so it must
+ * have no side effects except on its `Change`. Passing the keys that it will read as `expected` avoids the extra runs.
  */
 export class Store {
   readonly engine: Engine
@@ -100,19 +101,19 @@ export class Store {
     return this.engine.counts
   }
 
-  /** Deliveries and records that are neither anchored nor set aside. */
+  /** Number of deliveries and records that are neither anchored nor set aside. */
   get backlog(): number {
     const { unread, singles, paged } = this.counts
     return unread + singles + paged
   }
 
-  /** Returns the counts with all that other gateways have written until now. */
+  /** Reads the latest counts, including the writes of other gateways. */
   currentCounts(): Promise<Readonly<Counts>> {
     return this.engine.read(async ({ counts }) => counts)
   }
 
   read<T>(task: (rows: Rows) => T, expected: readonly string[] = []): Promise<T> {
-    // An embedded database offers no snapshot here. Loading rows ahead would let a write come between, so none is loaded.
+    // An embedded database has no snapshot here, and a write could slip in after a prefetch, so skip prefetching.
     return this.engine.read((it) => run(it, it.getSync ? [] : expected, (rows) => task(new Change(rows, it.counts))))
   }
 
@@ -130,7 +131,7 @@ export class Store {
     return this.engine.read((it) => it.getMany(keys)) as Promise<readonly (string | undefined)[]>
   }
 
-  /** Runs a task while nothing else writes. Resolves when its changes are durable. */
+  /** Runs a task with exclusive write access. Resolves when its changes are durable. */
   async update<T>(task: (change: Change) => T, expected: readonly string[] = []): Promise<T> {
     const { result } = await this.engine.write((transaction) =>
       run(transaction, expected, (stored) => {

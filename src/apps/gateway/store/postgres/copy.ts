@@ -11,12 +11,12 @@ import { Statements } from './statements.js'
 /** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
 
 const KEYS_AT_ONCE = 4_096
-/** Rows that are read together, unless they are of a kind that is always small. One can be as large as a delivery. */
+/** Number of rows read at once, unless all keys match `SMALL`. Other rows can be as large as a whole delivery. */
 const LARGE_ROWS_AT_ONCE = 32
 const SMALL = /^(?:record|turn|noted|seen|floor|instrument|name|run-index|finding)\//
 const WRITE_BYTES = 4 * 1024 * 1024
 
-/** Yields all rows in portions. */
+/** Yields all rows except the counts, in chunks of roughly `WRITE_BYTES`. */
 async function* rowsOf(source: Pick<Transaction, 'keys' | 'getMany'>): AsyncGenerator<ReadonlyMap<string, Value>> {
   let gt: string | undefined = ''
   while (gt !== undefined) {
@@ -44,14 +44,14 @@ const unshared = (counts: Counts): Counts => ({ ...counts, sharing: initialCount
 export interface Moved {
   readonly rows: number
   readonly closings: number
-  /** Of the folder's session at a broker. */
+  /** The client id of the folder's broker session, if it had one. */
   readonly mqttClientId: string | null
 }
 
 /**
- * Moves the archive of a stopped gateway. Gateways refuse the database until the move is complete, and the folder from then
- * on, so the two are never in use together. After an interruption, the move begins again.
- * @throws EtalonError `gateway/store-failed`, and as `openStore` and `Database.transaction`
+ * Moves a stopped gateway's archive into a database. Gateways reject the database until the move is complete, and
+ * reject the folder afterwards, so the two are never in use at the same time. An interrupted move starts over.
+ * @throws EtalonError `gateway/store-failed`, and the errors of `openStore` and `Database.transaction`
  */
 export async function moveToDatabase(
   path: string,
@@ -101,7 +101,10 @@ function demandUnused({ inbox, books, sharing }: Counts): void {
   throw usedAlready()
 }
 
-/** Writes one snapshot of a database into a new data folder, while its gateways run. @returns the id of its network */
+/**
+ * Copies a consistent snapshot of a database into a new data folder, while its gateways keep running.
+ * @returns the id of its network
+ */
 export async function copyDatabase(address: Address, path: string): Promise<string> {
   const database = new Database(address, {})
   return await database

@@ -32,26 +32,26 @@ const TRANSACTION_MS_MAX = 60_000
  * @limit ms: The transaction is rolled back, so a paused gateway cannot block the others.
  */
 const LOCK_MS_MAX = 10_000
-/** Size of a table up to which building its index takes only a moment, bytes. */
+/** Only tables below this size are reindexed, so that the lock is held briefly. */
 const REINDEXED_BYTES = 32 * 1024 * 1024
-/** Longest time that timers take, ms. */
+/** The longest delay that timers support, used in place of no timeout. */
 const UNBOUNDED_MS = 2 ** 31 - 1
 const LOCK_NOT_AVAILABLE = '55P03'
 
 export interface Address {
-  /** As `psql` takes it. */
+  /** A connection URL, as accepted by `psql`. */
   readonly url: string
-  /** Absent: the first schema of the role's search path. */
+  /** Defaults to the first schema in the role's search path. */
   readonly schema?: string | undefined
 }
 
-/** `copy` reads one snapshot for any length of time. */
+/** The kind of transaction. `copy` reads a single snapshot, with no time limit. */
 type Access = 'read' | 'write' | 'copy'
 
-/** Connections to the tables of an archive. They keep nothing between transactions, as PgBouncer requires. */
+/** Manages the connections to an archive's tables. They keep no state between transactions, as PgBouncer requires. */
 export class Database {
   readonly named: Names
-  /** Time for which this process has held the lock of writers, ms. */
+  /** Total time for which this process has held the write lock, in ms. */
   lockedMs = 0
   readonly #schema: string | undefined
   readonly #owner: Owner
@@ -68,19 +68,19 @@ export class Database {
   }
 
   /**
-   * Runs a task in a transaction. The first one creates or migrates the tables.
-   * @throws EtalonError `gateway/database-away`, `gateway/database-refused`, and as `setUp`
+   * Runs a task in a transaction. The first call creates or migrates the tables.
+   * @throws EtalonError `gateway/database-away`, `gateway/database-refused`, and the errors of `setUp`
    */
   async transaction<T>(
     access: Access,
     task: (client: pg.Client, header: Header & { readonly epoch: string }) => Promise<T>,
   ): Promise<T> {
     await this.#setUp()
-    // A copy also reads the tables of version 1, so it looks for the counts itself.
+    // A copy must also work on schema version 1, which has no `CURRENT` table, so it looks up the counts itself.
     const counts = access === 'copy' ? 'counts' : `(${selectCurrent(this.named, 'value', `'${KEYS.counts}'`)})`
     const begin = [
       ...(access === 'write' ? [lockOfWriters(this.named)] : []),
-      // A snapshot does not bring back a partition that is dropped.
+      // A snapshot does not protect against dropped partitions, so a copy locks the partitioned tables.
       ...(access === 'copy' ? [`LOCK ${this.named('runs')}, ${this.named('trees')} IN ACCESS SHARE MODE`] : []),
       `SELECT id, schema_version, network, organization, moving, ${counts} AS counts,
         concat(pg_postmaster_start_time(), tableoid) AS epoch FROM ${this.named()}`,
@@ -94,7 +94,7 @@ export class Database {
         await client.query('COMMIT')
         return { result }
       } catch (error) {
-        // If the connection still works, the error is the task's own.
+        // If the rollback succeeds, the connection still works, so the error came from the task itself.
         if (error instanceof pg.DatabaseError) throw error
         return await client.query('ROLLBACK').then(
           () => ({ error }),
@@ -117,7 +117,7 @@ export class Database {
     this.#ready ??= this.#writer
       .use(async (client, liftTimeout) => {
         await client.query(await beginning(client, 'write'))
-        // A migration takes as long as the archive is large, and another attempt would be no faster.
+        // A migration runs without a timeout: its duration grows with the archive, and a retry would be no faster.
         await setUp(client, this.#schema, this.#owner, MIGRATIONS, liftTimeout)
         await client.query('COMMIT')
       }, TRANSACTION_MS_MAX)
@@ -129,8 +129,8 @@ export class Database {
   }
 
   /**
-   * Ends the connection of a writer that holds the lock and has stopped in the middle of a message, which no timeout of
-   * PostgreSQL does. It spares a commit that waits for a standby, because ending that would make it visible.
+   * Terminates a writer that holds the lock and has stalled in the middle of a message, which no PostgreSQL timeout
+   * covers. A commit that is waiting for a standby is left alone, because terminating it would make it visible.
    */
   async #endSilentWriter(): Promise<void> {
     const end = `SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
@@ -146,7 +146,10 @@ export class Database {
     await this.#readers.use(vacuum, UNBOUNDED_MS).catch((error) => explain(error, `VACUUM ${this.named(table)}: `))
   }
 
-  /** VACUUM never shrinks an index. Building it again locks its table, so that is done only if the table is almost empty. */
+  /**
+   * Rebuilds a table's indexes, which VACUUM never shrinks. This locks the table, so it is done only if the table is
+   * almost empty.
+   */
   async shrinkIndexes(table: string): Promise<void> {
     await this.transaction('write', async (client) => {
       const isWorthIt = `SELECT WHERE pg_table_size($1) < least(pg_indexes_size($1) / 4, ${REINDEXED_BYTES})`
@@ -164,7 +167,7 @@ export class Database {
 async function beginning(client: pg.Client, access: Access): Promise<string> {
   const begin = `BEGIN ISOLATION LEVEL ${access === 'write' ? 'READ COMMITTED' : 'REPEATABLE READ READ ONLY'}`
   const timeouts = await ownTimeouts(client, { lockMs: LOCK_MS_MAX, idleMs: access === 'copy' ? 0 : LOCK_MS_MAX })
-  // The tables fill and empty faster than their statistics follow, and every statement names its keys.
+  // Force index scans: the tables fill and empty too fast for their statistics, and every statement selects by key.
   const settings = ['enable_seqscan', 'enable_bitmapscan', 'jit'].map((name) => `${name} = off`)
   const durable =
     "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'"

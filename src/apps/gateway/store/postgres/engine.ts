@@ -8,7 +8,10 @@ import { type Address, Database } from './database.js'
 import { type Header, type Owner, refused } from './schema.js'
 import { relationOf, Statements } from './statements.js'
 
-/** @throws EtalonError `gateway/store-failed` while the tables are being filled, or if they are damaged */
+/**
+ * Parses the counts in a header.
+ * @throws EtalonError `gateway/store-failed` if a move into the tables is incomplete, or if the counts are missing
+ */
 export function countsIn({ counts, moving }: Header): Counts {
   if (moving !== null) {
     throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
@@ -32,7 +35,10 @@ export class PostgresEngine implements Engine {
   /** Version of the last commit of this process. */
   #committed = 0
 
-  /** Succeeds also while the database is away. @throws EtalonError as `Database.transaction` */
+  /**
+   * Opens the engine. This succeeds even if the database is unreachable.
+   * @throws EtalonError the errors of `Database.transaction`, except `gateway/database-away`
+   */
   static async open(address: Address, owner: Owner): Promise<PostgresEngine> {
     const engine = new PostgresEngine(new Database(address, owner))
     try {
@@ -77,7 +83,7 @@ export class PostgresEngine implements Engine {
         const ownVersion = sharing.members[this.member] ?? this.#committed
         const hasLostCommits = sharing.version < this.counts.sharing.version || ownVersion < this.#committed
         if (hasLostCommits) sharing.lostMs = Date.now()
-        // The new version is above every lost one too, so that newer counts always have a higher version.
+        // Make the new version higher than any lost one too, so that newer counts always have a higher version.
         sharing.version = Math.max(sharing.version, this.counts.sharing.version) + 1
         sharing.members[this.member] = sharing.version
         this.epoch = header.epoch
@@ -103,7 +109,8 @@ export class PostgresEngine implements Engine {
         await this.#database.shrinkIndexes(table)
       }
     } catch (error) {
-      // A backup may hold the tables, or a timeout may end VACUUM behind a pooler. Autovacuum then makes the space usable again.
+      // A backup may be locking the tables, or a timeout may cancel VACUUM behind a connection pooler. Both are
+      // harmless, because autovacuum reclaims the space later.
       if ((error as EtalonError).code !== 'gateway/database-away') throw error
     }
   }

@@ -5,17 +5,19 @@ import { KEYS } from '../keys.js'
 
 /** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
 
-/** First half of the keys of advisory locks. Any number would do. */
+/** The first half of every advisory lock key. The value is arbitrary. */
 export const LOCK_CLASS = 0x65746177
 
 /**
- * The table of the rows that are written again and again. PostgreSQL keeps all their versions while an old snapshot is
- * open, and a search by key would read them all. So the index also has a `generation`, which grows with the `writes` of a
- * row, and a search begins with the newest one. For the same reason, a deleted row stays there, with NULL as its value.
+ * The table for frequently updated rows.
+ *
+ * PostgreSQL keeps all versions of a row while an old snapshot is open, and a lookup by key would read all of them. So
+ * the index also includes a `generation`, which grows with the row's `writes`, and lookups start at the newest
+ * generation. For the same reason, a deleted row stays in the table, with NULL as its value.
  */
 export const CURRENT = 'current'
 
-/** The table of a row, by the start of its key. Rows with the same lifetime share one, and all others are notes. */
+/** Maps a key prefix to its table. Rows with the same lifetime share a table, and all others go to `notes`. */
 const TABLE_BY_KIND: ReadonlyMap<string, string> = new Map(
   Object.entries({
     deliveries: ['inbox', 'retries', 'aside', 'aside-hash'],
@@ -36,7 +38,7 @@ export function tableOf(key: string): string {
   return TABLE_BY_KIND.get(slash === -1 ? key : key.slice(0, slash)) ?? 'notes'
 }
 
-/** Returns the name of a table in SQL. Without an argument, it is the one whose only row is the `Header`. */
+/** Returns a table's SQL name. Without an argument, it returns that of the table whose only row is the `Header`. */
 export type Names = (table?: string) => string
 
 export function namesIn(schema: string | undefined): Names {
@@ -44,7 +46,7 @@ export function namesIn(schema: string | undefined): Names {
   return (table) => `${prefix}etalon_gateway${table === undefined ? '' : `_${table}`}`
 }
 
-/** Returns the SQL that selects a row of `CURRENT`. @param key an expression in SQL */
+/** Returns the SQL that selects a row of `CURRENT`. @param key an SQL expression */
 export const selectCurrent = (named: Names, columns: string, key: string): string =>
   `SELECT ${columns} FROM ${named(CURRENT)} WHERE key = ${key} ORDER BY generation DESC LIMIT 1`
 
@@ -54,7 +56,7 @@ export const lockOfWriters = (named: Names): string =>
 
 export const oidOf = (named: Names): string => `${pg.escapeLiteral(named())}::regclass::oid`
 
-/** Entry n brings the tables from version n to n + 1. An entry that was released never changes. */
+/** Entry n migrates the tables from version n to n + 1. Released entries must never change. */
 export const MIGRATIONS: readonly ((named: Names) => string)[] = [
   (named) => {
     const create = (table: string, type: string, options = ''): string =>
@@ -63,17 +65,17 @@ export const MIGRATIONS: readonly ((named: Names) => string)[] = [
       `CREATE TABLE ${named()} (id text PRIMARY KEY, schema_version integer NOT NULL, network text NOT NULL,
         organization text, moving text, counts text NOT NULL)`,
       ...['deliveries', 'pages', 'records', 'directory'].map((table) => create(table, 'text')),
-      // With room on its page, an update leaves the index alone.
+      // Free space on each page lets PostgreSQL update a row without touching the index.
       create('counters', 'text', 'WITH (fillfactor = 70)'),
       create('notes', 'text', 'WITH (fillfactor = 80)'),
       ...['runs', 'trees'].map((table) => create(table, 'bytea', 'PARTITION BY RANGE (key)')),
-      // Compressing these would cost more than all else. They are short-lived, or compressed already.
+      // Disable compression, which would dominate the cost. These values are short-lived or already compressed.
       ...['deliveries', 'pages', 'runs', 'trees'].map(
         (it) => `ALTER TABLE ${named(it)} ALTER value SET STORAGE EXTERNAL`,
       ),
     ].join(';')
   },
-  // None of these statements waits for a dump.
+  // None of these statements is blocked by a running dump.
   (named) => `CREATE TABLE ${named('current')} (key text COLLATE "C", value text, writes bigint NOT NULL DEFAULT 0,
       generation bigint NOT NULL DEFAULT 0) WITH (fillfactor = 70);
     WITH seen AS (DELETE FROM ${named('counters')} WHERE key > 'seen/' AND key < 'seen0' RETURNING *),
@@ -89,20 +91,25 @@ export interface Header {
   readonly schema_version: number
   readonly network: string
   readonly organization: string | null
-  /** Names the run of `gateway move` that is filling the tables. */
+  /** Identifies the `gateway move` run that is filling the tables, or `null` if there is none. */
   readonly moving: string | null
-  /** Since version 2 they are a row of `CURRENT`, which a move may not have written yet. */
+  /**
+   * The counts as JSON. Since version 2 they are stored in a row of `CURRENT`, which a move may not have written yet.
+   */
   readonly counts: string | null
 }
 
-/** Whose archive the tables must hold. */
+/** The network and organization that the archive must belong to. */
 export interface Owner {
   /** Network id, hexadecimal. Without it, the tables must exist, and are not migrated. */
   readonly network?: string
   readonly organization?: string
 }
 
-/** Creates or migrates the tables, within a transaction. @throws EtalonError `gateway/store-failed`, and as `checkOwner` */
+/**
+ * Creates or migrates the tables. Must run inside a transaction.
+ * @throws EtalonError `gateway/store-failed`, and the errors of `checkOwner`
+ */
 export async function setUp(
   client: pg.Client,
   schema: string | undefined,
@@ -122,7 +129,7 @@ export async function setUp(
     ? checkOwner((await client.query(`SELECT * FROM ${named()}`)).rows[0], owner, migrations)
     : undefined
   if (owner.network === undefined) {
-    // A backup or an export must not lock out the gateways of an earlier release.
+    // A backup or an export never migrates, because that would lock out gateways of an earlier release.
     if (exists) return
     throw refused('the database has no archive of a gateway', 'Pass the --data and --schema of the gateways.')
   }
@@ -133,9 +140,10 @@ export async function setUp(
   const due = migrations.slice(header?.schema_version ?? 0)
   if (due.length === 0 && (header?.organization !== null || owner.organization === undefined)) return
   if (header !== undefined) {
-    // A move knows no organization. If it names the wrong database, it must not lock out the gateways there.
+    // A move passes no organization. If it targets the wrong database, it must not migrate the tables and so lock out
+    // the gateways there.
     if (owner.organization === undefined && header.organization !== null && header.moving === null) throw usedAlready()
-    // Writers of the earlier release wait here, and then find a version that they refuse.
+    // Writers of the earlier release block on this lock, and then see a schema version that they reject.
     await client.query(lockOfWriters(named))
     onMigration?.()
   }
@@ -160,7 +168,7 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
   if (owner.network !== undefined && network !== owner.network) {
     throw new EtalonError('gateway/other-network', `the database names network ${network}, not ${owner.network}`)
   }
-  // The contract takes a root once per organization, so two of them could anchor a batch twice.
+  // The contract accepts a root once per organization, so two organizations could anchor the same batch twice.
   if (organization !== null && organization !== (owner.organization ?? organization)) {
     const remedy = `Use a key of ${organization}, or another database or --schema.`
     throw refused(`the archive belongs to ${organization}, and the key to ${owner.organization}`, remedy)

@@ -6,20 +6,23 @@ import { CURRENT, type Names, selectCurrent, tableOf } from './schema.js'
 
 const { TEXT, BYTEA } = pg.types.builtins
 const ARRAY_HEADER_BYTES = 20
-/** The most versions of a row of `CURRENT` that a search reads. Within a generation, an update leaves the index alone. */
+/** Limits how many versions of a `CURRENT` row a lookup reads. Updates within a generation do not touch the index. */
 const WRITES_PER_GENERATION = 16
 
-/** A serial number or a path may have characters that a text of PostgreSQL cannot hold. JSON escapes them in values. */
+/**
+ * Replaces the characters that PostgreSQL text cannot hold, which a serial number or path in a key may contain. Values
+ * do not need this, because JSON escapes them.
+ */
 const storable = (key: string): string => key.replace(/[\0\p{Cs}]/gu, '\ufffd')
 
-/** Encodes an array in the binary format of the protocol, which neither side has to escape. */
+/** Encodes an array in PostgreSQL's binary wire format, which needs no escaping. */
 function arrayOf(values: readonly Value[]): Buffer {
   const bytes = Buffer.allocUnsafe(values.reduce((sum, it) => sum + 4 + Buffer.byteLength(it), ARRAY_HEADER_BYTES))
   let at = 0
   // One dimension, no nulls, the type, the length and the first index.
   const header = [1, 0, typeof values[0] === 'object' ? BYTEA : TEXT, values.length, 1]
   for (const field of header) at = bytes.writeInt32BE(field, at)
-  // Each value follows its length, which for a text is known only once it is written.
+  // Each value is prefixed with its byte length, which for a string is known only after writing it.
   for (const value of values) {
     const start = at + 4
     let { length } = value
@@ -42,7 +45,7 @@ function byTable(keys: Iterable<string>): ReadonlyMap<string, readonly string[]>
   return groups
 }
 
-/** Returns the start that the keys of a closing's runs, or of its tree, share. */
+/** Returns the key prefix shared by all of a closing's runs, or by all rows of its tree. */
 const closingOf = (key: string): string => key.slice(0, key.indexOf(' ') + 1)
 
 /** Returns the table or the partition that holds a row. */
@@ -65,7 +68,7 @@ export class Statements implements Transaction {
     return (await this.#client.query<T>({ text, values, rowMode: 'array' })).rows
   }
 
-  /** @param from the table that has all the rows, whatever their keys */
+  /** Reads rows by key. @param from read all rows from this table, instead of choosing the table by key */
   async getMany(keys: readonly string[], from?: string): Promise<readonly (Value | undefined)[]> {
     const asked = keys.map(storable)
     const found = new Map<string, Value>()
@@ -125,7 +128,7 @@ export class Statements implements Transaction {
     await this.#rows(`WITH ${steps.join(', ')} SELECT`, ...values)
   }
 
-  /** Returns the steps that write rows of `CURRENT`. Both arguments are arrays in SQL, and an empty value deletes its row. */
+  /** Returns the CTEs that write rows of `CURRENT`. Both arguments are SQL arrays. An empty value deletes its row. */
   #replacing(keys: string, values: string): readonly string[] {
     const table = this.#named(CURRENT)
     const place = selectCurrent(this.#named, 'ctid', 'given.key')
@@ -137,7 +140,10 @@ export class Statements implements Transaction {
     ]
   }
 
-  /** Unlike CREATE TABLE … PARTITION OF, these two steps wait for no reader, such as pg_dump. */
+  /**
+   * Creates a closing's partition if it is missing. Unlike CREATE TABLE … PARTITION OF, creating the table and then
+   * attaching it is not blocked by readers such as pg_dump.
+   */
   async #addPartition(closing: string): Promise<void> {
     const parent = this.#named(tableOf(closing))
     const partition = this.#named(relationOf(closing))
