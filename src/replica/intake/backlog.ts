@@ -15,7 +15,7 @@ export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
  * @limit ms: `replica/busy`
  */
 export const BACKLOG_MS_MAX = 4_000
-/** Memory of a queued transaction besides its bytes. */
+/** Estimated memory overhead of a queued transaction, in addition to its bytes. */
 const ENTRY_BYTES = 1_024
 const WARNING_INTERVAL_MS = 60_000
 
@@ -73,12 +73,12 @@ export class Backlog {
     this.#pass = pass
   }
 
-  /** Number of submissions that wait for their turn. */
+  /** Number of queued submissions. */
   get size(): number {
     return this.#queue.size
   }
 
-  /** Number of submissions that have had their turn, and have no outcome yet. */
+  /** Number of submissions that were granted but have no outcome yet. */
   get granted(): number {
     return this.#granted
   }

@@ -54,7 +54,7 @@ interface Incoming {
 
 /** Unverified batches of one author. */
 interface IncomingLane {
-  /** In the order of the lane: by incarnation and number. */
+  /** Sorted in lane order: by incarnation, then by number. */
   readonly waiting: Incoming[]
   waitingBytes: number
   verifying: number
@@ -74,7 +74,7 @@ interface IncomingLane {
 export class BatchIntake {
   readonly #context: ReplicaContext
   readonly #modules: BatchIntakeModules
-  /** Batches that wait or are being verified. */
+  /** Digests of the batches that are queued or being verified. */
   readonly #digests = new Set<Digest>()
   readonly #lanes = new Map<ReplicaId, IncomingLane>()
   readonly #verdicts = new Map<Digest, boolean>()
@@ -93,7 +93,7 @@ export class BatchIntake {
     this.#modules = modules
   }
 
-  /** Returns whether a batch has arrived and waits for verification. Then there is no need to fetch it. */
+  /** Returns whether a batch is queued or being verified, in which case there is no need to fetch it. */
   isUnderWay(digest: Digest): boolean {
     return this.#digests.has(digest)
   }
@@ -209,7 +209,7 @@ export class BatchIntake {
     }
   }
 
-  /** Returns the next lane in turn that has a batch and is below its limit. */
+  /** Returns the next lane, in round-robin order, that has a queued batch and is below its limit. */
   #next(): readonly [ReplicaId, IncomingLane] | undefined {
     const ready = [...this.#lanes]
       .filter(([, { waiting, verifying }]) => waiting.length > 0 && verifying < LANE_VERIFYING_MAX)

@@ -74,7 +74,7 @@ export class BatchStore {
     return [...this.#batches.values()]
   }
 
-  /** Returns those of the batches that are not in the log, and marks them as logged. */
+  /** Returns the requested batches that are stored but not yet logged, and marks them as logged. */
   toLog(digests: readonly Digest[]): readonly Batch[] {
     const batches: Batch[] = []
     for (const digest of digests) {

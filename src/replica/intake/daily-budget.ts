@@ -47,7 +47,7 @@ export class DailyBudget {
     this.#count = count
   }
 
-  /** The voted budget, or 0 if there is none. */
+  /** The daily budget in bytes, as set by a governance vote, or 0 if there is none. */
   get #bytesMax(): number {
     const { chain, runtime } = this.#modules
     const height = chain.final + 1

@@ -34,7 +34,10 @@ export class Reserves {
   #endMs: TimeMs = 0
   readonly #used = new Map<string, number>()
 
-  /** Takes bytes from a reserve. @returns whether it had them */
+  /**
+   * Takes bytes from a reserve.
+   * @returns whether the reserve had enough left
+   */
   take(reserve: string, bytes: number, nowMs: TimeMs): boolean {
     if (endOfDay(nowMs) > this.#endMs) {
       this.#endMs = endOfDay(nowMs)

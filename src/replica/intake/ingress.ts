@@ -21,7 +21,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { Authenticity } from './authenticity.js'
 import type { Rejection } from './rejections.js'
 
-/** Callbacks during the check of a message. */
+/** Callbacks that are invoked while a message is checked. */
 export interface MessageHandlers {
   /** Returns whether the core can use the message. Called before any signature is verified. */
   readonly wants?: (signed: Signed<Message>) => boolean
@@ -128,7 +128,7 @@ export class Ingress {
     return messages
   }
 
-  /** Messages that this replica just signed need no check. */
+  /** Marks a message that this replica has just signed as verified, without checking it. */
   own(signed: Signed<Message>): Verified<Signed<Message>> {
     return markVerified(signed)
   }
@@ -185,7 +185,7 @@ export class Ingress {
     return isForeign ? this.reject('foreign-vouching') : carried.batch
   }
 
-  /** Verifies the author's signature of a batch in a peer's block. No hash of the block covers it. */
+  /** Verifies the author's signature on a batch in a peer's block, because none of the block's hashes covers it. */
   batchOfBlock(carried: CarriedBatch, height: Height): Batch | undefined {
     const inForce = this.#context.views.at(height)
     if (carried.view !== inForce.view.id) return this.reject('wrong-view')
@@ -203,8 +203,8 @@ export class Ingress {
   }
 
   /**
-   * Verifies the client signatures of an opened batch. One invalid signature invalidates the batch, because its author
-   * vouched for it.
+   * Verifies the client signatures in a batch from `openBatch`. One invalid signature invalidates the whole batch,
+   * because its author vouched for it.
    */
   async verifyBatch(batch: Batch): Promise<Verified<Batch> | undefined> {
     const jobs = batch.transactions.flatMap((transaction) => {

@@ -10,7 +10,7 @@ import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 export class LaneGaps {
   readonly #runs = new Map<ReplicaId, { readonly first: LanePlace; readonly last: LanePlace }>()
 
-  /** Notes a batch that its author has sent. One that it sends again does not break the run. */
+  /** Records a batch that its author has sent. A resent batch does not break the run. */
   note({ lane, incarnation, number }: Batch): void {
     const last = { incarnation, number }
     const run = this.#runs.get(lane)

@@ -25,7 +25,7 @@ import type { CurrentCore } from '../ordering/current-core.js'
  */
 const INCARNATIONS_PER_START = 2 ** 20
 
-/** Bytes per transaction for the framing in a batch. */
+/** Framing overhead per transaction in a batch, in bytes. */
 const BATCH_OVERHEAD_BYTES = 8
 
 export interface LaneModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'runtime'> {
@@ -110,7 +110,7 @@ export class Lane {
     if (this.#isBlocked) this.#flushInThisTurn()
   }
 
-  /** Removes and returns the transactions that expire before this time, and that no peer has seen. */
+  /** Removes and returns the transactions that expire before `beforeMs` and have never been sent to a peer. */
   withdraw(beforeMs: TimeMs): readonly Transaction[] {
     const isDue = ({ validUntilMs }: Transaction, i: number): boolean => i >= this.#repacked && validUntilMs < beforeMs
     const due = this.#gathered.filter(isDue)
@@ -119,7 +119,7 @@ export class Lane {
     return due
   }
 
-  /** Removes the batches up to the new head of the lane. */
+  /** Called when the lane's head has advanced. Removes the pending batches up to the new head. */
   taken({ incarnation, number }: LanePlace): void {
     if (incarnation > this.#incarnation || (incarnation === this.#incarnation && number > this.#number)) {
       // The executed batches came from an earlier run, or from another process with this key. Continue in a higher

@@ -7,7 +7,7 @@ import { badSignature, busy } from './refusals.js'
 import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
 import type { Submissions } from './submissions.js'
 
-/** Signatures that are verified at a time for one caller, so that a burst does not hold up the event loop. */
+/** Maximum number of one caller's signatures that are verified at once, so that a burst cannot block the event loop. */
 const VERIFIED_AHEAD_MAX = 256
 const WARNING_INTERVAL_MS = 60_000
 
@@ -81,7 +81,7 @@ export class OrderedCalls {
     })
   }
 
-  /** Number of calls that wait for their turn. */
+  /** Number of queued calls. */
   get size(): number {
     return this.#size
   }

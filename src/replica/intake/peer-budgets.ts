@@ -72,7 +72,9 @@ export class PeerBudgets {
     this.#options = options
   }
 
-  /** @returns a promise if the peer has overdrawn its budget: handle the next frame of the class when it settles */
+  /**
+   * @returns a promise if the peer has overdrawn its budget. Its next frame of this class must wait until that settles.
+   */
   hold(peer: ReplicaId, of: FrameClass): Promise<void> | undefined {
     const { checks, bytes } = this.#bucket(peer, of)
     if (checks >= 0 && bytes >= 0) return undefined
@@ -82,7 +84,7 @@ export class PeerBudgets {
     return this.#pause(Math.max(PAUSE_MS_MIN, Math.ceil(recoveryMs)))
   }
 
-  /** Charges a peer for a frame or for the answer to one. */
+  /** Charges a peer for a frame, or for the reply to one. */
   charge(peer: ReplicaId, of: FrameClass, { checks = 0, bytes = 0 }: Partial<Spending>): void {
     const bucket = this.#bucket(peer, of)
     bucket.checks -= checks

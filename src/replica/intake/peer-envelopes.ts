@@ -12,7 +12,7 @@ import type { Ingress } from './ingress.js'
 import type { PeerRequestsModules } from './peer-requests.js'
 
 /**
- * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
+ * Maximum number of next-view envelopes kept per peer (rule V3). Further ones are dropped, and the peer resends them.
  */
 const NEXT_VIEW_ENVELOPES_MAX = 64
 /** Maximum bytes of next-view envelopes kept per peer. */

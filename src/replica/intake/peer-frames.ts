@@ -120,7 +120,7 @@ export class PeerFrames {
   readonly #replies: PeerReplies
   readonly #envelopes: PeerEnvelopes
 
-  /** @param answerBytesMax maximum size of the blocks in an answer to a peer, in bytes */
+  /** @param answerBytesMax maximum size of the blocks in a reply to a peer, in bytes */
   constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#context = context
     this.#modules = modules
@@ -135,8 +135,9 @@ export class PeerFrames {
   }
 
   /**
-   * Handles a frame of a peer. Delays it if the peer has overdrawn its budget (rule P1) or its time (rule P3).
-   * @returns a promise if reading from the peer must wait until it settles
+   * Handles a frame from a peer. It is delayed if the peer is over its rate budget (rule P1) or its CPU budget (rule
+   * P3).
+   * @returns a promise if reading from the peer must pause until it settles
    */
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
     const { budgets, roles, time } = this.#modules

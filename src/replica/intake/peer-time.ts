@@ -80,10 +80,10 @@ const PAUSE_MS = 25
 /** Minimum interval between two log lines about the same account, in ms. */
 const LOG_INTERVAL_MS = 60_000
 
-/** Returns the price of receiving or sending a frame, in ms. */
+/** Returns the estimated CPU time for receiving or sending a frame, in ms. */
 export const transportMs = (bytes: number): number => PRICES_MS.frame + (bytes / MIB) * PRICES_MS.mebibyte
 
-/** Returns the price of the client signatures of a batch, in ms. */
+/** Returns the estimated CPU time for verifying a batch's client signatures, in ms. */
 export const signaturesMs = ({ transactions }: Batch): number =>
   transactions.reduce((sum, { authentication: by }) => sum + (by.mode === 'signed' ? PRICES_MS[by.keyType] : 0), 0)
 
@@ -150,7 +150,9 @@ export class PeerTime {
     })
   }
 
-  /** Returns whether to start work that can be skipped. It reports a peer that has overdrawn its time. */
+  /**
+   * Returns whether a peer has CPU budget left for optional work. If not, the peer is counted and logged as throttled.
+   */
   mayWork(peer: ReplicaId, of: Work): boolean {
     const isOverdrawn = this.#account(peer, of).budget.left(this.#modules.clock.monotonicMs()) < 0
     if (isOverdrawn) this.#report(peer, of)

@@ -28,7 +28,7 @@ export function badSignature(): OwnRefusal {
   return { code: 'transaction/bad-signature', detail: 'the signature does not match key and content' }
 }
 
-/** The answer to clients after the replica halted. It does not resume without an operator. */
+/** The refusal that clients get after the replica has halted. It does not resume without an operator. */
 export function halted(problem: string): OwnRefusal {
   return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }
 }

@@ -157,7 +157,7 @@ export class Submissions {
     )
   }
 
-  /** The refusal for all clients, once this replica accepts nothing more. */
+  /** The refusal that all clients get once this replica has stopped accepting transactions. */
   get stopped(): OwnRefusal | undefined {
     return this.#stopped
   }
@@ -194,7 +194,7 @@ export class Submissions {
       this.#refuse(listener, { code: transaction.refused, detail: transaction.detail })
       return
     }
-    // A repeated submission is answered even by a busy replica, because its first one may have been accepted.
+    // Answer a repeated submission even when busy, because the original may have been accepted.
     if (this.#answerEarly(transaction, submitter, listener)) return
     const retryAfterMs = this.#retryAfterMs(transaction, submitter, turn)
     if (retryAfterMs !== undefined) this.#refuse(listener, { ...busy(), retryAfterMs })
@@ -214,18 +214,21 @@ export class Submissions {
     return true
   }
 
-  /** Time by which transactions expire. Block time never goes back, even if all clocks do. */
+  /**
+   * The current time for expiry checks: the network's time, but never less than the last block's, even if all clocks go
+   * back.
+   */
   get timeMs(): TimeMs {
     const { clocks, ledger } = this.#modules
     return Math.max(clocks.networkMs(), ledger.tip().header.timeMs)
   }
 
-  /** Number of transactions whose outcome is awaited here. */
+  /** Number of transactions that are waiting for their outcome. */
   get size(): number {
     return this.#waiting.size
   }
 
-  /** Number of further transactions that wait for their turn. */
+  /** Number of additional transactions that are queued in the backlog. */
   get queued(): number {
     return this.#backlog.size
   }
@@ -264,7 +267,7 @@ export class Submissions {
     return true
   }
 
-  /** Answers with the receipt of a transaction, if it is final here. */
+  /** Replies with a transaction's receipt if it is final at this replica. Returns whether it did. */
   #answerFinal({ id }: Transaction, listener: Listener): boolean {
     const { chain } = this.#modules
     const location = chain.locate(id)
@@ -275,7 +278,7 @@ export class Submissions {
   }
 
   #onVerdict({ transaction, listener, settles }: Incoming, isValid: boolean): void {
-    // A halt or a stop has refused it in the meantime.
+    // The replica halted or stopped during verification, and has already refused it.
     if (listener.isAnswered) return
     if (!isValid) this.#refuse(listener, badSignature())
     // The transaction may have been executed while its signature was verified.
@@ -396,7 +399,7 @@ export class Submissions {
     this.#admission.finished(size - this.#waiting.size, block.transactions.length / voters)
   }
 
-  /** Refuses transactions that execution skipped. For a duplicate, the receipt of its first execution is the answer. */
+  /** Refuses transactions that execution skipped, except duplicates, which get the receipt of their first execution. */
   skipped(skipped: readonly Skipped[]): void {
     for (const { id, reason } of skipped) {
       if (reason === 'duplicate') continue
