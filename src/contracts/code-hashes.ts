@@ -1,9 +1,9 @@
 import type { ContractVersion } from '../protocol/types/index.js'
 
 /**
- * Identities of the contract versions of release 0.1.0, by `<name>@<version>`. Receipts and votes name them, so they never change. Each is the
- * SHA-256 of the sources that first implemented the version (ADR 7). All other versions are identified by their
- * declaration.
+ * Code hashes of the contract versions in release 0.1.0, keyed by `<name>@<version>`. Receipts and votes refer to them,
+ * so they must never change. Each is the SHA-256 of the sources that first implemented the version (ADR 7). All other
+ * versions are identified by the hash of their declaration.
  */
 export const CODE_HASHES: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '50dcd62b736a19a3b6bd0c643b44a782a630c26c83014f151e342bf598cdeb36',
@@ -15,6 +15,6 @@ export const CODE_HASHES: Readonly<Record<string, string>> = {
   'privacy@1.0.0': '9fbe03cd8f79eb74a97ca66d51ea72e33de455b2bc9ed969a28b92a0405832ac',
 }
 
-/** Returns whether a version is one of those above, which every release has. */
+/** Returns whether a version is listed in `CODE_HASHES`. Every release includes those versions. */
 export const isInEveryRelease = ({ name, version, code }: ContractVersion): boolean =>
   CODE_HASHES[`${name}@${version}`] === code

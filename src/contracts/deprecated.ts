@@ -12,9 +12,12 @@ import * as evaluation from './measuring/evaluation.js'
 import { pki as pkiContract } from './pki/contract.js'
 import { privacy as privacyContract } from './privacy/contract.js'
 
-/** Deprecated names of `etalon/contracts`, and the deprecated form of a contract. */
+/** The deprecated exports of `etalon/contracts`, and support for the deprecated contract format. */
 
-/** Makes `parameters` another name of `settings`. It is not enumerable, so a copy with other settings does not get it. */
+/**
+ * Adds `parameters` as an alias for `settings`. The alias is not enumerable, so a copy with different settings does not
+ * inherit it.
+ */
 const withParameters = <C extends Contract>(contract: C) =>
   Object.defineProperty(contract, 'parameters', { value: contract.settings }) as C & {
     readonly parameters: C extends { readonly settings: infer S } ? S : undefined
@@ -65,7 +68,7 @@ interface ContractWithParameters extends Omit<Contract, 'refusals'> {
   readonly parameters?: Contract['settings']
 }
 
-/** Returns the contract itself if it has the current form. */
+/** Converts a contract to the current format. Returns the same object if it needs no conversion. */
 function inCurrentForm(contract: ContractWithParameters): Contract {
   const { parameters, settings = parameters, ...rest } = contract
   const entries = Object.entries(contract.refusals)

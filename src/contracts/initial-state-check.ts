@@ -9,8 +9,8 @@ import { runDirectly } from './engine/registry.js'
 import type { Deployment } from './governance/v2-4/records.js'
 
 /**
- * Predicts what replicas will do with the `genesis` of a built contract. If it fails there, they start the contract with
- * empty state and never run it again, so the failure has to be found before the vote.
+ * Predicts the outcome of a built contract's `genesis` on the replicas. If it fails there, they start the contract with
+ * an empty state and never run it again, so the failure has to be caught before the vote.
  */
 
 /** A built contract, with its SHA-256 and its declaration. */
@@ -25,7 +25,7 @@ export interface ContractFile {
  * @param earlier all decisions on the name, oldest first
  */
 export function runsGenesis(earlier: readonly Deployment[]): boolean {
-  // Code that is replaced or retired in the block of its approval never runs.
+  // Code that is replaced or retired in the same block that approved it never runs.
   return earlier.every(({ code, from }, i) => code === null || from === earlier[i + 1]?.from)
 }
 

@@ -11,8 +11,8 @@ import { logbook } from './logbook/contract.js'
 import { ALGORITHMS } from './measuring/algorithms.js'
 
 /**
- * A block with known receipts, with which a replica tests its JavaScript engine and its dependencies: JSON, Unicode,
- * schemas, big integers and the wire format.
+ * A known-answer test: a block whose receipts are fixed. A replica runs it to check its JavaScript engine and its
+ * dependencies for JSON, Unicode, schemas, big integers and the wire format.
  */
 
 const ADMIN_KEY = 'ea4a6c63e29c520abef5507b132ec5f9954776aebebe7b92421eea691446d22c'
@@ -46,7 +46,7 @@ const entry = (fields: object): string =>
 
 const ARGUMENTS = [
   entry({ payload: 'µ \u2028 \u{1F4CF} \u0000', references: ['b', 'ä', 'Z'] }),
-  // Lengths count code points, and neither UTF-16 units nor graphemes.
+  // Lengths are measured in code points, not in UTF-16 code units or graphemes.
   entry({ category: '\u{1F4CF}'.repeat(64) }),
   entry({ category: 'e\u0301'.repeat(33) }),
   entry({ quantities: [{ name: 'energy', value: '12345678901234567890.50', unit: '\\kilo\\watt\\hour' }] }),

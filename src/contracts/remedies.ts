@@ -1,7 +1,7 @@
 import { RUNTIME_REFUSALS } from './engine/describe.js'
 import { BUILT_IN_CONTRACTS, type Refusals } from './index.js'
 
-/** Returns the remedy of a refusal by a built-in contract. */
+/** Returns the remedy for a refusal code of the runtime or a built-in contract. */
 export function remedyOf(code: string): string | undefined {
   const runtime: Refusals = RUNTIME_REFUSALS
   const contract = BUILT_IN_CONTRACTS.findLast(({ refusals }) => code in refusals)

@@ -275,10 +275,10 @@ function printWarning({ contract, method, problem }: Warning): void {
 
 const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string) as Json
 
-/** Returns a value as it arrives at the other end of a connection. */
+/** Round-trips a value through JSON, as a real connection would. */
 const transmitted = (value: unknown): unknown => JSON.parse(argumentsText(value))
 
-/** No signature is verified, so any 32 bytes serve as a key. */
+/** Signatures are not verified, so any 32 bytes will do as a key. */
 const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | 'publicKey'> => ({
   keyType: 'ed25519',
   publicKey: toHex(sha256(utf8(`${organization} ${holder}`))),
@@ -312,7 +312,7 @@ class MemoryState implements QueryReader {
   /** Time of the last block. */
   timeMs: TimeMs = 0
   #values: Map<string, Uint8Array>
-  /** A query may still read the map, so the next change needs a copy. */
+  /** Set while a query may still be reading the map, so that the next change copies it first. */
   #isShared = false
 
   constructor(values: Map<string, Uint8Array> = new Map()) {

@@ -14,8 +14,9 @@ import { object, type Schema, Type } from '../engine/type.js'
 import { ENGINE } from '../sandbox/engine.js'
 
 /**
- * A file of code for the ledger: a comment that declares it in JSON, and then plain JavaScript. Its SHA-256 is its name.
- * Replicas take callers and costs from the declaration, so they run no code to admit a call or to count a vote.
+ * The format of code that is deployed on the ledger: a comment with a JSON declaration, followed by plain JavaScript. A
+ * code file is identified by its SHA-256. Replicas read the allowed callers and the costs from the declaration, so they
+ * can admit a call or count a vote without running any of the code.
  */
 
 /**
@@ -45,13 +46,13 @@ const CLOSING = '\n*/\n'
 export type DeclaredQuery = {
   readonly name: string
   readonly summary: string
-  /** JSON Schema. Only the sandbox checks a `pattern`. */
+  /** A JSON Schema. Any `pattern` in it is checked only inside the sandbox. */
   readonly args: Json
   readonly refusals: readonly string[]
 }
 
 export type DeclaredMethod = DeclaredQuery & {
-  /** Any organization if absent. */
+  /** The roles that may call the method. If absent, any organization may. */
   readonly roles?: readonly Role[]
   readonly kinds?: readonly Member['kind'][]
   readonly signed: boolean
@@ -59,7 +60,7 @@ export type DeclaredMethod = DeclaredQuery & {
   readonly events: readonly string[]
 }
 
-/** What a file of a contract declares. */
+/** The declaration in a contract's code file. */
 export type ContractDeclaration = {
   readonly engine: number
   readonly kind: 'contract'
@@ -67,7 +68,7 @@ export type ContractDeclaration = {
   readonly version: string
   readonly summary: string
   readonly reads: readonly string[]
-  /** Whether it has an initial state. */
+  /** Whether the contract has an initial state. */
   readonly genesis: boolean
   readonly methods: readonly DeclaredMethod[]
   readonly queries: readonly DeclaredQuery[]
@@ -75,7 +76,7 @@ export type ContractDeclaration = {
   readonly events: readonly { readonly code: string; readonly text: string }[]
 }
 
-/** What a file of a measuring algorithm declares. */
+/** The declaration in a measuring algorithm's code file. */
 export type AlgorithmDeclaration = {
   readonly engine: number
   readonly kind: 'algorithm'
@@ -99,7 +100,7 @@ const CALL = {
 }
 
 const ALGORITHM = object({ ...COMMON, kind: Type.Literal('algorithm') })
-/** Without the schemas of the arguments. */
+/** Schema of a contract declaration. It omits the argument schemas, which `structureOf` checks. */
 const CONTRACT = object({
   ...COMMON,
   kind: Type.Literal('contract'),
@@ -121,17 +122,20 @@ const CONTRACT = object({
   events: listOf(object({ code: Code, text: Text })),
 })
 
-/** Returns whether a text begins as a file of code does. */
+/** Returns whether a string starts with the opening line of a code file. */
 export const isCodeFile = (text: string): boolean => text.startsWith(OPENING.trimEnd())
 
-/** Returns a file of code. Other characters are escaped, so that none can hide or reorder the code that people read. */
+/**
+ * Assembles a code file. Everything except printable ASCII, tabs and line feeds is escaped, so that no character can
+ * hide or reorder the code that a reviewer sees.
+ */
 export function formatCodeFile(declaration: Declaration, script: string): string {
   const json = JSON.stringify(declaration, undefined, 2).replaceAll('*/', '*\\/')
   const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
   return `${OPENING}${json}${CLOSING}${script}`.replace(/[^\t\n -~]/g, escaped)
 }
 
-/** Returns the declaration of a file of code, or what is wrong with the file. It runs nothing. */
+/** Parses and validates a code file's declaration, without running the code. Returns the problem if it is invalid. */
 export function readCodeFile(text: string): Declaration | { readonly problem: string } {
   try {
     return declarationIn(text)
@@ -154,7 +158,7 @@ function declarationIn(text: string): Declaration {
   expect(text.startsWith(OPENING) && text.indexOf('*/') === end + 1, 'it does not begin with a declaration')
   expect(end <= DECLARATION_LENGTH_MAX, `its declaration is longer than ${DECLARATION_LENGTH_MAX} characters`)
   const parsed = JSON.parse(text.slice(OPENING.length, end)) as Json
-  // This also bounds its depth.
+  // Encoding also enforces the nesting limit.
   const canonical = encodeCanonical(parsed)
   const isHidden = /(?<!\\)(\\\\)*\\[bfnrtu]|[\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/
   expect(!isHidden.test(canonical), 'a text of its declaration has a control character')
@@ -194,8 +198,9 @@ function checkContract({ name, methods, queries, refusals, events }: ContractDec
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /**
- * Returns a stranger's schema without its patterns, which the host must not run.
- * @throws ContractMistake if it is not bounded, or has a keyword of the wrong type
+ * Validates an untrusted schema and returns a copy without its patterns, because the host must not run untrusted
+ * regular expressions.
+ * @throws ContractMistake if the schema is unbounded, or has a keyword of the wrong type
  */
 export function structureOf(value: Json | undefined): Schema {
   expect(isObject(value), 'a schema is no object')

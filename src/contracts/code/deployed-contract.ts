@@ -20,7 +20,7 @@ import {
 import type { ContractDeclaration, DeclaredMethod, DeclaredQuery } from './code-file.js'
 import { hostOf, keyIn, sortedMembers } from './host.js'
 
-/** A contract whose handlers run a file of code in the sandbox. The rest of the engine treats it like any other one. */
+/** Wraps a code file as a contract whose handlers run in the sandbox. The engine treats it like any other contract. */
 
 /**
  * Deployed contracts in force at once.
@@ -34,7 +34,7 @@ export const DEPLOYED_MAX = 32
  * @limit fuel: `runtime/contract-fault`
  */
 const QUERY_FUEL = 5_000_000
-/** Fuel for a page of a list, besides that for its bytes. */
+/** Fuel charged for each page that a query lists, in addition to the charge per byte. */
 const LIST_FUEL = 20_000
 
 const programs = new Programs((DEPLOYED_MAX + 1) * LOADED_BYTES_MAX)
@@ -63,7 +63,7 @@ function methodOf({ name, args: schema, roles, ...declared }: DeclaredMethod, co
     machine.begin(image, declared.cost * FUEL_PER_COST, hostOf(call, machine))
     try {
       const result = resultOf(machine, parseMessage(machine.send(JSON.stringify(['method', name, args]))), call)
-      // Its size and its numbers are checked here, so that the receipt can say what is wrong.
+      // Check the result's size and numbers here, so that the receipt can explain what is wrong.
       encodeOutput(result)
       return result
     } finally {
@@ -80,7 +80,10 @@ function methodOf({ name, args: schema, roles, ...declared }: DeclaredMethod, co
   }
 }
 
-/** Ends a call with its last message. @throws Refusal, ContractMistake, SandboxFault */
+/**
+ * Ends a sandboxed call, and converts its last message to a result or a refusal.
+ * @throws Refusal, ContractMistake, SandboxFault
+ */
 function resultOf(
   machine: Machine,
   [kind, first, second]: readonly unknown[],
@@ -89,13 +92,13 @@ function resultOf(
   machine.end()
   if (kind === 'done') return first as Json
   const detail = textIn(kind === 'invalid' ? first : second, 'the detail of a refusal', DETAIL_LENGTH_MAX)
-  // An initial state has no context and no receipt, so its refusal would leave the block and halt the replica.
+  // `genesis` has no context and no receipt, so a refusal from it would escape block execution and halt the replica.
   if (kind === 'invalid' && ctx !== undefined) throw new Refusal('runtime/invalid-arguments', detail)
   if (kind === 'refused') ctx?.refuse(textIn(first, 'the code of a refusal', DETAIL_LENGTH_MAX), detail)
   throw new ContractMistake('it gave the host an unknown answer')
 }
 
-/** Queries take turns, because they share one machine. */
+/** Queries run one at a time, because they share a single machine. */
 let lastQuery: Promise<unknown> = Promise.resolve()
 
 function queryOf({ name, args: schema, ...declared }: DeclaredQuery, code: Code): Query {
@@ -109,7 +112,10 @@ function queryOf({ name, args: schema, ...declared }: DeclaredQuery, code: Code)
   return { ...declared, args: schema as Schema, unlisted: true, handler }
 }
 
-/** The code cannot wait inside the engine. So it returns whenever it needs a page, and is called again with that page. */
+/**
+ * Runs a query in the sandbox. Sandboxed code cannot wait for the host, so it returns whenever it needs a page of state
+ * entries, and is called again with that page.
+ */
 async function runQuery(code: Code, name: string, ctx: QueryContext, args: unknown): Promise<Json> {
   const { image } = programs.get(code)
   const machine = machineOfQueries()

@@ -13,18 +13,21 @@ import { readCodeFile, structureOf } from './code-file.js'
 import { deployedContract } from './deployed-contract.js'
 import { codeText } from './store.js'
 
-/** Size of a schema times the size of the arguments, up to which the host compares them. It bounds unpaid work. */
+/**
+ * The host validates arguments only if the schema's size times the arguments' size is at most this value. No fuel pays
+ * for that work, so it must be bounded.
+ */
 const COMPARED_MAX = 500_000
 const LIST_KEY = `${GOVERNANCE}/${deployedNow.key}`
 const NONE: readonly never[] = []
 
-/** Finds the deployed contracts of a height in the state of `governance`. It runs none of their code. */
+/** Looks up the contracts deployed at a given height in the `governance` state, without running their code. */
 export class Deployments implements DeployedCode {
   readonly #suite: CryptoSuite
-  /** The list as it was last read, and the contracts that it names. */
+  /** The deployment list as last read from the state, cached both as JSON and parsed. */
   #text: string | undefined
   #list: readonly Deployment[] = NONE
-  /** Those that hold from the height of the last decision on. */
+  /** The deployments in effect once the latest decision applies. */
   #newest: readonly Deployment[] = NONE
   readonly #contracts = new Map<Digest, Registered>()
 
@@ -60,7 +63,7 @@ export class Deployments implements DeployedCode {
     return isNewest ? this.#newest : inForceAt(this.#list, height)
   }
 
-  /** @throws StateUnreadable if the state lacks the code that it names */
+  /** @throws StateUnreadable if the state refers to a code file that it does not contain */
   #registered(hash: Digest, read: ReadText): Registered {
     const known = this.#contracts.get(hash)
     if (known !== undefined) return known
@@ -84,7 +87,10 @@ export class Deployments implements DeployedCode {
   }
 }
 
-/** The code checks its own arguments, with its fuel. The host only spares a client a transaction that must fail. */
+/**
+ * Creates the registry entry for a deployed method or query. The code validates its own arguments and pays for that
+ * with its fuel. The host's early check only saves a client from submitting a transaction that is certain to fail.
+ */
 function entryOf<D extends Method | Query>(
   names: Pick<Entry<D>, 'contract' | 'code' | 'name'>,
   definition: D,

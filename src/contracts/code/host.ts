@@ -8,9 +8,9 @@ import { assertSpareStack } from '../sandbox/faults.js'
 import type { Host, Machine } from '../sandbox/machine.js'
 import { parseMessage, textIn } from '../sandbox/sandbox.js'
 
-/** What a deployed contract can ask of the replica. The context enforces the same limits as for any other contract. */
+/** The host calls available to a deployed contract. The context enforces the same limits as for any other contract. */
 
-/** Fuel for each request, besides that for its bytes. A unit is about 10 ns of work. */
+/** Fuel charged for each kind of request, in addition to the charge per character. A unit is about 10 ns of work. */
 const FUEL: ReadonlyMap<unknown, number> = new Map([
   ['fact', 100],
   ['get', 400],
@@ -22,14 +22,14 @@ const FUEL: ReadonlyMap<unknown, number> = new Map([
   ['verifyP256', 20_000],
   ['verifyEcdsa', 300_000],
 ])
-/** Fuel for each character of a request. The host parses it, and encodes a value again. */
+/** Fuel charged per character of a request. It pays for parsing the request and re-encoding any value in it. */
 const CHARACTER_FUEL = 4
-/** Name of another contract, or of an event. */
+/** Maximum length of a contract name or event name in a request. */
 const NAME_LENGTH_MAX = 64
 
 type Context = MethodContext | QueryContext
 
-/** Returns the host of one call. */
+/** Returns the function that serves the sandbox's requests during one call. */
 export function hostOf(ctx: Context, machine: Machine): Host {
   return (request) => {
     machine.charge(request.length * CHARACTER_FUEL)
@@ -73,14 +73,17 @@ function factOf(ctx: Context, name: unknown, asker: unknown): unknown {
   if (name === 'network') return ctx.network
   if (name === 'parameters') return sortedMembers(ctx.parameters)
   if (name === 'caller') return sortedMembers(ofMethod(ctx).caller)
-  // Queries of files built before 0.7.0 do not identify themselves, and must keep failing here.
+  // Queries in files built before 0.7.0 do not pass `asker`. They must keep failing when they read these values.
   if (asker === 'query' && !('caller' in ctx) && (name === 'height' || name === 'timeMs'))
     return (ctx as BlockQueryContext)[name]
   if (name === 'height' || name === 'timeMs' || name === 'transaction') return ofMethod(ctx)[name]
   throw new ContractMistake('it asked the host for an unknown fact')
 }
 
-/** Code can see the order of members, and the genesis files of two replicas may differ in it. */
+/**
+ * Returns a copy with sorted keys. Sandboxed code can observe key order, which may differ between two replicas' genesis
+ * files.
+ */
 export const sortedMembers = (value: object): unknown => JSON.parse(encodeCanonical(value as Json))
 
 function cryptoAnswer(suite: CryptoSuite, operation: string, operands: readonly unknown[]): unknown {
@@ -97,7 +100,10 @@ function bytesIn(value: unknown): Uint8Array {
   throw new ContractMistake('ctx.crypto takes bytes')
 }
 
-/** A later release may know more curves, but what this engine computes must not change. */
+/**
+ * The ECDSA schemes that deployed code may use. The list is fixed, because this engine's results must not change when a
+ * later release supports more curves.
+ */
 const SCHEMES = {
   curve: [
     'p256',

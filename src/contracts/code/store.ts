@@ -13,13 +13,13 @@ import { object, Type } from '../engine/type.js'
 import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.js'
 
 /**
- * Files of code in the state of a contract, each under its SHA-256. `governance` keeps contracts so, and `measuring`
- * algorithms. An organization uploads one file at a time, in parts. The file stays forever once it is approved.
+ * Stores code files in a contract's state, keyed by their SHA-256. `governance` uses this for contracts, and
+ * `measuring` for algorithms. An organization uploads one file at a time, in parts. An approved file is never deleted.
  */
 
-/** Characters of one part. Escaped as JSON, it still fits into the arguments of a transaction. */
+/** Maximum characters per part. Even after JSON escaping, a part fits in a transaction's arguments. */
 export const PART_LENGTH = 20_000
-/** Parts of the largest file. */
+/** Number of parts needed for the largest allowed file. */
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
  * Unapproved code files per organization and contract.
@@ -27,7 +27,7 @@ const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
  */
 const UNAPPROVED_MAX = 4
 
-/** A complete file. Its parts have the keys `code-parts/<hash>/<n>`, from 0. */
+/** A fully uploaded file. Its parts are stored under `code-parts/<hash>/<n>`, with `n` starting at 0. */
 export type CodeRecord = {
   readonly kind: Declaration['kind']
   readonly name: string
@@ -35,22 +35,22 @@ export type CodeRecord = {
   readonly version?: string
   readonly parts: number
   readonly length: number
-  /** The organizations that have uploaded it and wait for its approval. */
+  /** The organizations that uploaded the file and are waiting for its approval. */
   readonly holders: readonly string[]
   readonly isApproved: boolean
 }
 
 export const codeFiles = table<CodeRecord>('code')
 export const codeParts = table<string, [hash: Digest, part: number]>('code-parts')
-/** The upload that each organization has begun, with the number of parts that have arrived. */
+/** Each organization's upload in progress, with the number of parts received so far. */
 const uploads = table<{ readonly code: Digest; readonly parts: number }>('uploads')
 const uploadParts = table<string, [organization: string, part: number]>('upload-parts')
-/** The files of each organization that are not approved, oldest first. */
+/** Each organization's unapproved files, oldest first. */
 const unapproved = table<readonly Digest[]>('unapproved-code')
 
 const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, n) => n)
 
-/** Returns the text of a file, or `undefined` if the state lacks it. */
+/** Returns a code file's contents, or `undefined` if it is not in the state. */
 export function codeText(state: StateView, hash: Digest): string | undefined {
   const record = codeFiles.get(state, hash)
   return (
@@ -61,7 +61,7 @@ export function codeText(state: StateView, hash: Digest): string | undefined {
   )
 }
 
-/** Returns the arguments of the calls of `upload` for a file, in order. */
+/** Splits a file into the arguments for successive `upload` calls. */
 export function uploadCalls(text: string, code: Digest) {
   const parts = Math.trunc((text.length + PART_LENGTH - 1) / PART_LENGTH)
   return numbers(parts).map((part) => ({
@@ -72,7 +72,7 @@ export function uploadCalls(text: string, code: Digest) {
   }))
 }
 
-/** Keeps a file for ever. */
+/** Marks a file as approved, so that it is kept permanently. */
 export function approveCode(state: MutableStateView, hash: Digest): void {
   const record = codeFiles.expect(state, hash)
   for (const holder of record.holders) {
@@ -82,7 +82,7 @@ export function approveCode(state: MutableStateView, hash: Digest): void {
   codeFiles.set(state, hash, { ...record, holders: [], isApproved: true })
 }
 
-/** Returns the refusals of `upload` for a contract. */
+/** Returns the refusals of a contract's `upload` method. */
 export const uploadRefusals = <const C extends string>(contract: C) =>
   ({
     [`${contract}/upload-out-of-order`]: {
@@ -95,7 +95,7 @@ export const uploadRefusals = <const C extends string>(contract: C) =>
     },
   }) as Readonly<Record<`${C}/upload-out-of-order` | `${C}/bad-code`, Refusals[string]>>
 
-/** Returns the method `upload` of a contract. */
+/** Defines a contract's `upload` method. */
 export const uploadMethod = <const C extends string>(
   contract: C,
   kind: Declaration['kind'],
@@ -135,7 +135,7 @@ export const uploadMethod = <const C extends string>(
     },
   })
 
-/** Stores a file whose parts have all arrived. Returns what is wrong with it. */
+/** Validates and stores a file once all its parts have arrived. Returns the problem, or `undefined` on success. */
 function complete(
   ctx: MethodContext,
   code: Digest,
@@ -165,7 +165,7 @@ function complete(
   return undefined
 }
 
-/** Counts a file among the unapproved ones of an organization, and removes its oldest one if it has too many. */
+/** Adds a file to an organization's unapproved files, and releases the oldest one if that exceeds the limit. */
 function hold(state: MutableStateView, organization: string, code: Digest): void {
   const record = codeFiles.expect(state, code)
   if (record.isApproved) return

@@ -10,9 +10,12 @@ const LOG_LINES_MAX = 1_000
 const LOG_LENGTH_MAX = 4_000
 
 /**
- * Runs in the sandbox before a code file, in a debug run only. It supplies a console, and `etalon$debug`, which wraps the
- * function `etalon`. The wrapper tags what it sends to the host: `H` a request of the code, `B` the beginning of a log
- * line, `L` its text, and `S` a stack. The host answers a request with `=` and a text, or with `!` if it has failed.
+ * Prepended to a code file in debug runs only. It provides a console, and `etalon$debug`, which wraps the `etalon`
+ * entry function.
+ *
+ * The wrapper prefixes each message to the host with a tag: `H` for a request from the code, `B` for the start of a log
+ * line, `L` for that line's text, and `S` for a stack trace. The host responds to a request with `=` followed by the
+ * result, or with `!` if the request failed.
  */
 export const DEBUG_PRELUDE = `(() => {
   const early = []

@@ -4,23 +4,26 @@ import { type Code, LOAD_FUEL_MAX, LOADED_BYTES_MAX, machineOfCalls, Programs } 
 import { DEBUG_PRELUDE } from './debug-prelude.js'
 import type { Frame } from './stack-trace.js'
 
-/** Repeats a run of a code file with a console and stack traces. Its outcome counts for nothing. */
+/** Repeats a run of a code file to collect console output and stack traces. The repeated run's result is discarded. */
 
 export interface DebugOutput {
   readonly logs: readonly string[]
-  /** Where the code failed, innermost first. The engine has no stack after it has reached a limit. */
+  /** The stack at the point of failure, innermost frame first. The engine provides none if the code hit a limit. */
   readonly frames: readonly Frame[]
 }
 
-/** Talks to the code as the run that is repeated did. */
+/** Reproduces the original run's inputs: `host` serves the code's requests, and `drive` sends it the call. */
 export interface Replay {
   host(machine: Machine): Host
   drive(machine: Machine): void
 }
 
-/** Fuel for formatting one log line. What is left of it is taken back, so logging does not shorten the run. */
+/**
+ * Extra fuel granted for formatting one log line. The fuel counter is restored afterwards, so logging does not shorten
+ * the run.
+ */
 const LOG_FUEL = 20_000_000
-/** More than a debug run spends outside its log lines, beyond the fuel of the original run. */
+/** An upper bound on the fuel that a debug run needs on top of the original run's, not counting log lines. */
 const OVERHEAD_FUEL = LOAD_FUEL_MAX
 const PRELUDE_LINES = DEBUG_PRELUDE.split('\n').length - 1
 
@@ -31,10 +34,10 @@ const instrumented = (code: Code): Code => ({
   text: () => `${DEBUG_PRELUDE}${code.text()}\n;etalon = etalon$debug(etalon)`,
 })
 
-/** Returns the fuel that loading the unmodified file takes. @throws SandboxFault */
+/** Returns the fuel needed to load the unmodified file. @throws SandboxFault */
 export const loadFuelOf = (code: Code): number => programs.get(code).fuel
 
-/** Returns what a file logs while it is loaded. */
+/** Returns the lines that a file logs while it loads. */
 export const loadLogsOf = (code: Code): readonly string[] =>
   debugRun(code, { host: () => () => '', drive: (machine) => machine.send('') }).logs
 
@@ -68,12 +71,15 @@ export function debugRun(code: Code, replay: Replay, exhaustedFuel?: number): De
     machine.begin(programs.get(instrumented(code)).image, exhaustedFuel ?? LOAD_FUEL_MAX + OVERHEAD_FUEL, host)
     replay.drive(machine)
   } catch {
-    // The original run has reported the failure.
+    // The original run has already reported the failure.
   }
   return { logs, frames }
 }
 
-/** The code cannot see what the host throws. So the wrapper is told, and sends the stack. */
+/**
+ * Serves a request, and returns `!` if that fails. Sandboxed code cannot catch the host's exceptions, so this is how
+ * the wrapper learns that it should send a stack trace.
+ */
 function answerOrFailure(answer: Host, request: string): string {
   try {
     return `=${answer(request)}`
@@ -82,7 +88,7 @@ function answerOrFailure(answer: Host, request: string): string {
   }
 }
 
-/** Returns the frames of a stack that lie in the code file. */
+/** Parses a stack trace, and returns the frames that are inside the code file. */
 function framesIn(stack: string, code: Code): readonly Frame[] {
   const lineCount = code.text().split('\n').length
   const frames = [...stack.matchAll(/^ {4}at (?:(.*) \()?<input>:(\d+):(\d+)\)?$/gm)].map(

@@ -14,11 +14,11 @@ import { Recording } from './recording.js'
 
 type Note = (run: Omit<EndedRun, 'code'>, replay: Replay) => void
 
-/** Deployed contracts that tell an observer about each run. They compute exactly what the originals do. */
+/** Wraps deployed contracts so that each run is reported to an observer. Their results are unchanged. */
 export class ObservedDeployments implements DeployedCode {
   readonly #deployed: DeployedCode
   readonly #observer: Observer
-  /** The runtime compares contracts by identity. */
+  /** Caches the wrappers, because the runtime compares contracts by identity. */
   readonly #observed = new WeakMap<Registered, Registered>()
 
   constructor(deployed: DeployedCode, observer: Observer) {
@@ -62,7 +62,7 @@ export class ObservedDeployments implements DeployedCode {
   }
 }
 
-/** Runs work, and then reports what it threw, if anything. */
+/** Runs `work`, and then calls `ended` with the error that it threw, if any. */
 function watched<T>(work: () => T, ended: (error?: unknown) => void): T {
   let result: T
   try {
@@ -124,7 +124,7 @@ function observedQuery(query: Query, name: string, note: Note): Query {
         }
       },
     }
-    // The next query starts one microtask after this `await` returns, so the machine still has the fuel of this one.
+    // The next query starts one microtask after the `await` below returns, so `fuelUsed` still belongs to this query.
     const ended = (error?: unknown): void =>
       note({ kind: 'query', name, fuel: machineOfQueries().fuelUsed, error }, replay)
     try {

@@ -28,14 +28,14 @@ export interface DebugOptions {
   readonly onRun?: (run: CodeRun) => void
 }
 
-/** An unmodified run that has ended. */
+/** A finished run of the unmodified code file. */
 export interface EndedRun extends Pick<CodeRun, 'code' | 'kind' | 'name' | 'fuel'> {
   readonly error?: unknown
-  /** The part of `fuel` that paid for the loading. */
+  /** The part of `fuel` that was spent on loading the file. */
   readonly loadFuel?: number
 }
 
-/** Collects the runs of code files, and repeats those that have logs or a stack to show. */
+/** Collects reports on code file runs. A run that may have logs or a stack trace is repeated in debug mode. */
 export class Observer {
   readonly #maps: readonly SourceMap[]
   readonly #onRun: DebugOptions['onRun']
@@ -54,17 +54,17 @@ export class Observer {
 
   noteLoad(file: Code, code: string): void {
     const logs = mayLog(file) ? loadLogsOf(file) : []
-    // Finding the fuel takes another load.
+    // Measuring the fuel requires another load, so skip it if there is nothing to report.
     if (this.#onRun === undefined && logs.length === 0) return
     try {
       this.#runs.push({ code, kind: 'load', name: '', fuel: loadFuelOf(file), logs })
     } catch (error) {
-      // Each call reports a file that does not load.
+      // If the file does not load, every call to it reports that.
       if (!(error instanceof SandboxFault)) throw error
     }
   }
 
-  /** Gives the error of a failed run the stack of the code, in place of that of the host. */
+  /** Records a finished run. If it failed in the sandbox, the error's host stack is replaced with the code's stack. */
   note(file: Code, { error, loadFuel = 0, ...run }: EndedRun, replay: Replay): void {
     const fault = error instanceof SandboxFault ? error : undefined
     const exhaustedFuel = fault?.kind === 'fuel' ? run.fuel - loadFuel : undefined
@@ -79,7 +79,10 @@ export class Observer {
     this.#runs.push({ ...run, logs, stack: fault.stack })
   }
 
-  /** Hands over the runs. A listener that threw inside a handler would change its receipt, so this comes after it. */
+  /**
+   * Delivers the collected runs to the listener. Call this after the handler has finished, because a listener that
+   * threw inside a handler would change the receipt.
+   */
   report(): void {
     for (const run of this.#runs.splice(0)) (this.#onRun ?? printLogs)(run)
   }

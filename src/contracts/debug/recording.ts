@@ -2,13 +2,16 @@ import type { Json, MethodContext, QueryContext, StateView } from '../engine/con
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown }
 
-/** Records what a call got from the state, so that its debug run gets the same and changes nothing. */
+/**
+ * Records the outcome of each state access in a call, so that its debug run sees the same values without changing
+ * anything.
+ */
 export class Recording {
   readonly #outcomes: Outcome[] = []
   /** The pages that a query has listed. */
   readonly pages: unknown[] = []
 
-  /** Returns a context that passes everything on to the real one. */
+  /** Returns a context that forwards to the real one and records the outcomes. */
   record<C extends MethodContext | QueryContext>(ctx: C, overrides: object = {}): C {
     const recorded = intercepted(ctx, (access) => {
       try {
@@ -28,7 +31,7 @@ export class Recording {
     return withOverrides(ctx, { ...recorded, list, ...overrides })
   }
 
-  /** Returns a context that repeats the outcomes in their order. */
+  /** Returns a context that replays the recorded outcomes in order. */
   replay<C extends MethodContext | QueryContext>(ctx: C): C {
     const replayed = intercepted(ctx, () => {
       const outcome = this.#outcomes.shift() ?? { error: new Error('the original run did not get this far') }
@@ -39,7 +42,7 @@ export class Recording {
   }
 }
 
-/** Returns the members of a context that read or change something, with each access going through a function. */
+/** Returns replacements for a context's `state`, `other` and `emit` that route every access via `through`. */
 function intercepted(context: MethodContext | QueryContext, through: (access: () => unknown) => unknown): object {
   const ctx = context as MethodContext
   return {
@@ -53,7 +56,9 @@ function intercepted(context: MethodContext | QueryContext, through: (access: ()
   }
 }
 
-/** A context has private fields, so its own methods must run on the original. */
+/**
+ * Overrides some of a context's members. The other methods are bound to the original, because it has private fields.
+ */
 const withOverrides = <C extends object>(ctx: C, overrides: object): C =>
   new Proxy(ctx, {
     get(target, key): unknown {

@@ -1,7 +1,7 @@
 import { sourceFinder } from '../../base/source-map.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** The file that `etalon code build` writes beside a code file. */
+/** The source map that `etalon code build` writes next to a code file. */
 export interface SourceMap {
   readonly version: number
   /** `null` stands for a module of etalon itself. */
@@ -12,7 +12,7 @@ export interface SourceMap {
   readonly x_etalon_code: Digest
 }
 
-/** Returns the source map in a text, or `undefined` if `etalon code build` has not written it. */
+/** Parses a source map. Returns `undefined` unless it is one that `etalon code build` wrote. */
 export function parseSourceMap(text: string): SourceMap | undefined {
   try {
     const map = JSON.parse(text.trim())
@@ -23,15 +23,17 @@ export function parseSourceMap(text: string): SourceMap | undefined {
   }
 }
 
-/** A place in a code file. Lines and columns count from 1. */
+/** A stack frame in a code file. Lines and columns start at 1. */
 export interface Frame {
-  /** Empty at the top level of a script. */
+  /** The function's name. Empty at the top level of a script. */
   readonly name: string
   readonly line: number
   readonly column: number
 }
 
-/** Formats frames as Node does. With a source map it names the author's files, and leaves out etalon's own code. */
+/**
+ * Formats frames like a Node stack trace. With a source map, it shows the author's files and omits etalon's own code.
+ */
 export function stackText(frames: readonly Frame[], map: SourceMap | undefined): string {
   const findSource = map === undefined ? undefined : sourceFinder(map)
   const lines = frames.flatMap(({ name, line, column }) => {

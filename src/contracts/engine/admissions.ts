@@ -9,7 +9,7 @@ import type { SystemContracts } from './system-contracts.js'
 import { aheadOf, type TransactionAhead } from './task.js'
 import type { Versions } from './versions.js'
 
-/** What `admit` has read from the state before one height. */
+/** Caches the state lookups needed to admit transactions at one height. */
 interface Admission {
   readonly reader: StateReader
   readonly height: Height
@@ -17,7 +17,7 @@ interface Admission {
   readonly callers: Callers
 }
 
-/** Result of the checks of a transaction that do not need the state, for one version of the contract. */
+/** The result of a transaction's stateless checks, and the contract version that they were run against. */
 interface Judged {
   readonly by: Registered | undefined
   readonly prepared: Prepared
@@ -28,7 +28,7 @@ export class Admissions {
   readonly #identity: SystemContracts['identity']
   readonly #registry: Registry
   readonly #versions: Versions
-  /** Filled by `ahead`. To keep the arguments that `admit` has parsed would cost more than to parse them again. */
+  /** Filled only by `ahead`. For `admit`, keeping the parsed arguments would cost more than parsing them again. */
   readonly #judged = new WeakMap<Transaction, Judged>()
   #admission: Admission | undefined
 
@@ -38,7 +38,7 @@ export class Admissions {
     this.#versions = versions
   }
 
-  /** Drops what was read from the state. */
+  /** Clears the cached state lookups. */
   forget(): void {
     this.#admission = undefined
   }
@@ -51,7 +51,7 @@ export class Admissions {
       try {
         by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
       } catch {
-        // Execution reports a missing contract or a damaged state, once it gets there.
+        // A missing contract or damaged state is reported later, when execution reaches it.
         break
       }
       const prepared = this.prepare(transaction, by)
@@ -71,7 +71,7 @@ export class Admissions {
     const { definition } = prepared.entry
     let caller = authorized(definition, this.#admissionAt(reader, height).callers.of(transaction))
     if ('code' in caller) {
-      // The cache may be outdated, so a refusal is checked again without it.
+      // The cache may be stale, so confirm the refusal with a fresh lookup.
       this.#admission = undefined
       caller = authorized(definition, this.#admissionAt(reader, height).callers.of(transaction))
     }
@@ -95,12 +95,14 @@ export class Admissions {
   #contractFor(name: string, { reader, height, contracts }: Admission): Registered | undefined {
     if (contracts.has(name)) return contracts.get(name)
     const registered = this.#versions.inForce(name, height, (key) => readText(reader, key))
-    // Names that do not exist are not kept, because clients choose them.
+    // Do not cache unknown names, because clients can send any number of them.
     if (registered !== undefined) contracts.set(name, registered)
     return registered
   }
 
-  /** Reuses the result of `ahead` if the same version of the contract produced it. */
+  /**
+   * Runs a transaction's stateless checks, or reuses the result from `ahead` if it is for the same contract version.
+   */
   prepare(transaction: Transaction, by: Registered | undefined): Prepared {
     const judged = this.#judged.get(transaction)
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)

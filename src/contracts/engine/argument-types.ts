@@ -15,7 +15,7 @@ export const HeightArgument = Type.Integer({ minimum: 0, maximum: Number.MAX_SAF
 /** SHA-256 in lower-case hexadecimal. */
 export const Hash = Type.String({ minLength: 64, maxLength: 64, pattern: '^[0-9a-f]{64}$' })
 
-/** Public key of a member in hexadecimal: 32 bytes of Ed25519, or a compressed point of P-256. */
+/** A member's public key in hexadecimal: a 32-byte Ed25519 key, or a compressed P-256 point. */
 export const PublicKey = {
   keyType: Type.Union([Type.Literal('ed25519'), Type.Literal('p256')]),
   publicKey: Type.String({ minLength: 64, maxLength: 66, pattern: '^[0-9a-f]+$' }),

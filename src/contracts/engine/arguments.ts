@@ -17,9 +17,11 @@ const QUOTE = 0x22
 const BACKSLASH = 0x5c
 
 /**
- * Parses the arguments of a transaction into a JSON value that is equal on every replica. Requires well-formed UTF-8 of
- * limited size and depth, and integers only. Rejects numbers that a double would round, duplicate keys and lone
- * surrogates. The value is frozen, because handlers of later runs receive it again.
+ * Parses a transaction's arguments into a JSON value that is the same on every replica. The input must be well-formed
+ * UTF-8 within the size and depth limits, and all numbers must be integers. Duplicate keys, lone surrogates and numbers
+ * that a double would round are rejected.
+ *
+ * The value is frozen, because the same object is passed to the handler if the call runs again.
  */
 export function parseArguments(bytes: Uint8Array): Parsed {
   if (bytes.length > LIMITS.argsBytesMax)
@@ -40,15 +42,15 @@ export function parseArguments(bytes: Uint8Array): Parsed {
   return walk.members === scan.members ? { value } : { problem: 'the arguments have a duplicate key' }
 }
 
-/** Checks a value that was already parsed, for queries. Does not freeze it. */
+/** Validates a query's arguments, which are already parsed. Does not freeze them. */
 export function checkArguments(value: unknown): Parsed {
   const problem = new Walk(false).visit(value, 0)
   return problem === undefined ? { value } : { problem: `the arguments ${problem}` }
 }
 
 /**
- * Finds what JSON.parse would hide: counts members by the colons outside of strings, and compares numbers with what they
- * become.
+ * Scans JSON text for problems that `JSON.parse` would hide. It rejects numbers that would be rounded, and counts
+ * object members by the colons outside strings so that the caller can detect duplicate keys.
  */
 function scanText(text: string): { readonly members: number } | { readonly problem: string } {
   let depth = 0
@@ -86,13 +88,10 @@ function scanText(text: string): { readonly members: number } | { readonly probl
 const NUMBER = /[-+.\deE]+/y
 const isNumeral = (unit: number): boolean => unit === 0x2d || (unit >= 0x30 && unit <= 0x39)
 
-/** Returns whether a number keeps its value. Most numbers are short integers. */
+/** Returns whether a number survives parsing without rounding. Short integers, the common case, take a fast path. */
 const isKept = (number: string): boolean => /^\d{1,15}$/.test(number) || isExactNumber(number)
 
-/**
- * Returns the position of the quote that closes a string, or the end of the text if there is none. The latter is not
- * JSON.
- */
+/** Returns the index of a string's closing quote, or `text.length` if the string is unterminated. */
 function endOfText(text: string, from: number): number {
   let quote = text.indexOf('"', from)
   while (quote !== -1) {

@@ -3,8 +3,8 @@ import { defineQuery, type Json, type MethodContext } from './contract.js'
 import { object, Type } from './type.js'
 
 /**
- * Log of changes to rights and settings. Its entries are also events in receipts. They are kept in the state as well,
- * so that they can be listed and proved without reading blocks. Such changes are rare, so a row for each is affordable.
+ * An audit log of changes to permissions and settings. Each entry is emitted as an event and also stored in the state,
+ * so that it can be listed and proved without reading blocks. Such changes are rare, so a row for each is affordable.
  */
 
 const LENGTH = 'audit-length'

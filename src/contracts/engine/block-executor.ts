@@ -36,7 +36,7 @@ interface Executing {
   state: BlockState
 }
 
-/** What the transactions of one block share. */
+/** Context shared by all transactions in a block. */
 interface Running {
   readonly block: BlockContext
   readonly set: ContractSet
@@ -55,7 +55,10 @@ interface Parts {
 
 type Options = RuntimeOptions & { readonly system: SystemContracts }
 
-/** Message and type of any other error are left out, because they differ between versions of V8. */
+/**
+ * Converts a contract's error to a refusal. Only an `AgreedFault` keeps its message, because other errors' messages and
+ * types differ between V8 versions.
+ */
 export const faultOf = (error: unknown): Refusal =>
   new Refusal(
     'runtime/contract-fault',
@@ -67,13 +70,16 @@ export class BlockExecutor {
   readonly withoutInitialState: ContractVersion[] = []
   readonly #options: Options
   readonly #parts: Parts
-  /** The state with which each version starts if votes add its contract. A fault in it must show at the start. */
+  /**
+   * The initial state of each version whose contract can be added by vote. It is computed up front, so that a faulty
+   * `genesis` is detected at startup.
+   */
   readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
-  /** Shared by all blocks, because a small block fills only a little of a chunk. */
+  /** Shared by all blocks, because a small block fills only a fraction of a chunk. */
   readonly #sink = new TextSink()
   /** Callers as of the last executed block. */
   #executing: Executing | undefined
-  /** Newest contract set. */
+  /** The most recently used contract set. */
   #set: ContractSet
 
   constructor(options: Options, parts: Parts) {
@@ -114,7 +120,7 @@ export class BlockExecutor {
       try {
         state.commit(addedState(registered, this.#options.genesis))
       } catch (error) {
-        // A stranger's code must not stop the block, so the contract starts empty.
+        // Untrusted code must not be able to stop the block, so the contract starts with an empty state.
         if (!(error instanceof AgreedFault || error instanceof ContractMistake || error instanceof NotCanonical))
           throw error
         this.#options.onFault?.({ contract: registered.contract.name, method: 'genesis', error })
@@ -137,7 +143,10 @@ export class BlockExecutor {
     return { height, timeMs, suite, parameters, state, settings, network, ...functions }
   }
 
-  /** Returns the contracts of a height. Versions are approved in advance, so a block cannot change its own contracts. */
+  /**
+   * Returns the contracts in effect at a height. Versions are approved in advance, so a block cannot change the
+   * contracts that execute it.
+   */
   setAt(height: Height, read: ReadText): ContractSet {
     const contracts = this.#parts.versions.all(height, read)
     const known = this.#set.contracts
@@ -151,7 +160,7 @@ export class BlockExecutor {
     return { contracts, byName, hash: this.#parts.registry.hash(this.#options.suite, contracts) }
   }
 
-  /** Reuses the cached callers if the block follows the last one on the same state. */
+  /** Returns the caller cache, reusing it if this block directly follows the last executed one on the same reader. */
   #callersFor({ height }: Block, reader: StateReader, state: BlockState): Callers {
     const known = this.#executing
     if (known?.reader === reader && known.height === height - 1) {

@@ -36,15 +36,12 @@ type Text = string | undefined
 
 const sizeOf = (key: string, text: Text): number => (text === undefined ? 0 : utf8Length(key) + utf8Length(text))
 
-/**
- * The state during the execution of a block: the changes of the block on top of the ledger. Values are kept as
- * canonical JSON.
- */
+/** The state while a block executes: the block's changes layered over the ledger. Values are kept as canonical JSON. */
 export class BlockState {
   readonly #reader: StateReader
   readonly #read = new Map<string, Text>()
   readonly #changed = new Map<string, Text>()
-  /** Set when a read has failed. A handler that catches the error cannot hide it. */
+  /** Set when a read fails, so that a handler cannot hide the failure by catching the error. */
   failure: StateUnreadable | undefined
 
   constructor(reader: StateReader) {
@@ -58,8 +55,9 @@ export class BlockState {
   }
 
   /**
-   * Returns the bytes by which changes would grow the state. The result is negative if they shrink it. It reads nothing.
-   * @param onUnread receives each key whose old value is not known, and counts as absent
+   * Returns how many bytes the changes would add to the state, which is negative if they shrink it. Never reads from
+   * the ledger.
+   * @param onUnread called for each key whose old value is not cached. Such a key is counted as new
    */
   growthBy(changes: ReadonlyMap<string, Text>, onUnread: (key: string) => void): number {
     let growth = 0
@@ -71,7 +69,7 @@ export class BlockState {
     return growth
   }
 
-  /** Returns the bytes of a key and its value before the block. */
+  /** Returns the size in bytes of a key and its value before this block, or 0 if the key was not set. */
   sizeBefore(key: string): number {
     return sizeOf(key, this.#fromLedger(key))
   }
@@ -131,7 +129,7 @@ export function parseValue<T extends Json>(text: Text): T | undefined {
   }
 }
 
-/** Changes of one transaction. They are dropped if it is refused. */
+/** Buffers one transaction's changes, which are discarded if it is refused. */
 export class TransactionState {
   readonly #block: BlockState
   #changes: Map<string, Text> | undefined
@@ -178,7 +176,7 @@ function assertKey(key: string): void {
   }
 }
 
-/** Returns the state of one contract for queries. */
+/** Returns a read-only view of one contract's state. */
 export function viewOf(reader: StateReader, contract: string): StateView {
   return {
     get: <T extends Json>(key: string) => parseValue<T>(readText(reader, `${contract}/${key}`)),

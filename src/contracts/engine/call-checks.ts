@@ -30,7 +30,7 @@ export function examine(
   return { entry, args: parsed.value, ranAhead: undefined }
 }
 
-/** Returns the caller if the method accepts it, else the refusal. */
+/** Checks the caller's roles and kind. Returns the caller if it may call the method, and otherwise the refusal. */
 export function authorized({ roles, kinds }: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
   if ('code' in caller) return caller
   if (roles !== 'any' && !roles.some((role) => caller.roles.includes(role))) {

@@ -37,8 +37,8 @@ export const OUTPUT_LENGTH_MAX = 65_536
 export const DETAIL_LENGTH_MAX = 512
 
 /**
- * Thrown by `refuse`, and becomes a receipt. It is no Error, because refusals are frequent and a stack trace costs
- * microseconds.
+ * Thrown by `refuse` and turned into a receipt. It does not extend `Error`, because refusals are frequent and capturing
+ * a stack trace costs microseconds.
  */
 export class Refusal {
   readonly code: string
@@ -50,7 +50,7 @@ export class Refusal {
   }
 }
 
-/** Truncates a text without leaving a lone surrogate. */
+/** Truncates a refusal's detail without leaving a lone surrogate. */
 function cut(detail: string): string {
   if (detail === undefined) throw new TypeError('ctx.refuse needs a detail for people as its second argument')
   return (detail.length > DETAIL_LENGTH_MAX ? detail.slice(0, DETAIL_LENGTH_MAX) : detail).toWellFormed()
@@ -66,10 +66,10 @@ export interface BlockContext {
   readonly settings: Settings
   readonly network: Digest
   readonly parameterProblem: (contract: string, values: Json) => string | undefined
-  /** Returns whether a contract is in force that is built in, or that operators have installed. */
+  /** Returns whether a built-in or operator-installed contract with this name is in effect. False for deployed code. */
   readonly isInstalled: (contract: string) => boolean
   readonly onFuel: ((fuel: number) => void) | undefined
-  /** Tells the author of a method about a likely mistake. It changes no result. */
+  /** Warns a method's author about a likely mistake. This never affects results. */
   readonly warn: (entry: Entry<Method>, problem: string) => void
 }
 
@@ -84,8 +84,8 @@ const TOO_LATE = `the method used its context after it had returned, which has n
 const NO_EVENTS: readonly EmittedEvent[] = Object.freeze([])
 
 /**
- * One call of a method: the context of the handler, and the outcome. Each object that it hands out is frozen or belongs to
- * this call alone, so that no change of it reaches another call.
+ * A single method call. It serves as the handler's context and collects the outcome. Every object that it exposes is
+ * either frozen or private to this call, so a handler cannot affect other calls by mutating one.
  */
 export class Call implements TaskContext {
   readonly #block: BlockContext
@@ -98,7 +98,7 @@ export class Call implements TaskContext {
   #parameters: NetworkParameters | undefined
   readonly transaction: Digest
   readonly caller: Caller
-  /** First refusal. A handler that catches it cannot undo it. */
+  /** The first refusal, recorded so that a handler cannot undo it by catching it. */
   refused: Refusal | undefined
   /** Set when the handler has returned. */
   hasEnded = false
@@ -120,7 +120,7 @@ export class Call implements TaskContext {
     return new Namespace(contract, this.#overlay(), readOnly, this)
   }
 
-  /** Version of the contract that is called. */
+  /** The version of the contract being called. */
   get version(): string {
     return this.#entry.contract.version
   }
@@ -232,7 +232,10 @@ export function encodeOutput(value: Json): string {
   return text
 }
 
-/** Returns a suite with the same functions. That of a program may be an instance of a class. */
+/**
+ * Returns a plain object that delegates to the suite. A spread would not work, because an embedding program's suite may
+ * be a class instance.
+ */
 export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
   sha256: (data) => suite.sha256(data),
   verifyEd25519: (...args) => suite.verifyEd25519(...args),
@@ -240,7 +243,10 @@ export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
   verifyEcdsa: (...args) => suite.verifyEcdsa(...args),
 })
 
-/** @throws RangeError unless a method or query may use this refusal or event although it does not list it */
+/**
+ * Checks a refusal or event that a method or query uses without having declared it.
+ * @throws RangeError unless the definition allows undeclared codes and this one has the form `<contract>/…`
+ */
 export function assertUnlisted(
   { contract, definition }: Entry<Method | Query>,
   user: 'method' | 'query',
@@ -269,7 +275,7 @@ class Namespace implements MutableStateView {
     this.#call = call
   }
 
-  /** `Table` calls it. */
+  /** Lets `Table` report a likely mistake. */
   warn(problem: string): void {
     this.#call.warn(problem)
   }

@@ -12,14 +12,17 @@ import type { Json } from './contract.js'
  */
 export const JSON_DEPTH_MAX = 32
 
-/** The value has no canonical encoding. In a result of a contract this is a bug of the contract. */
+/** Thrown for a value that has no canonical encoding. In a contract's output, this indicates a bug in the contract. */
 export class NotCanonical extends Error {
   override readonly name = 'NotCanonical'
-  /** Keys and indices that lead to the part. The message lacks them, because a contract may put it into a receipt. */
+  /**
+   * The keys and indices that lead to the invalid value. They are kept out of the message, because a contract may copy
+   * the message into a receipt.
+   */
   readonly path: (string | number)[] = []
 }
 
-/** Describes what a handler threw, or why its output was refused, for the author of the contract. */
+/** Describes, for the contract's author, what a handler threw or why its output was rejected. */
 export function faultText(error: unknown): string {
   if (!(error instanceof NotCanonical)) return thrownText(error)
   const place = error.path.length === 0 ? 'a value' : `the field ${error.path.join('.')}`
@@ -33,7 +36,7 @@ export function faultAdvice(error: unknown): string {
   return faultText(error) + (isUndefined ? remedy : '')
 }
 
-/** A handler can throw anything, also an object that has no text of its own. */
+/** Describes a thrown value. A handler can throw anything, even an object that cannot be converted to a string. */
 function thrownText(thrown: unknown): string {
   try {
     return typeof thrown === 'object' && !(thrown instanceof Error) ? JSON.stringify(thrown) : String(thrown)
@@ -121,11 +124,11 @@ function encodeObject(object: object, depth: number): string {
   return `${out}}`
 }
 
-/** Encoded names of members. Contracts use the same few again and again. */
+/** Cache of encoded property names. Contracts use the same few names repeatedly. */
 const names = new Map<string, string>()
-/** Number of names after which they are collected anew, because clients choose some of them. */
+/** The cache is cleared at this size. It needs a bound, because clients choose some of the names. */
 const NAMES_MAX = 2_048
-/** Longer names are not kept. */
+/** Longer names are not cached. */
 const NAME_LENGTH_MAX = 32
 
 function encodeName(name: string): string {
@@ -138,7 +141,7 @@ function encodeName(name: string): string {
   return encoded
 }
 
-/** Up to this number of keys, sorting by insertion is faster than `Array.sort`. */
+/** Up to this many keys, insertion sort is faster than `Array.sort`. */
 const INSERTED_KEYS_MAX = 24
 
 function sorted(keys: string[]): readonly string[] {

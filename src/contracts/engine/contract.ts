@@ -49,9 +49,7 @@ export interface MutableStateView extends StateView {
   delete(key: string): void
 }
 
-/**
- * Identifies what produced a finding: the SHA-256 hashes of the contract's code and current settings, in hexadecimal.
- */
+/** Identifies the code and settings that produced a finding, by their SHA-256 hashes in hexadecimal. */
 export type Producer = {
   readonly code: Digest
   readonly parameters: Digest
@@ -85,7 +83,7 @@ interface BaseContext<R extends string> {
  */
 export type Task<A = never, I = never, O = unknown> = (args: A, input: I, crypto: CryptoSuite) => O
 
-/** What a method knows about a transaction before it is ordered. The state may change before it executes. */
+/** The context available to a method before its transaction is ordered. The state may change before it executes. */
 export interface AheadContext {
   /** The caller's organization. */
   readonly organization: string
@@ -202,7 +200,9 @@ export interface Method<A = unknown, J extends Json = Json, R extends string = s
    * (rule N1).
    */
   readonly cost?: number
-  /** It runs code from the ledger in the sandbox, so replicas limit how many of its calls wait. @internal */
+  /**
+   * Set if the method runs deployed code in the sandbox. Replicas limit how many such calls may be pending. @internal
+   */
   readonly runsCode?: true
   /** The method's task, if it can run ahead of time. Adding one does not require a new version. */
   readonly ahead?: Ahead

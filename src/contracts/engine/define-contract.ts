@@ -13,7 +13,7 @@ import type {
 import { assertNotAsync } from './promises.js'
 import { type ObjectOf, object, type Properties, type Schema } from './type.js'
 
-/** The short way to write a contract. It gives an ordinary `Contract`, which keeps the types of its calls. */
+/** A concise way to write a contract. The result is an ordinary `Contract` that retains the types of its calls. */
 
 /** The argument type that `args` describes. `args` can be a map of schemas, an object schema, or omitted. */
 export type ArgsOf<A> = A extends Properties ? ObjectOf<A> : A extends Schema<infer T> ? T : Record<string, never>
@@ -124,7 +124,10 @@ const METHOD_FIELDS = `${QUERY_FIELDS} roles kinds signed cost events ahead`
 const CONTRACT_FIELDS =
   'name version follows summary byVotes reads events refusals methods queries settings genesis genesisWhenAdded'
 
-/** No compiler checks a definition in JavaScript, and a misspelt `roles` would let anyone call. */
+/**
+ * Rejects unknown fields at run time. No compiler checks a JavaScript definition, and a misspelt `roles` would let
+ * anyone call the method.
+ */
 function assertFields(definition: object, known: string, place: string): void {
   const unknown = Object.keys(definition).find((field) => !known.split(' ').includes(field))
   assert(unknown === undefined, `${place} has the unknown field ${unknown}`)
@@ -140,7 +143,7 @@ function assertCall(call: MethodOutline | QueryOutline, known: string, place: st
 
 const UNDESCRIBED = { title: 'The contract refused the call', remedy: 'See the detail of the refusal.' }
 
-/** Gives every code that a call lists the same description. */
+/** Maps every event or refusal code that the calls list to the same placeholder description. */
 function undescribed<T>(
   calls: Calls<Partial<Pick<Method, 'events' | 'refusals'>>>,
   list: 'events' | 'refusals',
@@ -153,7 +156,7 @@ function undescribed<T>(
 const mapValues = <A, B>(calls: Calls<A>, change: (call: A) => B): Calls<B> =>
   Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, change(call)]))
 
-/** An argument may have the name `type`, but its schema is no text. */
+/** Normalizes `args` to a schema. An argument named `type` causes no confusion, because its schema is not a string. */
 const schemaOf = (args: Properties | Schema = {}): Schema =>
   typeof args.type === 'string' ? (args as Schema) : object(args as Properties)
 

@@ -2,23 +2,23 @@ import { runMuted, runObserved, runShifted, type Source } from '../../base/surro
 import type { Outcome } from './run-call.js'
 
 /**
- * Finds methods whose outcome depends on more than their arguments, their context and the state. It runs each call
- * several times, so it is for tests and development networks. It objects only if two outcomes really differ: a method may
- * log the time, or keep a cache.
+ * Detects methods whose outcome depends on anything besides their arguments, their context and the state. Each call
+ * runs several times, so this is meant for tests and development networks. A call fails only if two outcomes actually
+ * differ, so a method may still log the time or keep a cache.
  */
 
-/** Earlier calls that run again, so that a variable which they set outside the ledger gets another value. */
+/** Number of earlier calls to run again, so that any variable they set outside the ledger takes a different value. */
 const REPEATED_CALLS = 2
 
 export const OUTSIDE_THE_LEDGER =
   'something outside the ledger, such as a variable of its module, a timer or random bytes. Keep all state in ctx.state'
 
-/** The same call gave two outcomes on the same state. */
+/** Reports that the same call produced different outcomes on the same state. */
 class NotDeterministic extends Error {
   override readonly name = 'NotDeterministic'
 }
 
-/** Runs a call from the start. Nothing that it changes reaches the state. */
+/** Runs a call from scratch, without committing its changes. */
 type Run = () => Outcome
 
 export class DeterminismCheck {
@@ -26,8 +26,8 @@ export class DeterminismCheck {
   #earlier: readonly Run[] = []
 
   /**
-   * Returns the outcome of a call, or a fault that says what else it depends on.
-   * @param place contract and method, for the message
+   * Returns a call's outcome. If the outcome is not deterministic, returns a fault that names the cause instead.
+   * @param place the contract and method, for the error message
    */
   outcomeOf(place: string, run: Run): Outcome {
     const { result: outcome, read } = runObserved(run)
@@ -37,7 +37,7 @@ export class DeterminismCheck {
     return { kind: 'fault', error: new NotDeterministic(`the outcome of ${place} depends on ${cause}`) }
   }
 
-  /** Runs the newest calls again. Only state outside the ledger can notice it. */
+  /** Runs the most recent calls again. This affects only state that a contract keeps outside the ledger. */
   repeatEarlier(): void {
     for (const run of this.#earlier) runMuted(run)
   }
@@ -47,7 +47,7 @@ export class DeterminismCheck {
     this.repeatEarlier()
     const isRepeatable = !differs()
     for (const source of read) {
-      // If the outcome changes by itself, a source with fixed values cannot be the cause.
+      // If the outcome varies even between identical runs, a source whose values are constant cannot be the cause.
       if (!isRepeatable && !source.isUnsteady) continue
       if (runShifted(source, 1, differs) || runShifted(source, -1, differs)) return source.text
     }
@@ -55,7 +55,7 @@ export class DeterminismCheck {
   }
 }
 
-/** Returns all that the receipt and the state get from an outcome. */
+/** Serializes the parts of an outcome that reach the receipt and the state, so that outcomes can be compared. */
 function textOf(outcome: Outcome): string {
   if (outcome.kind === 'fault') return 'fault'
   if (outcome.kind === 'refused') return JSON.stringify(outcome.refusal)

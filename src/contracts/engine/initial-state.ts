@@ -3,7 +3,7 @@ import { BlockState, TransactionState } from './block-state.js'
 import type { Json } from './contract.js'
 import type { Registered } from './registry.js'
 
-/** Returns what the `genesis` of a contract gives, with the keys of the whole state. */
+/** Returns the entries from a contract's `genesis`, with each key prefixed by the contract's name. */
 export function genesisEntries({ contract, run }: Registered, genesis: Genesis): readonly (readonly [string, Json])[] {
   // The contract gets a copy, because the replica keeps using the document.
   const entries = run(() => contract.genesis?.(structuredClone(genesis))) ?? []
@@ -11,8 +11,8 @@ export function genesisEntries({ contract, run }: Registered, genesis: Genesis):
 }
 
 /**
- * Returns the changes with which a contract starts if votes add it. They are part of a block, so they have the limits of
- * a transaction.
+ * Returns the initial state of a contract that is added by vote. The changes become part of a block, so they are
+ * subject to the same limits as a transaction's.
  * @throws RangeError, NotCanonical
  */
 export function addedState(registered: Registered, genesis: Genesis): ReadonlyMap<string, string | undefined> {

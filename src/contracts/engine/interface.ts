@@ -15,7 +15,7 @@ import type { ContractDescription, RefusalMeaning } from './describe.js'
 import type { QueryReader } from './query-context.js'
 import type { TransactionAhead } from './task.js'
 
-/** The interface of the runtime. runtime.ts implements it. */
+/** The runtime's interface, which runtime.ts implements. */
 
 /** Height and time of the block to execute. */
 export interface Block {
@@ -31,7 +31,7 @@ export interface Execution {
   readonly changes: StateChange[]
   /** Hash of the contract set that executed the block, as recorded in the header. */
   readonly contractSet: Digest
-  /** Bytes by which each transaction has grown the state. @internal */
+  /** Reports how many bytes each transaction added to the state. @internal */
   readonly stateGrowth?: { settle(added: ReadonlySet<string>): readonly (number | undefined)[] }
 }
 
@@ -71,13 +71,16 @@ export interface RuntimeOptions {
    * on a clock, random numbers or state outside the ledger fails with `runtime/contract-fault`.
    */
   readonly checkContracts?: boolean
-  /** Called when a query of a contract that is not built in begins, with the promise of its end. @internal */
+  /** Called when a custom contract's query starts, with a promise that settles when it ends. @internal */
   readonly onQuery?: (contract: string, query: string, ended: Promise<unknown>) => void
   /** Called with the fuel that a call has used in the sandbox. @internal */
   readonly onFuel?: ((fuel: number) => void) | undefined
-  /** Decides when a query of deployed code runs, or refuses it. @internal */
+  /** Schedules queries to deployed code, and may refuse them. @internal */
   readonly queryTurns?: { run(query: () => Promise<Answer>, contract: string): Promise<Answer> }
-  /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
+  /**
+   * Called for each call to a custom contract. The returned callback is notified whenever the contract's code starts or
+   * stops running. @internal
+   */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
 
@@ -148,7 +151,7 @@ export interface Runtime {
    * @param height height of the block that may contain the transaction
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
-  /** Returns who calls with a transaction, or `undefined` if the state does not identify anyone. @internal */
+  /** Returns a transaction's caller, or `undefined` if the state does not identify one. @internal */
   callerOf?(transaction: Transaction, state: StateReader, height: Height): Caller | undefined
   /** Returns the settings of a contract, or `undefined` if its version at that height has none. @internal */
   settingsOf?(contract: string, state: StateReader, height: Height): Json | undefined

@@ -27,7 +27,8 @@ export async function listRange(
   const group = partsOf(within)
   const literal = prefixOf(group)
   const formatted = formatGroup(format, group)
-  // Digits may be a formatted number already, so they count as an unformatted one only if the format just pads it.
+  // A string of digits may be an already formatted number, so treat it as unformatted only if the format merely pads
+  // it.
   const numeric = formatGroup(format, withNumbers(group))
   const padded = numeric?.endsWith(literal) ? numeric : undefined
   const prefixes = typeof within === 'object' ? [formatted] : [literal, formatted, padded]
@@ -52,7 +53,7 @@ export async function listRange(
   return [prefix, rest ?? format(after as never)]
 }
 
-/** Whether the format takes `after` as a value, instead of failing or indexing it like an array of parts. */
+/** Returns whether the format accepts `after` on its own, rather than failing or indexing it like an array of parts. */
 function formatsAlone(format: Format, group: Parts, after: Id): boolean {
   // Only a string can be a part that the caller has already formatted.
   if (typeof after !== 'string' && group.length > 0) return false
@@ -62,7 +63,9 @@ function formatsAlone(format: Format, group: Parts, after: Id): boolean {
   return alone !== undefined && misreadings.every((parts) => tryFormat(format, parts) !== alone)
 }
 
-/** Returns the first candidate that is stored, or else the first one. A sole candidate costs no read. */
+/**
+ * Returns the first candidate that exists in the state, or else the first candidate. A single candidate needs no read.
+ */
 async function choose(
   candidates: readonly (string | undefined)[],
   isStored: (candidate: string) => Promise<boolean>,

@@ -23,7 +23,7 @@ export function nextVersion(previous: Contract, changes: ContractChanges): Contr
   )
   const methods = { ...previous.methods, ...changes.methods }
   const queries = { ...previous.queries, ...changes.queries }
-  // A refusal ends with the last method that lists it.
+  // A refusal is inherited only if some method or query still lists it.
   const listed = new Set([...Object.values(methods), ...Object.values(queries)].flatMap(({ refusals }) => refusals))
   const inherited = Object.entries(previous.refusals).filter(([code]) => listed.has(code))
   const refusals = { ...Object.fromEntries(inherited), ...changes.refusals }
@@ -31,7 +31,7 @@ export function nextVersion(previous: Contract, changes: ContractChanges): Contr
   return { ...previous, ...changes, follows: version, methods, queries, events, refusals }
 }
 
-/** Orders versions of the form 1.0.0 by their numbers. */
+/** Compares two versions of the form 1.0.0 numerically. */
 export function compareVersions(a: string, b: string): number {
   const others = b.split('.').map(Number)
   const differences = a.split('.').map((part, i) => Number(part) - (others[i] ?? 0))

@@ -7,7 +7,7 @@ const isAsync = (code: unknown): boolean => /Async/.test(Object.prototype.toStri
 
 type Handlers = { readonly methods: Readonly<Record<string, { readonly handler: unknown; readonly ahead?: Ahead }>> }
 
-/** Returns the names of the methods that are declared `async`, or whose first stage is. Every call of them fails. */
+/** Returns the names of the methods whose handler or `ahead` functions are declared `async`, which is not allowed. */
 export function asyncMethods({ methods }: Handlers): readonly string[] {
   const declared = Object.entries(methods).filter(([, { handler, ahead }]) =>
     [handler, ahead?.task, ahead?.keys, ahead?.input].some(isAsync),

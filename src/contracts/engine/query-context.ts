@@ -26,7 +26,7 @@ export interface QueryReader extends StateReader {
   }
 }
 
-/** What a query knows besides the state. */
+/** Everything that a query needs besides the state. */
 export interface QueryEnvironment {
   readonly suite: CryptoSuite
   readonly genesis: Genesis
@@ -80,14 +80,14 @@ export function queryContext(
   }
   // Only tables use this, so it is not part of the public context.
   Object.defineProperty(ctx, 'warn', { value: warn })
-  // A handler that only copies its context must not fail for want of a time.
+  // Hide `timeMs` from enumeration if there is no time, so that a handler that merely copies its context does not fail.
   return Object.defineProperty(ctx, 'timeMs', { enumerable: timeMs !== undefined })
 }
 
-/** Distinguishes a failing reader from a failing contract. */
+/** Wraps a reader to record its failures, so that they are not mistaken for contract faults. */
 export class GuardedReader implements QueryReader {
   readonly #reader: QueryReader
-  /** Set when a read has failed. A handler that catches the error cannot hide it. */
+  /** Set when a read fails, so that a handler cannot hide the failure by catching the error. */
   failure: StateUnreadable | undefined
 
   constructor(reader: QueryReader) {

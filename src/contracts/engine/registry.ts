@@ -16,10 +16,10 @@ import { RUNTIME_REFUSALS } from './describe.js'
 import { assertBounded, explain, rulesOf } from './schema.js'
 import type { Schema } from './type.js'
 
-/** Runs code of a contract. */
+/** Runs a piece of contract code, possibly under supervision. */
 export type RunCode = <T>(code: () => T) => T
 
-/** Returns how the code of a contract runs. @param name of a method or query, or `genesis` */
+/** Returns the runner for a contract's code. @param name a method name, a query name, or `genesis` */
 export type RunnerOf = (contract: Contract, name: string) => RunCode
 
 export const runDirectly: RunCode = (code) => code()
@@ -33,22 +33,25 @@ export interface Entry<D extends Method | Query> {
   readonly refusals: ReadonlySet<string>
   readonly run: RunCode
   fits(value: unknown): boolean
-  /** Only deployed code has it, whose arguments always fit. Describes a mismatch that the code is sure to find. */
+  /**
+   * Present only for deployed code, where `fits` always returns true. Describes an argument mismatch that the code
+   * itself is certain to reject.
+   */
   earlyProblem?(args: unknown, bytes: number): string | undefined
 }
 
-/** Fixed identities of versions, by `<name>@<version>`. */
+/** Fixed code hashes of contract versions, keyed by `<name>@<version>`. */
 export type CodeHashes = Readonly<Record<string, Digest>>
 
 export interface Registered {
   readonly contract: Contract
-  /** The fixed identity of the version, or else the SHA-256 of its declaration. */
+  /** The version's fixed code hash if it has one, and otherwise the SHA-256 of its declaration. */
   readonly code: Digest
-  /** Only deployed code has it: the number of the engine that runs it. `code` is then the SHA-256 of its file. */
+  /** The number of the sandbox engine. Present only for deployed code, where `code` is the SHA-256 of the file. */
   readonly engine?: number
   readonly methods: ReadonlyMap<string, Entry<Method>>
   readonly queries: ReadonlyMap<string, Entry<Query>>
-  /** Runs its `genesis`. */
+  /** The runner for the contract's `genesis`. */
   readonly run: RunCode
 }
 
@@ -59,7 +62,7 @@ export const versionOf = ({ contract: { name, version }, code, engine }: Registe
   ...(engine === undefined ? {} : { engine }),
 })
 
-/** The contracts of a node by name and version. Invalid definitions are bugs and fail an assertion. */
+/** A node's installed contracts, by name and version. An invalid definition is a bug, and fails an assertion. */
 export class Registry {
   readonly #contracts: ReadonlyMap<string, readonly Registered[]>
   readonly names: readonly string[]
@@ -93,7 +96,7 @@ export class Registry {
     this.names = [...byName.keys()]
   }
 
-  /** Returns the versions of a contract in the order of their registration. */
+  /** Returns a contract's versions in registration order. */
   versions(contract: string): readonly Registered[] {
     return this.#contracts.get(contract) ?? []
   }
@@ -102,19 +105,19 @@ export class Registry {
     return this.versions(contract).find((known) => known.contract.version === version)
   }
 
-  /** Returns whether any version of a method has a first stage. */
+  /** Returns whether any version of a method has work that can run ahead of time. */
   hasAhead(contract: string, method: string): boolean {
     return this.versions(contract).some(({ methods }) => methods.get(method)?.definition.ahead !== undefined)
   }
 
-  /** Returns the entry of a refusal by the runtime or by any version of a contract. */
+  /** Looks up a refusal code in the runtime's refusals, and then in the contract's versions, newest first. */
   explain(code: string): RefusalEntry | undefined {
     const runtime: Refusals = RUNTIME_REFUSALS
     const versions = this.versions(code.slice(0, code.indexOf('/')))
     return runtime[code] ?? versions.findLast(({ contract }) => code in contract.refusals)?.contract.refusals[code]
   }
 
-  /** Returns the SHA-256 of the names, versions and declared methods of a set. Texts for people are excluded. */
+  /** Returns the SHA-256 of a contract set's names, versions and method declarations. Descriptions are excluded. */
   hash(suite: CryptoSuite, contracts: readonly Registered[]): Digest {
     const set = contracts.map(({ contract, code, engine }) =>
       engine === undefined ? declarationText(contract) : encodeCanonical({ name: contract.name, code, engine }),
@@ -125,7 +128,7 @@ export class Registry {
 
 const declarationTexts = new WeakMap<Contract, string>()
 
-/** Returns the declaration as canonical JSON, which takes milliseconds the first time. */
+/** Returns a contract's declaration as canonical JSON. The result is cached, because encoding takes milliseconds. */
 function declarationText(contract: Contract): string {
   const text = declarationTexts.get(contract) ?? encodeCanonical(declarationOf(contract))
   declarationTexts.set(contract, text)
@@ -148,7 +151,7 @@ function declarationOf(contract: Contract): Json {
   }
 }
 
-/** Identifies a version without a fixed identity. */
+/** Computes the code hash for a version that has no fixed one. */
 export const declarationHash = (contract: Contract, suite: CryptoSuite): Digest =>
   toHex(suite.sha256(utf8(`etalon contract 1\n${declarationText(contract)}`)))
 
@@ -193,10 +196,12 @@ function entries<D extends Method | Query>(
 
 type Check = (value: unknown) => boolean
 
-/** Checks by schema. All nodes of a process share them. */
+/** Cache of validators, keyed by schema. All nodes in a process share it. */
 const CHECKS = new WeakMap<Schema, Check>()
 
-/** Returns a check that compiles its schema at the first value. A replica never calls most methods and queries. */
+/**
+ * Returns a validator that compiles its schema on first use, because a replica never calls most methods and queries.
+ */
 function checkOf(schema: Schema): Check {
   const known = CHECKS.get(schema)
   if (known !== undefined) return known
@@ -209,10 +214,10 @@ function checkOf(schema: Schema): Check {
   return check
 }
 
-/** Names that the state uses for other data: the heads of the lanes. */
+/** Names that no contract may have, because the state uses them as key prefixes. `lanes` holds the lane heads. */
 const RESERVED: readonly string[] = ['lanes']
 
-/** Returns whether a contract may have a refusal or an event with this code. */
+/** Returns whether `code` is a valid refusal or event code for this contract. */
 export const isCodeOf = (contract: string, code: string): boolean =>
   code.startsWith(`${contract}/`) && /^[a-z0-9/-]{1,64}$/.test(code)
 

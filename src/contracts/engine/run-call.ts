@@ -5,15 +5,15 @@ import type { Caller } from './contract.js'
 import { MUST_NOT_BE_ASYNC } from './promises.js'
 import type { PreparedCall } from './task.js'
 
-/** What one run of a handler gave. Its changes are not part of the block yet. */
+/** The outcome of running a handler once. Its changes are not yet committed to the block. */
 export type Outcome =
   | { readonly kind: 'done'; readonly result: string; readonly call: Call }
   | { readonly kind: 'refused'; readonly refusal: Refusal }
   | { readonly kind: 'fault'; readonly error: unknown }
 
 /**
- * Runs the handler of a method.
- * @throws StateUnreadable, also if the handler has caught it
+ * Runs a method's handler.
+ * @throws StateUnreadable if a read failed, even if the handler caught the error
  */
 export function runCall(block: BlockContext, prepared: PreparedCall, transaction: Digest, caller: Caller): Outcome {
   const { entry, args } = prepared
@@ -27,7 +27,7 @@ export function runCall(block: BlockContext, prepared: PreparedCall, transaction
     })
     outcome = { kind: 'done', result, call }
   } catch (error) {
-    // Deployed code checks its arguments itself, and so refuses with a code that its context would not permit.
+    // Deployed code validates its own arguments, so it throws a runtime refusal that `ctx.refuse` would not allow.
     const isOwnCheck = error instanceof Refusal && entry.earlyProblem !== undefined
     outcome = isOwnCheck ? { kind: 'refused', refusal: error } : { kind: 'fault', error }
   }

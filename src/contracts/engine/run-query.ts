@@ -14,14 +14,14 @@ import type { Entry } from './registry.js'
  */
 const ANSWER_LENGTH_MAX = 1_048_576
 
-/** What one run of a query gave: an answer, or a fault, which may have a remedy of its own. */
+/** The outcome of running a query: an answer, or a fault with an optional remedy. */
 export type QueryOutcome = Answer | { readonly error: unknown; readonly remedy?: string }
 
 const CANCELLED: Answer = { ok: false, code: 'client/cancelled', detail: 'the caller abandoned the query' }
 
 /**
- * Runs the handler of a query. A cancelled query ends when it next lists the state.
- * @throws StateUnreadable, also if the handler has caught it
+ * Runs a query's handler. A cancelled query stops the next time it lists the state.
+ * @throws StateUnreadable if a read failed, even if the handler caught the error
  */
 export async function runQuery(
   entry: Entry<Query>,
@@ -47,7 +47,10 @@ export async function runQuery(
   throw guarded.failure
 }
 
-/** A query that a release could define keeps the limit, the code and the detail that it had there. */
+/**
+ * Returns the failure for an oversized answer, or `undefined` if it fits. For compatibility with earlier releases,
+ * queries that do not come from `defineContract` or deployed code have the lower limit and fail as a contract fault.
+ */
 function tooLarge({ unlisted }: Query, length: number): QueryOutcome | undefined {
   const lengthMax = unlisted === true ? ANSWER_LENGTH_MAX : OUTPUT_LENGTH_MAX
   if (length <= lengthMax) return undefined

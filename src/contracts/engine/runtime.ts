@@ -20,18 +20,18 @@ import { Supervisor } from './supervisor.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
 import { Versions } from './versions.js'
 
-/** Options that the release itself provides. */
+/** The runtime options, plus the parts that the release itself supplies. */
 export interface EngineOptions extends RuntimeOptions {
   readonly system: SystemContracts
   readonly codeHashes: CodeHashes
   readonly builtIn: readonly Contract[]
-  /** Versions with which contracts start, by name. */
+  /** The initial version of each contract, keyed by name. */
   readonly initial: Genesis['contracts']
 }
 
 /**
- * @throws AssertionFailed if the definition of a contract breaks a rule of contract.ts, EtalonError
- *   `runtime/contract-missing` if the genesis names a version that is not among the contracts
+ * @throws AssertionFailed if a contract definition violates a rule in contract.ts
+ * @throws EtalonError `runtime/contract-missing` if the genesis lists a version that is not in `contracts`
  */
 export function createEngine(options: EngineOptions): Runtime {
   return new ContractRuntime(options)
@@ -104,7 +104,7 @@ class ContractRuntime implements Runtime {
     try {
       return this.#versions.codeCost(transaction, (key) => readText(reader, key))
     } catch {
-      // Execution reports a damaged state, once it gets there.
+      // Damaged state is reported later, when execution reaches it.
       return 0
     }
   }
@@ -115,7 +115,7 @@ class ContractRuntime implements Runtime {
       const registered = this.#versions.inForce(contract, height, read)
       return registered && this.#settings.inForce(registered, read).values
     } catch {
-      // Execution reports a missing contract or a damaged state, once it gets there.
+      // A missing contract or damaged state is reported later, when execution reaches it.
       return undefined
     }
   }

@@ -3,12 +3,12 @@ import type { Json } from './contract.js'
 import type { Schema } from './type.js'
 
 /**
- * Rules for schemas, and the messages for values that do not match. The compiled check of TypeBox decides. The messages
- * are written here, because they are part of receipts. All replicas must agree on them, even with different versions of
- * TypeBox.
+ * The rules that schemas must follow, and the messages for values that do not match. TypeBox's compiled check decides
+ * whether a value matches. The messages are produced here because they end up in receipts, so all replicas must agree
+ * on them even if they use different TypeBox versions.
  */
 
-/** Keywords with plain values that affect what matches. */
+/** The keywords that affect validation, except those that contain nested schemas. */
 const RULE_KEYS: ReadonlySet<string> = new Set([
   'type',
   'required',
@@ -28,7 +28,7 @@ export function plainSchema(schema: Schema): Readonly<Record<string, unknown>> {
   return JSON.parse(JSON.stringify(schema)) as Record<string, unknown>
 }
 
-/** Returns a schema without its descriptions for people. */
+/** Returns only a schema's validation rules, without its descriptions. */
 export function rulesOf(schema: Schema): Json {
   return rules(plainSchema(schema) as Schema)
 }
@@ -85,7 +85,7 @@ function bounded(schema: Schema, where: string): void {
   }
 }
 
-/** Describes the first mismatch, with its place and the expected value. Returns `undefined` if the value matches. */
+/** Describes the first mismatch, with its path and the expected value. Returns `undefined` if the value matches. */
 export function explain(schema: Schema, value: unknown): string | undefined {
   return mismatch(schema, value, '')
 }
@@ -179,7 +179,7 @@ function expectation(schema: Schema): string {
   }
 }
 
-/** Returns a name from outside in a form that is safe in messages: short and without special characters. */
+/** Returns an untrusted name for use in a message, or a placeholder if it is too long or has special characters. */
 export function shown(name: string): string {
   return /^[\w./:-]{1,68}$/.test(name) ? name : '(name not shown)'
 }

@@ -7,13 +7,13 @@ import type { Contract, Json, Method, Producer } from './contract.js'
 import type { Entry } from './registry.js'
 import type { GovernanceTables, ReadText } from './system-contracts.js'
 
-/** Settings of a contract at one height. Frozen, because handlers share it. */
+/** A contract's effective settings at one height. The object is frozen, because handlers share it. */
 export interface InForce {
   readonly values: Json | undefined
   readonly producer: Producer
 }
 
-/** Current settings of all contracts. Each is parsed once until it changes. */
+/** Caches each contract's current settings, so that they are parsed again only when they change. */
 export class Settings {
   readonly #governance: GovernanceTables
   readonly #suite: CryptoSuite
@@ -24,7 +24,7 @@ export class Settings {
     this.#suite = suite
   }
 
-  /** @param read returns the canonical JSON of a key of the whole state */
+  /** @param read returns the canonical JSON stored under a full state key, including its `<contract>/` prefix */
   inForce({ contract, code }: Pick<Entry<Method>, 'contract' | 'code'>, read: ReadText): InForce {
     const { contract: governance, settings } = this.#governance
     const text = contract.settings === undefined ? undefined : read(`${governance}/${settings.key(contract.name)}`)
@@ -38,7 +38,10 @@ export class Settings {
   }
 }
 
-/** Settings that were voted for under an earlier version lack what a later one adds. */
+/**
+ * Returns the approved settings, or else the defaults. Settings approved under an earlier version lack the fields that
+ * a later version adds, so those are filled in from the defaults.
+ */
 function completed({ follows, settings }: Contract, voted: Json | undefined): Json | undefined {
   return follows === undefined ? (voted ?? settings?.defaults) : withDefaults(voted, settings?.defaults)
 }

@@ -10,7 +10,7 @@ import type { Outcome } from './run-call.js'
 import type { QueryOutcome } from './run-query.js'
 import type { PreparedCall } from './task.js'
 
-/** Guards a runtime against the mistakes of contracts that are not built in, and reports them to their authors. */
+/** Protects the runtime from mistakes in custom contracts, and reports those mistakes to their authors. */
 export class Supervisor {
   readonly #options: RuntimeOptions
   readonly #foreign: ReadonlySet<Contract>
@@ -23,7 +23,7 @@ export class Supervisor {
     this.#check = options.checkContracts === true ? new DeterminismCheck() : undefined
   }
 
-  /** An async method is no reason to refuse a contract, because a ledger may need its other methods. */
+  /** An async method only causes a warning, because an existing ledger may depend on the contract's other methods. */
   warnOfAsyncMethods(): void {
     for (const contract of this.#foreign) {
       for (const name of asyncMethods(contract))
@@ -43,21 +43,24 @@ export class Supervisor {
     return (code) => runForeign(code, this.#options.watch?.(contract.name, name))
   }
 
-  /** Runs a call, and checks it if the options say so. */
+  /** Runs a call. With `checkContracts`, it also checks that a custom contract's call is deterministic. */
   call(prepared: PreparedCall, run: (prepared: PreparedCall) => Outcome): Outcome {
     const { contract, name } = prepared.entry
     if (this.#check === undefined || !this.#foreign.has(contract)) return run(prepared)
-    // Its task must run here too, because the output of a worker would hide what the task depends on.
+    // Run the task here too, because reusing a worker's output would hide what the task depends on.
     return this.#check.outcomeOf(`${contract.name}/${name}`, () => run({ ...prepared, ranAhead: undefined }))
   }
 
-  /** Runs a query, and checks it if the options say so. Replicas need not agree on its answer, so it only gets a warning. */
+  /**
+   * Runs a query. With `checkContracts`, it also checks that a custom contract's query is deterministic. Replicas need
+   * not agree on query answers, so a difference only causes a warning.
+   */
   async query(entry: Entry<Query>, run: () => Promise<QueryOutcome>): Promise<QueryOutcome> {
     const running = run()
     if (this.#foreign.has(entry.contract)) this.#options.onQuery?.(entry.contract.name, entry.name, running)
     const outcome = await running
     if (this.#check === undefined || !this.#foreign.has(entry.contract) || !('value' in outcome)) return outcome
-    // The value may be an object of the contract that the repeated calls change.
+    // Copy the value, because it may be an object that the contract mutates during the repeated calls.
     const value = structuredClone(outcome.value)
     this.#check.repeatEarlier()
     const again = await runMuted(run)

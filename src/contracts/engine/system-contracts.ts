@@ -14,13 +14,13 @@ export interface SystemContracts {
   readonly deployed: DeployedCode
 }
 
-/** The contracts whose code is in the state. Each runtime has its own. */
+/** Access to the contracts whose code is stored in the state. Each runtime has its own instance. */
 export interface DeployedCode {
-  /** Returns those that execute a height, in the order of their names. */
+  /** Returns the deployed contracts in effect at a height, sorted by name. */
   inForce(height: Height, read: ReadText): readonly Registered[]
-  /** Returns those of them that start with their initial state at this height. */
+  /** Returns the deployed contracts that are first added at this height, and so need their initial state. */
   addedAt(height: Height, read: ReadText): readonly Registered[]
-  /** Returns those that were last found in the state. */
+  /** Returns the deployed contracts that are cached from earlier state reads. */
   known(): Iterable<Registered>
 }
 
@@ -31,7 +31,7 @@ export interface IdentityTables {
   readonly organizations: Table<OrganizationEntry>
   /** Ids are public keys, in lower-case hexadecimal. */
   readonly keys: Table<KeyEntry>
-  /** Methods of the contract that give an organization a further key. */
+  /** The contract's methods that add a key to an organization. */
   readonly addingKeys: readonly string[]
 }
 
@@ -52,7 +52,7 @@ export type KeyEntry = {
   readonly retired: boolean
 }
 
-/** Tables of what organizations decided by votes. Ids are names of contracts. */
+/** Tables that hold the results of votes. Their ids are contract names. */
 export interface GovernanceTables {
   /** Name of the contract that owns the tables. */
   readonly contract: string
@@ -60,19 +60,19 @@ export interface GovernanceTables {
   readonly versions: Table<readonly VersionEntry[]>
 }
 
-/** A version of a contract that was approved. */
+/** An approved contract version. */
 export type VersionEntry = {
   readonly version: string
   /** SHA-256 of its code. */
   readonly code: string
-  /** First height that it executes. */
+  /** The first height at which it is in effect. */
   readonly from: number
 }
 
-/** Reads the canonical JSON of a key of the whole state. */
+/** Returns the canonical JSON stored under a full state key, including its `<contract>/` prefix. */
 export type ReadText = (key: string) => string | undefined
 
-/** Returns the state of one contract. */
+/** Returns a read-only view of one contract's state. */
 export const stateOf = (read: ReadText, contract: string): StateView => ({
   get: <T extends Json>(key: string) => parseValue<T>(read(`${contract}/${key}`)),
 })

@@ -82,7 +82,7 @@ export class Table<T extends Json, Id extends RecordId = string> {
     return this.prefix + this.#format(id)
   }
 
-  /** Like `key`, and warns of an id that shares its key with another one. */
+  /** Like `key`, but warns if the id is ambiguous and could share its key with another id. */
   #keyIn(state: StateView, id: Id): string {
     if (this.#format === textOf && isAmbiguous(id)) {
       const view: StateView & { warn?(problem: string): void } = state
@@ -178,8 +178,9 @@ export class Table<T extends Json, Id extends RecordId = string> {
 }
 
 /**
- * Looks ahead with a separate read, because deployed code cannot list more than a full page at once.
- * @param last the last entry of a full page
+ * Returns the cursor for the next page, or `null` if there is none. It looks ahead with a separate read, because
+ * deployed code cannot list more than a full page at once.
+ * @param last the page's last entry if the page is full, and otherwise `undefined`
  */
 async function nextCursor(
   ctx: Pick<QueryContext, 'list'>,

@@ -7,14 +7,16 @@ import type { Method } from './contract.js'
 import type { Entry } from './registry.js'
 
 /**
- * Runs a task. Input and output are JSON in every thread, so a handler cannot tell where its task ran.
- * @throws what the task throws
+ * Runs a task. Its input and output always pass through JSON, so a handler cannot tell which thread ran it.
+ * @throws whatever the task throws
  */
 export function runTask(task: TaskJob['task'], args: unknown, input: string, suite: CryptoSuite): string {
   return JSON.stringify(task(args as never, JSON.parse(input) as never, suite as never) ?? null)
 }
 
-/** Runs a job of the first stage. If its task throws, execution runs it again and reports the fault. */
+/**
+ * Runs a task ahead of time. Returns `undefined` if it throws, so that execution runs it again and reports the fault.
+ */
 export function runJob({ task, args, input }: TaskJob, suite: CryptoSuite): string | undefined {
   try {
     return runTask(task, frozen(JSON.parse(args)), input, suite)
@@ -23,7 +25,7 @@ export function runJob({ task, args, input }: TaskJob, suite: CryptoSuite): stri
   }
 }
 
-/** A task that changes its arguments must fail here as it does in execution. */
+/** Deep-freezes the arguments, so that a task that mutates them fails here just as it does during execution. */
 function frozen(value: unknown): unknown {
   if (typeof value === 'object' && value !== null)
     for (const member of Object.values(Object.freeze(value))) frozen(member)
@@ -43,15 +45,18 @@ export interface TransactionAhead {
   done(job: TaskJob, output: string): void
 }
 
-/** A call whose arguments fit its method. */
+/** A call whose arguments have passed validation. */
 export interface PreparedCall {
   readonly entry: Entry<Method>
   readonly args: unknown
-  /** The output of its task from the first stage, and the input that it follows from. */
+  /** The task's input and output, if it ran ahead of time. */
   ranAhead: { readonly input: string; readonly output: string } | undefined
 }
 
-/** Returns the first stage of a call. A contract whose hints throw only loses their benefit. */
+/**
+ * Returns the work that can be done ahead of time for a call, or `undefined` if its method has none. If the contract's
+ * `ahead` functions throw, the call only loses the speed-up.
+ */
 export function aheadOf(transaction: Transaction, call: PreparedCall): TransactionAhead | undefined {
   const { entry, args } = call
   const { ahead } = entry.definition

@@ -8,14 +8,14 @@ const CHUNK_BYTES = 65_536
 const NULL = utf8('null')
 
 /**
- * Encodes texts into shared chunks of memory, because `TextEncoder.encode` takes ten times as long for a short text. A chunk
- * is freed with the last of its texts.
+ * Encodes strings into shared memory chunks, because `TextEncoder.encode` is ten times slower for short strings. A
+ * chunk is freed once none of its slices is referenced.
  */
 export class TextSink {
   #chunk = new Uint8Array(0)
   #at = 0
 
-  /** Returns the UTF-8 bytes of a text. */
+  /** Returns a string's UTF-8 bytes. */
   bytes(text: string): Uint8Array {
     if (text === 'null') return NULL
     const most = text.length * 3
@@ -33,7 +33,7 @@ export class TextSink {
 
 const NO_PREFIX = new Uint8Array(0)
 
-/** Returns the SHA-256 of the UTF-8 bytes of a text, in hexadecimal. */
+/** Returns the SHA-256 of a string's UTF-8 bytes, in hexadecimal. */
 export function hashText(crypto: CryptoSuite, text: string): Digest {
   return hashHex(crypto.sha256, joinedText(NO_PREFIX, text))
 }

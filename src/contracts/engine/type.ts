@@ -1,6 +1,6 @@
 /**
- * Schemas of arguments and settings. The builders have the names of TypeBox and require every bound, so an unbounded
- * argument does not compile. The types are small: programs that import a contract compile fast.
+ * Schemas for arguments and settings. The builders are named as in TypeBox, but require every bound, so an unbounded
+ * argument does not compile. The types are kept small so that programs that import a contract compile quickly.
  */
 
 /** Carries the type of the values. Exists only for the compiler. */

@@ -5,7 +5,10 @@ import { parseValue } from './block-state.js'
 import type { Registered, Registry } from './registry.js'
 import type { DeployedCode, ReadText, SystemContracts, VersionEntry } from './system-contracts.js'
 
-/** Any other version could produce different blocks, so a replica must stop. */
+/**
+ * Creates the error for a missing version. The replica must stop, because any other version could produce different
+ * blocks.
+ */
 const contractMissing = (message: string): EtalonError => new EtalonError('runtime/contract-missing', message)
 
 const costIn = (registered: Registered | undefined, method: string): number =>
@@ -16,7 +19,7 @@ const codeCostIn = (registered: Registered | undefined, method: string): number 
 
 type Costs = Readonly<Record<'initial' | 'highest' | 'code', number>>
 
-/** Returns the costs of the methods of an installed contract. Each transaction is asked for them several times. */
+/** Precomputes an installed contract's method costs, because they are looked up several times per transaction. */
 function costsOf(versions: readonly Registered[], initial: Registered | undefined): ReadonlyMap<string, Costs> {
   const costs = new Map<string, Costs>()
   for (const method of versions.flatMap(({ methods }) => [...methods.keys()])) {
@@ -26,19 +29,21 @@ function costsOf(versions: readonly Registered[], initial: Registered | undefine
   return costs
 }
 
-/** Determines the version of each contract at a height: the approved one, else the initial one (ADR 7). */
+/** Determines each contract's version at a height: the latest approved version, or else the initial one (ADR 7). */
 export class Versions {
-  /** Returns the key of the approved versions of an installed contract. Each block reads them all. */
+  /**
+   * Returns the state key of an installed contract's approved versions. Memoized, because every block reads them all.
+   */
   readonly #keyOf: (contract: string) => string
   readonly #deployed: DeployedCode
   readonly #registry: Registry
-  /** The version that the genesis names, else the first one. In the order of the contract set. */
+  /** Each contract's initial version: the one listed in the genesis, or else the first. Kept in contract set order. */
   readonly #initial: ReadonlyMap<string, Registered | undefined>
   readonly #named: ReadonlyMap<string, string>
   readonly #costs: ReadonlyMap<string, ReadonlyMap<string, Costs>>
 
   /**
-   * @param named versions that the genesis names
+   * @param named the versions listed in the genesis
    * @throws EtalonError `runtime/contract-missing`
    */
   constructor({ governance, deployed }: SystemContracts, registry: Registry, named: Genesis['contracts']) {
@@ -50,7 +55,7 @@ export class Versions {
       if (registry.get(name, version) === undefined)
         throw contractMissing(`the contract ${name} ${version} is missing, which the genesis names`)
     }
-    // Networks whose genesis names no versions have hashed their set in the order of registration.
+    // Networks whose genesis lists no versions hash their contract set in registration order.
     const names = named === undefined ? registry.names : registry.names.toSorted()
     const initial = (name: string): Registered | undefined => {
       const version = this.#named.get(name)
@@ -70,8 +75,8 @@ export class Versions {
   }
 
   /**
-   * Returns the version that answers queries after a block. Deployed code does so at once, because an idle network makes
-   * no next block. Only code with an initial state waits for the block that writes it.
+   * Returns the version that answers queries after a block. Newly deployed code answers immediately, because an idle
+   * network produces no next block. Code that has an initial state must wait for the block that writes that state.
    */
   answering(contract: string, height: Height, read: ReadText): Registered | undefined {
     const installed = this.#installed(contract, height, read)
@@ -96,12 +101,12 @@ export class Versions {
     )
   }
 
-  /** Returns whether a contract is not in force until votes add it. */
+  /** Returns whether a contract takes effect only once it is added by vote. */
   needsVotes(contract: string): boolean {
     return this.#initial.get(contract)?.contract.byVotes === true && !this.#named.has(contract)
   }
 
-  /** Returns whether votes add a contract at exactly this height. */
+  /** Returns whether a contract is added by vote at exactly this height. */
   isAddedAt(contract: string, height: Height, read: ReadText): boolean {
     return this.needsVotes(contract) && this.#approved(contract, read)[0]?.from === height
   }
@@ -120,17 +125,19 @@ export class Versions {
     return installed.concat(this.#deployed.inForce(height, read))
   }
 
-  /** Returns the cost in the initial version. All replicas have this version, whatever their height and release. */
+  /**
+   * Returns a transaction's cost under the initial version, which all replicas have, whatever their height and release.
+   */
   initialCost({ contract, method }: Transaction): number {
     return this.#costs.get(contract)?.get(method)?.initial ?? 1
   }
 
-  /** Returns the highest cost in any version. */
+  /** Returns a transaction's highest cost under any version. */
   highestCost({ contract, method }: Transaction): number {
     return this.#costs.get(contract)?.get(method)?.highest ?? 1
   }
 
-  /** Returns the cost of a method that runs code from the ledger, and 0 for any other. */
+  /** Returns a transaction's cost if its method runs deployed code, and otherwise 0. */
   codeCost({ contract, method }: Transaction, read: ReadText): number {
     if (this.#initial.has(contract) && !this.needsVotes(contract))
       return this.#costs.get(contract)?.get(method)?.code ?? 0
@@ -142,8 +149,9 @@ export class Versions {
   }
 
   /**
-   * Returns the cost in a block. Only deployed code and a version that states its changes have costs of their own: release 0.1.0 charged those
-   * of the initial version for every other, and its blocks must replay.
+   * Returns the cost that a transaction is charged in a block. Only deployed code and versions derived with
+   * `nextVersion` use their own costs. All others use the initial version's costs, because release 0.1.0 did so and its
+   * blocks must still replay.
    */
   costUnder(inForce: Registered | undefined, transaction: Transaction): number {
     const hasOwnCosts = inForce?.contract.follows !== undefined || inForce?.engine !== undefined

@@ -7,7 +7,7 @@ import { type Anchor, type Estimate, estimates } from './statistics/level.js'
 import { at, byVehicle, components, type Readings } from './statistics/readings.js'
 import { groupsOf, likelyFraud } from './statistics/shares.js'
 
-/** Data of one dispenser besides its readings. */
+/** A dispenser to be judged. Its readings are passed separately. */
 export interface Suspect {
   readonly dispenser: string
   readonly epoch: number
@@ -30,9 +30,9 @@ interface Breadth {
 }
 
 /**
- * Judges all dispensers of a region together. A dispenser is suspect if the sequential test with e-BH, the posterior
- * probability or the CUSUM finds it. It also needs enough vehicles of enough organizations, an anchored level, and
- * evidence that remains without the vehicles of any single organization.
+ * Judges all of a region's dispensers together. A dispenser is suspect if it is flagged by the sequential test with
+ * e-BH, by the posterior probability or by the CUSUM. It must also have readings from enough vehicles and
+ * organizations, an anchored level, and evidence that holds up when any single organization's vehicles are excluded.
  */
 export function judge(
   readings: Readings,
@@ -192,13 +192,13 @@ function reasonsOf(
 
 interface WithoutOne {
   readonly shortagePpm: number
-  /** Minus one standard deviation. */
+  /** `shortagePpm` minus one standard deviation. */
   readonly surePpm: number
 }
 
 /**
- * Returns the smallest shortage that remains when the vehicles of one enrolling organization are excluded, over all
- * organizations.
+ * Leaves out each enrolling organization's vehicles in turn. Returns, for each dispenser, the remaining shortage with
+ * the lowest `surePpm`.
  */
 function withoutOne(
   readings: Readings,

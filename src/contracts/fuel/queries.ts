@@ -27,7 +27,7 @@ import type { Settings } from './settings.js'
 
 const headOf = (state: StateView, dispenser: string): HeadRecord => heads.get(state, dispenser) ?? NO_READINGS
 
-/** Returns the current finding. An inspection after the analysis invalidates it. */
+/** Returns a dispenser's latest finding, or an empty one if the dispenser has been inspected since that analysis. */
 function currentFinding(state: StateView, dispenser: DispenserRecord, epoch: number): DispenserFinding {
   const found = findingOf(findingGroups.get(state, [dispenser.region, dispenser.number]), dispenser)
   return found?.epoch === epoch ? found : emptyFinding(dispenser.dispenser, epoch)
@@ -44,7 +44,7 @@ function byUrgency(a: DispenserFinding, b: DispenserFinding): number {
   )
 }
 
-/** Reads the rosters of the region, which are few and bounded. */
+/** Lists a station's dispensers by scanning its region's rosters, whose number is small and bounded. */
 async function dispensersAt(ctx: QueryContext, { station: id, region }: StationRecord): Promise<Json> {
   const groups = await rosters.list(ctx, { within: region })
   return groups
@@ -54,7 +54,6 @@ async function dispensersAt(ctx: QueryContext, { station: id, region }: StationR
     .map((record) => ({ dispenser: record?.dispenser ?? '', status: record?.status ?? '' }))
 }
 
-/** Queries of the contract. */
 export const queries = {
   verdict: defineQuery({
     summary: 'The verdict on a dispenser with its evidence, its last inspection, and the analysis.',

@@ -40,8 +40,8 @@ interface Settled {
 export const windowOf = (timeMs: number, { windowMs }: Settings): number => Math.trunc(timeMs / windowMs)
 
 /**
- * Decides whether a reading counts. Each vehicle has one vote per dispenser and window, which is its first one. Its
- * fuel level must have been at rest and filtered by a median.
+ * Decides whether a reading counts. A vehicle gets one vote per dispenser in each window, so only its first valid
+ * reading there counts. The fuel level must have been measured at rest, as the median of enough samples.
  */
 export function countingOf({ reading, committed, declared, vehicle, dispenser, settings }: Settled): Counting {
   if (!reading.stationary) return 'not-stationary'
@@ -57,7 +57,10 @@ export function countingOf({ reading, committed, declared, vehicle, dispenser, s
   return vehicle.visits.length >= VISITS_MAX ? 'many-visits' : 'counted'
 }
 
-/** Appends a reading to those of its dispenser. A full page is written once, and replaced when it is the oldest. */
+/**
+ * Appends a reading to a dispenser's readings. A full page is written once, into a ring buffer in which it overwrites
+ * the oldest page.
+ */
 export function addReading(
   state: MutableStateView,
   dispenser: string,
@@ -77,7 +80,7 @@ export function addReading(
   heads.set(state, dispenser, next)
 }
 
-/** Returns the readings of a dispenser, oldest first. */
+/** Returns a dispenser's stored readings, oldest first. */
 export function readingsOf(state: StateView, dispenser: string, head: HeadRecord): ReadingList[] {
   const lists: ReadingList[] = []
   for (let page = Math.max(0, head.pages - PAGES_MAX); page < head.pages; page++) {
@@ -87,7 +90,7 @@ export function readingsOf(state: StateView, dispenser: string, head: HeadRecord
   return lists
 }
 
-/** Starts a new epoch after an inspection. Earlier readings say nothing about the current state of the dispenser. */
+/** Starts a new epoch after an inspection, because earlier readings no longer reflect the dispenser's condition. */
 export function newEpoch(state: MutableStateView, dispenser: string): number {
   const head = heads.get(state, dispenser) ?? NO_READINGS
   heads.set(state, dispenser, { ...NO_READINGS, epoch: head.epoch + 1 })

@@ -2,7 +2,7 @@ import type { TimeMs } from '../../protocol/types/index.js'
 import type { Moment, Producer } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 
-/** State of the contract. Dispensers are numbered within their region, vehicles within the network. */
+/** The contract's state. Dispensers are numbered within their region, and vehicles across the whole network. */
 
 /**
  * Dispensers per region, limited by the cost of an analysis.
@@ -34,9 +34,9 @@ export const PAGE_READINGS_MAX = 32
  * @limit pages: The newest page replaces the oldest.
  */
 export const PAGES_MAX = 16
-/** Dispensers in one roster. */
+/** Number of dispenser ids stored in one roster record. */
 export const ROSTER_SIZE = 64
-/** Dispensers in one group of findings. */
+/** Number of dispensers whose findings are stored in one record. */
 export const FINDINGS_SIZE = 16
 
 export type RegionRecord = {
@@ -74,7 +74,7 @@ export type DispenserRecord = {
   readonly region: string
   readonly owner: string
   readonly number: number
-  /** Id in `pki` of the pulser, whose key signs declarations. */
+  /** The id in `pki` of the dispenser's pulser, whose key signs volume declarations. */
   readonly instrument: string | null
   readonly status: DispenserStatus
   readonly registered: Moment
@@ -116,7 +116,8 @@ export type RefuelRecord = {
 }
 
 /**
- * Counted readings as a flat list of triples: vehicle, enroller, ln(volume of the vehicle / declared volume) in ppm.
+ * Counted readings as a flat list of triples: vehicle number, enroller number, and ln(measured volume / declared
+ * volume) in ppm.
  */
 export type ReadingList = readonly number[]
 export const READING_WIDTH = 3
@@ -126,9 +127,9 @@ export type HeadRecord = {
   readonly epoch: number
   /** Readings counted in the epoch. */
   readonly counted: number
-  /** Full pages in the epoch. Page p is stored at p mod PAGES_MAX. */
+  /** Number of full pages written in this epoch. Page p is stored in slot p mod PAGES_MAX. */
   readonly pages: number
-  /** The incomplete page. */
+  /** The readings that do not fill a page yet. */
   readonly tail: ReadingList
 }
 
@@ -164,9 +165,9 @@ export type DispenserFinding = {
   readonly deviationPpm: number | null
   /** Smallest shortage that remains when any one organization's vehicles are left out. */
   readonly withoutOnePpm: number | null
-  /** Log of the e-process against "within the MPE", in thousandths. */
+  /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
   readonly eValueMilli: number
-  /** Probability that the dispenser conforms, given all dispensers. */
+  /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
   readonly conformingPpm: number
   readonly cusumMilli: number
   /** Score and information at this analysis, from which the CUSUM continues. */
@@ -192,7 +193,7 @@ export type AnalysisRecord = {
   readonly producer: Producer
 }
 
-/** Several dispensers of a region share one record. The number of any of them identifies it. */
+/** The id of a record that several dispensers in a region share. Any of their numbers maps to the same key. */
 type Shard = [region: string, number: number]
 
 const shardOf =
@@ -201,13 +202,13 @@ const shardOf =
     `${region}/${String(Math.trunc(number / size)).padStart(2, '0')}`
 
 export const regions = table<RegionRecord>('regions')
-/** Ids of dispensers in the order of their numbers. */
+/** Dispenser ids, ordered by dispenser number. */
 export const rosters = table<readonly string[], Shard>('rosters', shardOf(ROSTER_SIZE))
 export const stations = table<StationRecord>('stations')
 export const dispensers = table<DispenserRecord>('dispensers')
-/** Newest readings by dispenser. */
+/** Each dispenser's newest readings and counters. */
 export const heads = table<HeadRecord>('heads')
-/** Older readings by dispenser and number of the page. A new page replaces the oldest one. */
+/** Older readings, keyed by dispenser and page number. A new page overwrites the oldest one. */
 export const pages = table<ReadingList, [dispenser: string, page: number]>(
   'pages',
   ([dispenser, page]) => `${dispenser}/${page % PAGES_MAX}`,
@@ -218,7 +219,7 @@ export const refuels = table<RefuelRecord>('refuels')
 export const findingGroups = table<FindingsRecord, Shard>('findings', shardOf(FINDINGS_SIZE))
 /** Last analysis by region. */
 export const analyses = table<AnalysisRecord>('analyses')
-/** Ids of the enrolling organizations in the order of their numbers. */
+/** The enrolling organizations' ids, indexed by enroller number. */
 export const enrollerList = cell<readonly string[]>('enrollers', [])
 export const vehicleCount = cell<number>('vehicle-count', 0)
 

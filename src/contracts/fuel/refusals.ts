@@ -1,6 +1,6 @@
 import type { Refusals } from '../engine/contract.js'
 
-/** Refusals of the contract, with their remedies. */
+/** The contract's refusals, with their remedies. */
 export const refusals = {
   'fuel/unknown-country': {
     title: 'The settings contain no limits for the country',

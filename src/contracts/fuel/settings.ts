@@ -15,59 +15,59 @@ const ppm = (maximum: number, minimum = 0) => Type.Integer({ minimum, maximum })
 const duration = (maximum: number) => Type.Integer({ minimum: 1_000, maximum })
 
 export const settingProperties = {
-  /** Maximum permissible errors: delivered volume above (`over`) or below (`short`) the declared one. */
+  /** Each country's maximum permissible errors, for delivering more (`over`) or less (`short`) than declared. */
   countries: Type.Array(object({ country: Country, overMpePpm: ppm(100_000, 100), shortMpePpm: ppm(10_000, 100) }), {
     minItems: 1,
     maxItems: COUNTRIES_MAX,
   }),
   /** A vehicle has one vote per dispenser in each window. */
   windowMs: duration(YEAR),
-  /** Readings of one vehicle at one dispenser with full weight. */
+  /** How many of a vehicle's readings at one dispenser get full weight. Any more share the same total weight. */
   votesPerVehicle: Type.Integer({ minimum: 1, maximum: 100 }),
-  /** Largest weight of one enrolling organization in the result of a dispenser. */
+  /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
   organizationSharePpm: ppm(900_000, 100_000),
-  /** Minimum number of level samples behind each median of a reading. */
+  /** Minimum number of fuel level samples behind each of a reading's medians. */
   samplesMin: Type.Integer({ minimum: 1, maximum: 10_000 }),
   /**
-   * Highest level after a refuel at which a reading counts. Many sensors read "full" from about 90 % on, so they would
-   * miss fuel at dispensers where drivers fill up.
+   * The highest fuel level after a refuel at which a reading still counts. Many sensors read "full" above about 90 %,
+   * so they would under-measure at dispensers where drivers fill up.
    */
   levelMaxPpm: ppm(1_000_000, 100_000),
-  /** Minimum volume of a refuel. The resolution of the sensors is too coarse for smaller ones. */
+  /** The smallest refuel that counts. The sensors' resolution is too coarse for smaller ones. */
   volumeMinMicrolitre: Type.Integer({ minimum: 0, maximum: 1_000_000_000 }),
-  /** Fuel that a tank accepts beyond its nominal capacity. */
+  /** How much fuel a tank accepts beyond its nominal capacity. */
   tankMarginPpm: ppm(500_000),
-  /** Time from the commitment to the declaration. */
+  /** Time allowed between the commitment and the declaration. */
   declareMs: duration(7 * DAY_MS),
-  /** Time from the declaration to the reveal. */
+  /** Time allowed between the declaration and the reveal. */
   revealMs: duration(30 * DAY_MS),
-  /** Validity of the pseudonym key of a vehicle. */
+  /** How long a vehicle's pseudonym key is valid. */
   keyMs: duration(YEAR),
-  /** Longest use of an inspection as an anchor. */
+  /** The longest time for which an inspection can serve as an anchor. */
   anchorMs: duration(2 * YEAR),
   /** Minimum time between two analyses of a region. */
   analysisMs: duration(30 * DAY_MS),
-  /** Distinct vehicles and enrolling organizations that a verdict requires. */
+  /** Minimum numbers of distinct vehicles and enrolling organizations required for a verdict. */
   vehiclesMin: Type.Integer({ minimum: 1, maximum: 1_000 }),
   organizationsMin: Type.Integer({ minimum: 1, maximum: 64 }),
-  /** Prior standard deviations: of a reading, and of the errors of vehicles. */
+  /** Prior standard deviations of a single reading's noise, and of the vehicles' systematic errors. */
   readingNoisePpm: ppm(200_000, 3_000),
   vehicleNoisePpm: ppm(200_000, 3_000),
   /** Standard deviation of the errors of conforming dispensers. */
   conformingSpreadPpm: ppm(10_000),
-  /** Prior share of fraud, and its weight in dispensers. */
+  /** The prior share of fraudulent dispensers, and the weight of that prior as a number of dispensers. */
   fraudSharePpm: ppm(500_000, 1_000),
   priorDispensers: Type.Integer({ minimum: 1, maximum: 1_000 }),
   /**
-   * False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds that of the
-   * verdict.
+   * False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds the false discovery
+   * rate of the `suspect` verdict.
    */
   sequentialRatePpm: ppm(200_000, 100),
   posteriorRatePpm: ppm(200_000, 100),
-  /** Thresholds of logarithms in thousandths: of the CUSUM, and of the evidence that a dispenser conforms. */
+  /** Thresholds for the CUSUM and for the evidence that a dispenser conforms, as natural logarithms in thousandths. */
   cusumMilli: Type.Integer({ minimum: 1_000, maximum: 100_000 }),
   soundMilli: Type.Integer({ minimum: 500, maximum: 100_000 }),
-  /** Shortage that the verdict `conforming` excludes. */
+  /** The verdict `conforming` rules out a shortage of this size or larger. */
   soundShortagePpm: ppm(100_000, 1_000),
 }
 

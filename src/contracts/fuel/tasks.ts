@@ -4,7 +4,7 @@ import { commitStatement, declarationStatement } from '../../metrology/rules/fue
 import { type CryptographicVerdict, checkText } from '../../metrology/rules/pki/signed-record.js'
 import type { SigningKey } from '../pki/tasks.js'
 
-/** The work of the contract that depends only on the arguments and a key. */
+/** The contract's tasks: signature checks that depend only on the arguments and a key. */
 
 interface Commit {
   readonly vehicle: string
@@ -14,7 +14,7 @@ interface Commit {
   readonly signature: string
 }
 
-/** Returns whether the key of a vehicle signed a commitment. */
+/** Returns whether a commitment was signed with the vehicle's key. */
 export function isCommitSigned(commit: Commit, key: string, crypto: CryptoSuite): boolean {
   const text = commitStatement(commit.vehicle, commit.dispenser, commit.sequence, commit.commitment)
   const publicKey = fromHex(key, 32)
@@ -29,7 +29,7 @@ interface Declaration {
   readonly signature?: string | undefined
 }
 
-/** Verifies the signature of a pulser. */
+/** Verifies the pulser's signature on a volume declaration. */
 export function judgeDeclaration(
   { dispenser, commitment, volumeMicrolitre, signature }: Declaration,
   key: SigningKey,

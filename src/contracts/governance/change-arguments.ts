@@ -90,7 +90,7 @@ export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: 
 /** Changes that organizations can vote on. */
 export const ChangeArgument = changesWith(object(ADMISSION))
 const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
-/** The same in version 2.3.0. */
+/** The changes accepted by version 2.3.0, in which an admission may prove possession of its key. */
 export const ProvenChangeArgument = changesWith(ProvenAdmission)
 const LaterChanges = [
   object({ kind: Type.Literal('code'), contract: Contract, version: Version, code: Hash }),
@@ -105,5 +105,5 @@ const LaterChanges = [
   }),
   object({ kind: Type.Literal('keep-admins'), organization: Name }),
 ]
-/** The same from version 2.4.0 on. */
+/** The changes accepted from version 2.4.0 on. */
 export const DeployingChangeArgument = changesWith(ProvenAdmission, ...LaterChanges)

@@ -1,7 +1,7 @@
 import { LIMITS, type ProposalBounds } from '../../protocol/types/index.js'
 import type { Change, ReplicaRecord, ViewRecord } from './records.js'
 
-/** Applies changes to the replicas of a view, or describes why the result is not a valid view. */
+/** Applies changes to a view's replicas, or describes why the result is not a valid view. */
 export function changedReplicas(
   replicas: readonly ReplicaRecord[],
   changes: readonly Change[],
@@ -26,7 +26,7 @@ export function changedReplicas(
   return problem === undefined ? { replicas: result } : { problem }
 }
 
-/** Applies changes to the bounds of a proposal (rule N1). The last change of a bound wins. */
+/** Applies changes to the bounds on block proposals (rule N1). If a bound is changed twice, the last change wins. */
 export function changedBounds(bounds: ProposalBounds, changes: readonly Change[]): ProposalBounds {
   let result = bounds
   for (const change of changes) {

@@ -61,16 +61,16 @@ export interface ChangeProblem {
 type Context = MethodContext<string, string>
 type Of<K extends Change['kind']> = Extract<Change, { readonly kind: K }>
 
-/** Combined effect of the previous changes of a proposal. */
+/** The combined effect of the changes checked so far in one proposal. */
 interface SoFar {
   readonly organizations: Map<string, 'admitted' | 'expelled'>
-  /** Keys of the admins of admitted organizations. */
+  /** The admin keys of the organizations being admitted. */
   readonly keys: Set<string>
-  /** The versions of each contract whose switches change. */
+  /** The resulting version schedule of each contract whose schedule changes. */
   readonly versions: Map<string, VersionsRecord>
   /** Names under which code is deployed or retired. */
   readonly deployed: string[]
-  /** Organizations whose takeover begins or ends. */
+  /** Organizations for which a takeover is started or cancelled. */
   readonly takenOver: string[]
 }
 
@@ -269,7 +269,10 @@ function enterView(ctx: Context, newest: ViewRecord, next: Pick<ViewRecord, 'rep
   announce(ctx, VIEW_EVENT, asJson(view))
 }
 
-/** Parses the settings in a proposal. They are JSON in a string, because the schema of another contract applies. */
+/**
+ * Parses the settings in a proposal. They are passed as a JSON string, because their schema belongs to another
+ * contract.
+ */
 export function readParameters(text: string): { readonly values: Json } | ChangeProblem {
   const parsed = parseArguments(utf8(text))
   if ('value' in parsed) return { values: parsed.value as Json }

@@ -8,7 +8,7 @@ import { queries } from './queries.js'
 import { GOVERNANCE } from './records.js'
 import { refusals } from './refusals.js'
 
-/** Votes that change views, organizations, settings and versions of contracts. */
+/** Lets organizations vote on changes to views, organizations, and contract settings and versions. */
 export const governance = {
   name: GOVERNANCE,
   version: '2.2.0',

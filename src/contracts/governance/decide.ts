@@ -18,7 +18,7 @@ import {
 } from './records.js'
 import { strandedBy } from './v2-5/way-back.js'
 
-/** Validity of the statement of a joining replica, in ms of block time (rule V4). */
+/** How long a joining replica's ready statement stays valid, in milliseconds of block time (rule V4). */
 export const READY_MS = 60_000
 
 type Context = MethodContext<string, string>
@@ -59,22 +59,22 @@ export function close(ctx: Context, proposal: ProposalRecord): void {
   setCandidates(ctx, next, [])
 }
 
-/** Applies an approved proposal. Returns `void` if its changes are no longer possible. */
+/** Applies an approved proposal. Returns `void` if its changes can no longer be applied. */
 function enact(ctx: Context, { id, changes }: ProposalRecord, newest: ViewRecord): 'approved' | 'void' {
   const replicas = withNextKeys(newest.replicas, (replica) => nextKeys.get(ctx.state, replica))
   if (changesProblem(ctx, changes, replicas) !== undefined) return 'void'
   applyChanges(ctx, id, changes, { ...newest, replicas })
-  // There may be more of them than a transaction has events.
+  // These are closed without events, because there may be more of them than a transaction can emit.
   for (const stranded of strandedBy(ctx, changes)) close(ctx, { ...stranded, status: 'void' })
   return 'approved'
 }
 
-/** State of a proposal after a vote. */
+/** A proposal's state after a vote. */
 export interface Decision {
   readonly status: ProposalStatus
   readonly approvals: number
   readonly rejections: number
-  /** Approvals that it needs. */
+  /** Number of approvals required. */
   readonly needed: number
   /** Replicas that have not caught up or not proven their new keys. An approved proposal waits for them. */
   readonly waitsFor: readonly number[]
@@ -100,7 +100,9 @@ function end(ctx: Context, proposal: ProposalRecord, status: ProposalStatus): Pr
   return status
 }
 
-/** Returns the replicas that the proposal gives a new key, and that have no recent statement with this key. */
+/**
+ * Returns the replicas that get a new key from the proposal, but have not recently signed a ready statement with it.
+ */
 function notReady(ctx: Context, { id, changes }: ProposalRecord): readonly number[] {
   const candidates = candidateList.get(ctx.state)
   const isReady = (key: string): boolean =>

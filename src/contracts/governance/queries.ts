@@ -5,7 +5,6 @@ import { object, Type } from '../engine/type.js'
 import { ProposalId } from './change-arguments.js'
 import { candidateList, contractSettings, contractVersions, proposals, register, views } from './records.js'
 
-/** Queries of the contract. */
 export const queries = {
   view: defineQuery({
     summary: 'One view with its replicas, proposal bounds and first height. Defaults to the newest.',

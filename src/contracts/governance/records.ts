@@ -2,11 +2,11 @@ import type { Member, ProposalBounds, ReplicaId, ReplicaInfo, Role, ScheduledVie
 import type { Json } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 
-/** State of the contract. Replicas read the views to know the voters of each height. */
+/** The contract's state. Replicas read the views to determine the voters at each height. */
 
 export const GOVERNANCE = 'governance'
 
-/** Event with the record of a new view. */
+/** The event that carries a new view's record. */
 export const VIEW_EVENT = 'governance/view'
 
 /** A view with its first height. */
@@ -34,7 +34,7 @@ export type Change =
   | { readonly kind: 'add'; readonly replica: ReplicaRecord }
   | { readonly kind: 'remove'; readonly replica: number }
   | { readonly kind: 'rotate'; readonly replica: number; readonly consensusKey: string }
-  /** Bounds of a proposal (rule N1). Absent bounds do not change. */
+  /** Changes the bounds on block proposals (rule N1). Omitted bounds keep their values. */
   | ({ readonly kind: 'bounds' } & Partial<ProposalBounds>)
   | {
       readonly kind: 'admit'
@@ -56,13 +56,13 @@ export type Change =
       readonly code: string
       readonly from: number
     }
-  /** Deploys an uploaded file, which `code` names by its SHA-256. */
+  /** Deploys an uploaded code file. `code` is its SHA-256. */
   | { readonly kind: 'code'; readonly contract: string; readonly version: string; readonly code: string }
-  /** Ends a deployed contract. Its state stays. */
+  /** Retires a deployed contract. Its state is kept. */
   | { readonly kind: 'retire'; readonly contract: string }
-  /** Cancels the approved switches of a contract that are more than a window ahead. */
+  /** Cancels a contract's approved version switches that are more than a consensus window ahead. */
   | { readonly kind: 'cancel-switch'; readonly contract: string }
-  /** Freezes the keys of an organization. After the delay, they are all retired, and the admin takes over. */
+  /** Freezes an organization's keys. After the delay, they are all retired and the new admin takes over. */
   | {
       readonly kind: 'replace-admin'
       readonly organization: string
@@ -143,16 +143,16 @@ export const register = cell<RegisterRecord>('register', { proposals: 0, replica
 export const candidateList = cell<CandidatesRecord>('candidates', [])
 export const views = table<ViewRecord, number>('views', padded)
 export const proposals = table<ProposalRecord, number>('proposals', padded)
-/** Consensus key of each replica in the next view. */
+/** Each replica's announced consensus key for the next view. */
 export const nextKeys = table<string, ReplicaId>('next-keys', padded)
 /** Every consensus key that was ever announced. None may be used twice. */
 export const usedKeys = table<{ readonly replica: ReplicaId }>('keys')
-/** Approved versions by name of the contract. */
+/** Approved versions, keyed by contract name. */
 export const contractVersions = table<VersionsRecord>('contracts')
-/** Settings by name of the contract. */
+/** Approved settings, keyed by contract name. */
 export const contractSettings = table<ParametersRecord>('parameters')
 
-/** Returns the key in the state of `governance` that shows whether a consensus key was used. */
+/** Returns the `governance` state key that records whether a consensus key has been used. */
 export const usedKeyKey = (consensusKey: string): string => usedKeys.key(consensusKey)
 
 /** Converts a scheduled view into a record. */

@@ -1,6 +1,6 @@
 import type { Refusals } from '../engine/contract.js'
 
-/** Refusals of the contract, with their remedies. */
+/** The contract's refusals, with their remedies. */
 export const refusals = {
   'governance/bad-key': {
     title: 'The key is malformed, not canonical, not on its curve, or did not sign its announcement',

@@ -5,7 +5,7 @@ import { compareVersions } from '../engine/next-version.js'
 import { type ApprovedVersion, type Change, contractVersions, type VersionsRecord } from './records.js'
 import { deployments } from './v2-4/records.js'
 
-/** Changes that switch a contract to another version, or cancel that. */
+/** Changes that schedule a contract's switch to another version, or cancel one. */
 
 type SwitchChange = Extract<Change, { readonly kind: 'contract' | 'cancel-switch' }>
 
@@ -16,15 +16,17 @@ type SwitchChange = Extract<Change, { readonly kind: 'contract' | 'cancel-switch
 export const VERSIONS_MAX = 64
 
 /**
- * A replica votes for an instance only after it has executed the one a window below, so from this height on all
- * replicas know a change. No vote can undo what starts below it.
+ * Returns the earliest height at which a change approved in this block can take effect. A replica votes on a height
+ * only after executing the block one window below it, so from this height on, every voter has seen the change. No vote
+ * can cancel a change that starts below it.
  */
 export const firstHeight = (ctx: MethodContext): Height => ctx.height + ctx.parameters.window + 1
 
 /**
- * Returns the versions that stay before a new switch, from version 2.4.0 on. It replaces those that would start at its
- * height or later, and postpones a last one to the same code. An earlier switch to other code stays, so that votes can
- * still plan several steps.
+ * Returns the approved versions that remain when a new switch is added, from version 2.4.0 on. The new switch replaces
+ * any that would start at its height or later. If the last remaining one is to the same code and can still be
+ * cancelled, it is dropped too, which postpones it. An earlier switch to different code stays, so that votes can
+ * schedule several steps.
  */
 export function versionsBefore(
   known: VersionsRecord,
@@ -37,7 +39,7 @@ export function versionsBefore(
   return isPostponed ? earlier.slice(0, -1) : earlier
 }
 
-/** Returns the versions after a change. The steps of one proposal do not replace each other. */
+/** Returns a contract's approved versions after a change. Switches within one proposal do not replace each other. */
 function switched(ctx: MethodContext, known: VersionsRecord, proposal: number, change: SwitchChange): VersionsRecord {
   const earliest = firstHeight(ctx)
   if (change.kind === 'cancel-switch') return known.filter(({ from }) => from < earliest)
@@ -46,13 +48,13 @@ function switched(ctx: MethodContext, known: VersionsRecord, proposal: number, c
   return [...(replaces ? versionsBefore(known, next, earliest) : known), next]
 }
 
-/** Stands for the proposal that is being checked, which may have no id yet. */
+/** Placeholder id for the proposal being checked, which may not have an id yet. */
 const CHECKED = -1
 
 /**
- * Does not check whether the release of this replica has the version. Releases can be installed before or after the
- * vote.
- * @param soFar effect of the earlier changes of the proposal, to which this one is added
+ * Returns the reason why a switch is invalid, or `undefined`. It does not check whether this replica's release has the
+ * version, because releases can be installed before or after the vote.
+ * @param soFar the effect of the proposal's earlier changes. This change is added to it
  */
 export function switchProblem(
   ctx: MethodContext,

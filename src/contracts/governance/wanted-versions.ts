@@ -19,8 +19,8 @@ export interface WantedVersion extends ContractVersion {
 export const governanceState = (reader: StateReader): StateView => viewOf(reader, GOVERNANCE)
 
 /**
- * Returns the versions in open proposals, and the approved ones that execute this height or a later one.
- * @param names contracts whose approved versions are looked up
+ * Returns the versions in open proposals, and the approved versions that are in effect at this height or later.
+ * @param names the contracts whose approved versions to look up
  */
 export function wantedVersions(
   reader: StateReader,

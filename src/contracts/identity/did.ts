@@ -13,7 +13,7 @@ import { type MemberRecord, members, organizations } from './records.js'
 
 const METHOD = 'did:etalon:'
 const NETWORK_LENGTH = 64
-/** Length of the DID of a member with the longest names, characters. */
+/** Maximum length of a member's DID, in characters. */
 const DID_LENGTH_MAX = METHOD.length + NETWORK_LENGTH + 2 * (1 + LIMITS.nameLengthMax)
 const CONTEXT = ['https://www.w3.org/ns/did/v1', 'https://w3id.org/security/multikey/v1'] as const
 const IDENTIFIER = /^did:etalon:([0-9a-f]{64}):([a-z0-9][a-z0-9._-]*)(?::([a-z0-9][a-z0-9._-]*))?$/
@@ -32,7 +32,7 @@ function readDid(id: string): Parts | undefined {
   return { network, organization, member }
 }
 
-/** Returns the document of a DID. Without keys it is deactivated. */
+/** Returns a DID's document. A deactivated DID has no keys. */
 function documentOf(id: string, controller: string, keys: readonly MemberRecord[]): Json {
   const ids = keys.map(({ name }) => `${id}#${name}`)
   return {

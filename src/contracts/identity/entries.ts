@@ -14,7 +14,7 @@ export interface Entry {
   readonly value: Json
 }
 
-/** Returns the state of a new organization with its members. */
+/** Returns the state entries for a new organization and its members. */
 export function organizationEntries({ id, name, roles, members }: GenesisOrganization, at: Moment): readonly Entry[] {
   const admins = members.filter(({ kind }) => kind === 'admin').length
   const organization: OrganizationRecord = { id, name, roles, admins }
@@ -24,7 +24,9 @@ export function organizationEntries({ id, name, roles, members }: GenesisOrganiz
   ]
 }
 
-/** Returns the state of a new member: its record, and its key, by which signed transactions find it. */
+/**
+ * Returns the state entries for a new member: its record, and the key record that identifies it in signed transactions.
+ */
 export function memberEntries(organization: string, member: Member, enrolled: Moment): readonly Entry[] {
   const { name, kind, keyType, publicKey } = member
   const key: KeyRecord = { organization, name, kind, keyType, retired: false }

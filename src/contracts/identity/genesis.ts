@@ -6,9 +6,9 @@ import { type Entry, organizationEntries } from './entries.js'
 import { keyProblem } from './keys.js'
 
 /**
- * Returns the state of the initial organizations and their members.
- * @throws EtalonError `identity/bad-genesis` if ids, names or keys are malformed or duplicate, or an organization has
- *   no admin
+ * Returns the state entries for the founding organizations and their members.
+ * @throws EtalonError `identity/bad-genesis` if ids, names or keys are malformed or duplicated, or if an organization
+ * has no admin
  */
 export function genesisEntries(genesis: Genesis): readonly Entry[] {
   const entries = genesis.organizations.flatMap((organization) => checkedEntries(organization, genesis.createdMs))

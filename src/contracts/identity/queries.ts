@@ -5,7 +5,6 @@ import { object, Type } from '../engine/type.js'
 import { did } from './did.js'
 import { members, organizations } from './records.js'
 
-/** Queries of the contract. */
 export const queries = {
   organization: defineQuery({
     summary: 'One organization with its roles.',

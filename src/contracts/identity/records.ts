@@ -1,7 +1,7 @@
 import type { KeyType, Member, Role } from '../../protocol/types/index.js'
 import { table } from '../engine/table.js'
 
-/** State of the contract. The runtime reads it to identify callers. */
+/** The contract's state. The runtime reads it to identify callers. */
 
 export const IDENTITY = 'identity'
 
@@ -21,7 +21,7 @@ export type OrganizationRecord = {
   readonly frozen?: { readonly proposal: number; readonly untilMs: number }
 }
 
-/** A current or former key of a member. A signed transaction needs only this lookup. */
+/** A member's current or former key. Looking it up is enough to identify the signer of a transaction. */
 export type KeyRecord = {
   readonly organization: string
   readonly name: string
@@ -44,5 +44,5 @@ export type MemberRecord = {
 
 export const organizations = table<OrganizationRecord>('organizations')
 export const members = table<MemberRecord, [organization: string, name: string]>('members')
-/** Keys of members by public key, in lower-case hexadecimal. */
+/** Member keys, indexed by public key in lower-case hexadecimal. */
 export const memberKeys = table<KeyRecord>('keys')

@@ -1,7 +1,7 @@
 import type { Refusals } from '../engine/contract.js'
 import { RUNTIME_REFUSALS } from '../engine/describe.js'
 
-/** Refusals of the contract, with their remedies. */
+/** The contract's refusals, with their remedies. */
 export const refusals = {
   'identity/bad-key': {
     title: 'The public key is malformed, not canonical, or not on its curve',

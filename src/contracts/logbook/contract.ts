@@ -5,9 +5,9 @@ import { queries } from './queries.js'
 import { refusals } from './refusals.js'
 
 /**
- * Immutable log, and registry of digital calibration certificates. The receipt of an entry proves it. `append` uses no
- * state; its entries are found by transaction id and in the events. `record` updates the ends of two chains, by which
- * its entries are listed.
+ * An immutable log, and a registry of digital calibration certificates. An entry is proved by its receipt. `append`
+ * uses no state, so its entries are found only by transaction id or through events. `record` also links each entry into
+ * a chain for its subject and one for its category, so that entries can be listed.
  */
 export const logbook = {
   name: 'logbook',

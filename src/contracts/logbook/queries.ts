@@ -14,13 +14,12 @@ import {
   subjects,
 } from './records.js'
 
-/** Lists chains. Their records do not contain the name of the subject or category, so it is taken from the key. */
+/** Lists chains. Their records do not contain the subject or category name, so it is taken from the key. */
 async function chainsOf(ctx: QueryContext, chains: typeof subjects, limit: number, after: string | undefined) {
   const entries = await ctx.list<ChainRecord>(chains.prefix, limit, after === undefined ? undefined : chains.key(after))
   return entries.map(({ key, value }) => ({ name: key.slice(chains.prefix.length), ...value }))
 }
 
-/** Queries of the contract. */
 export const queries = {
   subjects: defineQuery({
     summary: 'Subjects of listed entries in ascending order, each with its entry count and latest entry.',

@@ -2,11 +2,11 @@ import { assert } from '../../base/assert.js'
 import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'
 
-/** State of the contract. */
+/** The contract's state. */
 
 /**
- * End of the chain of entries of a subject or category. The entries are in receipts and use no state. Each one contains
- * the transaction of the previous one, so a chain can be read backwards without gaps.
+ * The tail of a subject's or category's chain of entries. The entries themselves are in receipts and use no state. Each
+ * one names the previous entry's transaction, so a chain can be read backwards without gaps.
  */
 export type ChainRecord = Moment & { readonly counter: number; readonly last: string }
 
@@ -17,10 +17,7 @@ export type DccItem = {
   readonly identifications: readonly { readonly issuer: string; readonly value: string }[]
 }
 
-/**
- * State of the XML signature, as the organization found it when it registered the file. The contract does not see the
- * file.
- */
+/** The possible results of the registering organization's XML signature check. The contract never sees the file. */
 export const DCC_SIGNATURE_STATES = ['valid', 'none', 'not-checked', 'invalid'] as const
 /** Status of the XML signature, as checked by the registering organization. */
 export type DccSignatureState = (typeof DCC_SIGNATURE_STATES)[number]
@@ -69,16 +66,16 @@ export function dccStatus(record: DccRecord | undefined, hash: string | undefine
 export const subjects = table<ChainRecord>('subjects')
 export const categories = table<ChainRecord>('categories')
 export const certificates = table<DccRecord, [organization: string, identifier: string]>('dcc')
-/** Identifiers of certificates by the hash of their file. */
+/** Certificate identifiers, indexed by file hash. */
 export const certificateHashes = table<string, [hash: string, organization: string]>('dcc-hashes')
-/** Organizations that registered a certificate, by the SHA-256 of its identifier. */
+/** The organizations that registered a certificate, indexed by the SHA-256 of its identifier. */
 export const certificateIssuers = table<string, [identifierHash: string, organization: string]>('dcc-issuers')
 
 /** Full state keys, for proven reads by clients. */
 export const logbookKeys = {
   /** Returns the state key of a certificate. */
   dcc(organization: string, identifier: string): string {
-    // A key without the organization would give a valid proof that the certificate is absent.
+    // A key that lacked the organization would yield a valid but misleading proof that the certificate is absent.
     assert(identifier !== undefined, `expected an organization and an identifier, got only ${organization}`)
     return `logbook/${certificates.key([organization, identifier])}`
   },

@@ -1,6 +1,6 @@
 import type { Refusals } from '../engine/contract.js'
 
-/** Refusals of the contract, with their remedies. */
+/** The contract's refusals, with their remedies. */
 export const refusals = {
   'logbook/empty': {
     title: 'The entry has no payload, payload hash or quantities',

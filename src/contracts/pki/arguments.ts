@@ -4,9 +4,9 @@ import { KEY_USAGES } from '../../metrology/rules/pki/key-status.js'
 import { Time } from '../engine/argument-types.js'
 import { object, Type } from '../engine/type.js'
 
-/** Argument types of the contract. */
+/** The contract's argument schemas. */
 
-/** Longest base64 of a signature: DER on P-521, 139 bytes. */
+/** Length in base64 of the longest signature, which is 139 bytes of DER on P-521. */
 export const SIGNATURE_LENGTH_MAX = 188
 /**
  * Reason for a status change.
@@ -31,12 +31,14 @@ export const SEAL_LENGTH_MAX = 32
 
 export const Instrument = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 export const Approval = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:/-]*$' })
-/** Like SHOWN_NAME, and without quotes and backslashes, so the length of the text bounds its length in the state. */
+/**
+ * Like SHOWN_NAME, but also forbids quotes and backslashes, so that JSON escaping cannot lengthen the stored string.
+ */
 const PLAIN = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069"\\\\]+$'
 export const InstrumentType = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 export const Serial = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 export const Signature = Type.String({ minLength: 1, maxLength: SIGNATURE_LENGTH_MAX })
-/** The whole record for `ocmf` and `jws`. */
+/** The signed message. For `ocmf` and `jws`, it is the whole record. */
 export const Message = Type.String({ maxLength: RECORD_LENGTH_MAX })
 export const Counter = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
 export const Reason = Type.String({ minLength: 1, maxLength: REASON_LENGTH_MAX, pattern: PLAIN })
@@ -83,17 +85,19 @@ const Usage = Type.Union([
 ])
 export const Usages = Type.Array(Usage, { minItems: 1, maxItems: KEY_USAGES.length })
 
-/** How an authority knows the key of an instrument. */
+/** How an authority confirmed an instrument's key: on the instrument itself, or from a register. */
 export const Attested = Type.Union([Type.Literal('instrument'), Type.Literal('register')])
 
-/** A new key as `pem` or `publicKey`. Both names accept every form that formats/public-key.ts reads. */
+/**
+ * The arguments for a new key. `pem` and `publicKey` both accept any encoding that formats/frozen/public-key.ts parses.
+ */
 export const NEW_KEY = {
   pem: Type.Optional(Key),
   publicKey: Type.Optional(Key),
   curve: Type.Optional(Curve),
-  /** Signature by the new key over the text that proves its possession. */
+  /** The new key's signature over the proof-of-possession statement. */
   possession: Type.Optional(Signature),
-  /** A record that the instrument signed with the new key, if it cannot sign other texts. */
+  /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
   record: Type.Optional(
     object({
       format: Format,

@@ -10,8 +10,8 @@ import { refusals } from './refusals.js'
 import { settings } from './settings.js'
 
 /**
- * Keys and seals of measuring instruments, and the records that the instruments sign. Keys are registered with proof of
- * possession, endorsed by k of n authorities, suspended, rotated, and revoked as of a time.
+ * Manages the keys and seals of measuring instruments, and the records that they sign. A key is registered with proof
+ * of possession and endorsed by k of n authorities. It can be suspended, rotated, or revoked as of a given time.
  */
 export const pki = {
   name: 'pki',

@@ -43,7 +43,7 @@ export function instrumentStatus(
   ctx: Pick<QueryContext, 'other'>,
   { instrument, timeMs, key: wanted }: InstrumentQuestion,
 ): InstrumentStatus {
-  // Without this check, the `ctx.timeMs` of a query would make every instrument look unknown.
+  // Without this check, a missing time would make every instrument look unknown.
   if (!Number.isSafeInteger(timeMs)) throw new TypeError(`instrumentStatus needs an integer timeMs, but got ${timeMs}`)
   const record = instruments.get(ctx.other('pki'), instrument)
   const key = record && keyOf(record, wanted ?? defaultKey(record))

@@ -22,8 +22,8 @@ import { instruments, keyOwners } from './records.js'
 import { examineKey } from './tasks.js'
 
 /**
- * Operations on the record of an instrument that several methods share. A method must list the refusals of the
- * operations that it uses.
+ * Operations on an instrument's record that several methods share. A method must declare the refusals of the operations
+ * that it uses.
  */
 
 /**
@@ -45,7 +45,7 @@ export function loadInstrument(ctx: Context<'pki/unknown-instrument'>, instrumen
   return instruments.need(ctx, instrument, 'pki/unknown-instrument')
 }
 
-/** @param number the default key if absent */
+/** Returns one of an instrument's keys, or refuses the call. @param number defaults to the instrument's default key */
 export function loadKey(
   ctx: Context<'pki/unknown-key'>,
   record: InstrumentRecord,
@@ -55,7 +55,7 @@ export function loadKey(
   return key ?? ctx.refuse('pki/unknown-key', `${record.instrument} has ${record.keys.length} keys`)
 }
 
-/** Creates an event by the caller at the time of the block. */
+/** Creates a history entry attributed to the caller and the current block. */
 export function entryOf(
   ctx: Context<never>,
   event: PkiEvent,
@@ -65,7 +65,7 @@ export function entryOf(
   return { event, key, by: ctx.caller.organization, height: ctx.height, timeMs: ctx.timeMs, sinceMs, reason }
 }
 
-/** Appends events to the record and writes it. */
+/** Appends entries to an instrument's history, and stores its record. */
 export function store(
   ctx: Context<'pki/history-full'>,
   record: InstrumentRecord,
@@ -82,13 +82,13 @@ export function store(
   return after
 }
 
-/** Returns the time of an event, which cannot be in the future. */
+/** Returns `sinceMs`, which defaults to the block time. Refuses a time in the future. */
 export function pastTime(ctx: Context<'pki/invalid-since-in-future'>, sinceMs: TimeMs | undefined): TimeMs {
   if (sinceMs === undefined || sinceMs <= ctx.timeMs) return sinceMs ?? ctx.timeMs
   return ctx.refuse('pki/invalid-since-in-future', `the block time is ${ctx.timeMs}`)
 }
 
-/** Refusal for each status of a key that may not sign. */
+/** The refusal code for each status in which a key may not sign. */
 const CODE_OF_STATUS = {
   unknown: 'pki/not-endorsed',
   proposed: 'pki/not-endorsed',
@@ -108,7 +108,7 @@ export const NOT_ACTIVE = [
   'pki/revoked',
 ] as const
 
-/** @param timeMs time at which the key must have been active, according to current knowledge */
+/** Refuses the call unless the key was active at `timeMs`, according to the history as it is known now. */
 export function demandActive(
   ctx: Context<(typeof NOT_ACTIVE)[number]>,
   record: InstrumentRecord,
@@ -133,8 +133,8 @@ export interface AdmittedKey {
 }
 
 /**
- * Parses and checks the new key in the arguments of the call.
- * @param serial serial number that a record must contain to prove the possession
+ * Parses and validates the new key in the call's arguments.
+ * @param serial the serial number that a record must contain to prove possession
  */
 export function admitKey(
   ctx: Admitting,
@@ -150,18 +150,19 @@ export function admitKey(
   }
   keyOwners.needFree(ctx, [parsed.curve, parsed.compressed], 'pki/key-in-use')
   if (isProblem(shown)) return ctx.refuse('pki/bad-possession', shown.problem)
-  // Anyone can show a record of an instrument, so only a proof for the caller reserves the key before it is active.
+  // Anyone can submit one of an instrument's records, so only a proof that names the caller reserves the key before it
+  // is active.
   if (shown.possession === 'proof') reserveKey(ctx, instrument, parsed)
   return { parsed, possession: shown.possession }
 }
 
-/** Adds a key to the index of keys. */
+/** Adds a key to the key index, so that no other instrument can use it. */
 export function reserveKey(ctx: Context<'pki/key-in-use'>, instrument: string, { curve, compressed }: CurveKey): void {
   keyOwners.needFree(ctx, [curve, compressed], 'pki/key-in-use')
   keyOwners.set(ctx.state, [curve, compressed], instrument)
 }
 
-/** Adds a key to the index when it becomes active, unless it is there already. */
+/** Reserves a key on activation, unless a proof of possession has already reserved it. */
 export function reserveActive(ctx: Context<'pki/key-in-use'>, instrument: string, key: InstrumentKey): void {
   if (key.possession === 'proof') return
   const parsed = publicKeyOf(key.curve, fromHex(key.key) ?? new Uint8Array())
@@ -197,7 +198,7 @@ export function withKey(
   return { record: { ...record, keys: [...record.keys, key] }, key }
 }
 
-/** Refuses a usage that another key already has. @param except number of a key that is about to end */
+/** Refuses the call if another live key has one of these usages. @param except the key that is being replaced */
 export function demandFreeUsages(
   ctx: Context<'pki/usage-taken'>,
   record: InstrumentRecord,

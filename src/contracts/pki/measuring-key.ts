@@ -9,11 +9,11 @@ import type { TimeMs } from '../../protocol/types/index.js'
 import type { StateView } from '../engine/contract.js'
 import { instruments } from './records.js'
 
-/** Functions for other contracts: the measuring key of an instrument. */
+/** Lets other contracts look up an instrument's measuring key. */
 
 /**
- * Cost units of a method that verifies a signature of an instrument. They are right for P-384 and brainpoolP384r1. P-521
- * takes twice the time, and P-256 a seventh.
+ * Cost units for a method that verifies an instrument's signature. The value is calibrated for P-384 and
+ * brainpoolP384r1. P-521 takes twice as long, and P-256 a seventh as long.
  */
 export const SIGNATURE_COST = 16
 
@@ -23,8 +23,8 @@ export interface MeasuringKey {
 }
 
 /**
- * Returns the current measuring key of an instrument, with its status at a time according to current knowledge. Only
- * `active` entitles it to sign.
+ * Returns an instrument's current measuring key, and its status at `timeMs` according to the history as it is known
+ * now. Only an `active` key may sign.
  * @param pki `ctx.other('pki')`
  * @returns `undefined` if the instrument is not registered or never had a measuring key
  */

@@ -27,8 +27,8 @@ export function pick(ctx: Refusing, record: InstrumentRecord, number = defaultKe
 }
 
 /**
- * Returns the keys with their status, which does not consider expiry, since queries have no clock. The expiry is in
- * `validUntilMs`.
+ * Returns an instrument's keys with their status and counters. The status ignores expiry, so callers must check
+ * `validUntilMs` themselves.
  */
 function keysOf(ctx: Pick<QueryContext, 'state'>, record: InstrumentRecord, openSeries: OpenSeries) {
   return record.keys.map((key) => ({
@@ -58,7 +58,6 @@ export const instrumentIn = (openSeries: OpenSeries) =>
     },
   })
 
-/** Queries of the contract. */
 export const queries = {
   instrument: instrumentIn(seriesApart),
 
@@ -121,8 +120,8 @@ export const queries = {
   }),
 
   /**
-   * Returns three separate verdicts. A signature can be good although its key was not entitled, or be good and entitled
-   * although the record is a replay.
+   * Returns three separate verdicts, because a signature can be valid even though its key was not entitled to sign, and
+   * a record can pass both checks and still be a replay.
    */
   verify: defineQuery({
     summary: 'Verifies a signed record. Returns separate cryptographic, legal and quality verdicts.',
@@ -143,7 +142,7 @@ export const queries = {
       if (format.startsWith('etalon') && given.counter === undefined) {
         return ctx.refuse('pki/counter-missing', `the format ${format} signs the counter`)
       }
-      // A time that the record does not sign is only the time for which the caller asks, not a part of the record.
+      // Only `etalon-2` signs `timeMs`. For other formats it is just the time at which to judge the key.
       const input: RecordInput = { ...given, format, ...(format === 'etalon-2' ? { timeMs } : {}) }
       if (wanted !== undefined) pick(ctx, record, wanted)
       const judged = judgeRecord(ctx.crypto, record, input, { number: wanted, timeMs, knownAtHeight })

@@ -6,8 +6,8 @@ import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'
 
 /**
- * State of the contract. Clients read the record of an instrument as well, so it is defined in
- * metrology/rules/pki/key-status.ts.
+ * The contract's state. `InstrumentRecord` is defined in metrology/rules/pki/key-status.ts, because clients read it
+ * too.
  */
 
 /** The last record that was anchored for one of a key's counters. */
@@ -52,10 +52,10 @@ export type ApprovalRecord = {
 }
 
 export const instruments = table<InstrumentRecord>('instruments')
-/** Last counters by instrument and number of the key. Ids of instruments contain no slash. */
+/** Last counters, keyed by instrument and key number. Instrument ids contain no slashes. */
 export const lastCounters = table<CountersRecord, [instrument: string, key: number]>('counters')
-/** Ends of the chains of records, by instrument. */
+/** The tail of each instrument's record chain. */
 export const recordChains = table<RecordChain>('records')
-/** Instruments by key: a compressed point or an Ed25519 key, in lower-case hexadecimal. */
+/** Instrument ids, indexed by public key: a compressed point or an Ed25519 key, in lower-case hexadecimal. */
 export const keyOwners = table<string, [curve: KeyCurve, compressed: string]>('keys')
 export const approvals = table<ApprovalRecord>('approvals')

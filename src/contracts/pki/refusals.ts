@@ -1,6 +1,6 @@
 import type { Refusals } from '../engine/contract.js'
 
-/** Refusals of the contract, with their remedies. */
+/** The contract's refusals, with their remedies. */
 export const refusals = {
   'pki/bad-key': {
     title: 'The key cannot be parsed, or is not on a supported curve',

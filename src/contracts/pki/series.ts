@@ -2,20 +2,20 @@ import type { Digest } from '../../protocol/types/index.js'
 import type { MethodContext, StateView } from '../engine/contract.js'
 import { type CountersRecord, lastCounters, recordChains } from './records.js'
 
-/** Place of a transaction in the chain of an instrument's records. */
+/** A transaction's position in an instrument's record chain. */
 export type ChainPlace = { readonly counter: number; readonly previous: Digest | null }
 
-/** What is known of the records that one key has signed. */
+/** The stored state of the records that one key has signed. */
 export interface Series {
   readonly counters: CountersRecord
-  /** Stores the counters, and appends the transaction to the chain of the instrument. */
+  /** Stores the counters, and appends the transaction to the instrument's chain. */
   append(ctx: Pick<MethodContext, 'state' | 'transaction'>, counters: CountersRecord): ChainPlace
 }
 
-/** Reads a series. The versions of the contract keep it in different places. */
+/** Loads a series. Each contract version has its own storage layout. */
 export type OpenSeries = (state: StateView, instrument: string, key: number) => Series
 
-/** pki 2.0.0 keeps the counters apart from the end of the chain. */
+/** The layout of pki 2.0.0, which stores the counters separately from the chain's tail. */
 export const seriesApart: OpenSeries = (state, instrument, key) => ({
   counters: lastCounters.get(state, [instrument, key]) ?? {},
   append(ctx, counters) {

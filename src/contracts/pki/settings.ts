@@ -1,6 +1,6 @@
 import { object, type Static, Type } from '../engine/type.js'
 
-/** Settings that organizations change by votes. */
+/** Settings that organizations change by vote. */
 export const settings = {
   schema: object({ approvalRequired: Type.Boolean() }),
   defaults: { approvalRequired: false },

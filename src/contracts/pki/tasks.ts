@@ -17,14 +17,14 @@ import { possessionStatement } from '../../metrology/rules/pki/statements.js'
 import type { Digest } from '../../protocol/types/index.js'
 import { hashText } from '../engine/text.js'
 
-/** The work of the contract that depends only on the arguments and a key. */
+/** The contract's tasks: parsing and signature checks that depend only on the arguments and a key. */
 
 export type SigningKey = Pick<InstrumentKey, 'curve' | 'key'>
 
 export const signingKey = ({ curve, key }: SigningKey): SigningKey => ({ curve, key })
 
 export interface ExaminedRecord {
-  /** Without its seals. */
+  /** The parsed record, with `seals` emptied. */
   readonly signed: SignedRecord
   readonly cryptographic: CryptographicVerdict
   readonly messageHash: Digest
@@ -46,7 +46,7 @@ export const examineAnyRecord = examining(readAnyRecord)
 /** Reads and verifies a record, as pki 2.2.0 does. */
 export const examineIsoTimedRecord = examining(readIsoTimedRecord)
 
-/** The arguments of every method that brings a key. */
+/** The arguments common to all methods that add a key. */
 interface OfferedKey {
   readonly instrument: string
   readonly pem?: string | undefined
@@ -58,11 +58,11 @@ interface OfferedKey {
 
 interface Offering {
   readonly organization: string
-  /** Serial number that a record must contain to prove the possession. */
+  /** The serial number that a record must contain to prove possession. */
   readonly serial: string | null
 }
 
-/** Parses a new key, and checks the proof of its possession. */
+/** Parses a new key, and checks its proof of possession. */
 export function examineKey(
   offered: OfferedKey,
   offering: Offering,
@@ -91,7 +91,7 @@ function possessionOf(
     return { problem: `the signature over the possession text is ${verdict}` }
   }
   if (record === undefined) return { possession: 'none' }
-  // The arguments of each version limit the formats.
+  // Any format is accepted here, because each version's argument schema restricts the formats.
   const signed = readAnyRecord(key.curve, { ...record, instrument })
   if (isProblem(signed)) return { problem: `the record is malformed: ${signed.problem}` }
   const verdict = checkRecord(crypto, key, signed)

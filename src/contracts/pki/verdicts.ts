@@ -3,7 +3,7 @@ import type { Reading } from '../../metrology/formats/frozen/reading.js'
 import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Json } from '../engine/contract.js'
 
-/** Common output of verdicts and readings for the method and the query. */
+/** Formats verdicts and readings for both the `anchor` method and the `verify` query. */
 
 export function qualityOf<F extends string>({ clock, timeMs }: SignedRecord, findings: readonly F[]) {
   return { clock: clock ?? 'not-stated', timeMs: timeMs ?? null, findings }
@@ -24,7 +24,7 @@ function readingOf(reading: Reading | undefined): Json {
   return { clock, obis, reason, timeMs, unit, value }
 }
 
-/** Returns the quantity of a message with its uncertainty, or `null` if there is no valid one. */
+/** Returns the record's quantity with its uncertainty, or `null` if it has no valid one. */
 export function quantityOf({ quantity }: SignedRecord): Json {
   if (quantity === undefined || isProblem(quantity)) return null
   const members = Object.entries(quantity).filter(([, text]) => text !== undefined)

@@ -7,8 +7,8 @@ import { refusals } from './refusals.js'
 import { settings } from './settings.js'
 
 /**
- * Sums of readings that are never published, and documents that only selected recipients can read. The ledger contains
- * ciphertexts and commitments. The keys stay with the clients.
+ * Private sums, whose individual readings are never published, and documents that only selected recipients can read.
+ * The ledger holds only ciphertexts and commitments. The private keys stay with the clients.
  */
 export const privacy = {
   name: 'privacy',

@@ -5,11 +5,11 @@ import type { MethodContext } from '../engine/contract.js'
 import { Instrument, Signature } from '../pki/arguments.js'
 import { instruments } from '../pki/records.js'
 
-/** Meters are instruments of the contract `pki`. */
+/** Meters are instruments registered in the `pki` contract. */
 export const Meter = Instrument
 export const MeterSignature = Signature
 
-/** Requires a signature by a key of the meter that is currently entitled to sign measurements. */
+/** Refuses the call unless the contribution is signed by one of the meter's currently active measuring keys. */
 export function demandSigned(
   ctx: MethodContext<'privacy/unknown-meter' | 'privacy/meter-not-entitled' | 'privacy/bad-signature'>,
   cohort: string,

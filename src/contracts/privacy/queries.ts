@@ -6,7 +6,6 @@ import { Cohort } from './methods/cohorts.js'
 import { DocumentName } from './methods/documents.js'
 import { cohorts, contributions, documents, isErased, paillierKeys, recipientKeys } from './records.js'
 
-/** Queries of the contract. */
 export const queries = {
   key: defineQuery({
     summary: 'A public Paillier key.',

@@ -2,7 +2,7 @@ import type { Height } from '../../protocol/types/index.js'
 import type { Moment } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 
-/** State of the contract. Numbers modulo N and N² are lower-case hexadecimal of fixed length. */
+/** The contract's state. Numbers modulo N and N² are stored as fixed-length lower-case hexadecimal. */
 
 /** A public Paillier key. G is N + 1. */
 export type PaillierKeyRecord = {
@@ -67,7 +67,7 @@ export type DocumentRecord = {
 }
 
 export const paillierKeys = table<PaillierKeyRecord>('keys')
-/** Names of keys by the SHA-256 of N. */
+/** Key names, indexed by the SHA-256 of N. */
 export const moduli = table<string>('moduli')
 export const cohorts = table<CohortRecord>('cohorts')
 export const contributions = table<ContributionRecord, [cohort: string, meter: string]>('contributions')
@@ -76,8 +76,8 @@ export const documents = table<DocumentRecord>('documents')
 export const work = cell<WorkRecord>('work', { height: 0, used: 0 })
 
 /**
- * Returns everyone who can open a document: its publisher and the recipients, without duplicates. It is erased when all
- * of them stated that they destroyed their keys.
+ * Returns everyone who can open a document: its publisher and its recipients, without duplicates. The document counts
+ * as erased once they have all declared their keys destroyed.
  */
 export function holdersOf({ organization, member, recipients }: DocumentRecord): readonly Holder[] {
   const all = [

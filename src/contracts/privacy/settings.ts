@@ -15,12 +15,13 @@ const defaults: Settings = { cohortSizeMin: 5, checksPerBlockMax: 2 }
 
 export const settings = { schema, defaults }
 
-/** Cost units of a method with an expensive check, about half of a block. */
+/** Cost units for a method with an expensive check, which is about half a block. */
 export const CHECK_COST = 2_000
 
 /**
- * Counts an expensive check. If the check fails, the method must succeed with an outcome that says so. A refusal would
- * undo the count, and a flood of invalid proofs would cost the network without limit.
+ * Counts an expensive check against the block's limit. If the check then fails, the method must report that in its
+ * result instead of refusing. A refusal would roll back the count, and a flood of invalid proofs could then consume
+ * unlimited CPU time.
  */
 export function spendCheck(ctx: MethodContext<'privacy/busy'>): void {
   const { checksPerBlockMax } = ctx.settings<Settings>()

@@ -4,8 +4,9 @@ import { readEngineFile } from '../../base/engine-file.js'
 import { SandboxFailed } from './faults.js'
 
 /**
- * The engine is QuickJS in WebAssembly, rewritten by scripts/meter-wasm.mjs. It decides results and fuel, and so does every
- * file of this folder outside `guest/`. A release never changes them: a later engine gets the next number.
+ * The sandbox engine's number. The engine is QuickJS compiled to WebAssembly and instrumented by
+ * scripts/meter-wasm.mjs. Results and fuel depend on it and on every file in this folder outside `guest/`. Their
+ * behaviour must never change between releases: a new engine gets the next number.
  */
 export const ENGINE = 1
 
@@ -18,14 +19,18 @@ export const ENGINE_HASH = 'a8a736ef86e6283e086025404cb448c248788ebe5ca2ef8b7087
  */
 const MEMORY_BYTES = 16 * 1024 * 1024
 
-/** The memory of the engine, and the marks of its written pages. A store at the very end must not reach the marks. */
+/**
+ * The memory layout: the engine's memory, followed by one dirty mark per page. A gap keeps a store at the very end of
+ * the memory from reaching the marks.
+ */
 export const LAYOUT = { memoryBytes: MEMORY_BYTES, pageBits: 12, marksAt: MEMORY_BYTES + 64, stackBytes: 1024 * 1024 }
 
 let compiled: WebAssembly.Module | undefined
 
 /**
- * Gives the sandbox its engine. Only a web page must do this, because Node reads the file itself.
- * @throws SandboxFailed if these are not the bytes of the engine
+ * Supplies the engine's WebAssembly to the sandbox. Only web pages need to call this, because in Node the file is
+ * loaded automatically.
+ * @throws SandboxFailed if the bytes do not have the engine's hash
  */
 export function provideEngine(bytes: Uint8Array): WebAssembly.Module {
   const hash = toHex(nobleSuite.sha256(bytes))
@@ -34,5 +39,5 @@ export function provideEngine(bytes: Uint8Array): WebAssembly.Module {
   return compiled
 }
 
-/** Compiles the engine when it is first needed, so that a network without code on its ledger pays nothing for it. */
+/** Compiles the engine on first use, so that a network without deployed code pays nothing for it. */
 export const engineModule = (): WebAssembly.Module => compiled ?? provideEngine(readEngineFile())

@@ -11,7 +11,7 @@ const TEXTS: Readonly<Record<FaultKind, string>> = {
   crashed: 'the code crashed the engine',
 }
 
-/** Code in the sandbox has failed. Every replica gets the same message, so it can be part of a receipt. */
+/** Thrown when sandboxed code fails. Every replica gets the same message, so it can be part of a receipt. */
 export class SandboxFault extends AgreedFault {
   override readonly name = 'SandboxFault'
   readonly kind: FaultKind
@@ -23,17 +23,17 @@ export class SandboxFault extends AgreedFault {
 }
 
 /**
- * This machine could not run the sandbox. As with a failing disk, that concerns one replica only. So it must never become
- * a receipt: it halts the replica in a block, and is an error in a query.
+ * Thrown when this machine cannot run the sandbox. Like a disk failure, it affects only one replica, so it must never
+ * end up in a receipt. It halts the replica during a block, and causes an error during a query.
  */
 export class SandboxFailed extends StateUnreadable {}
 
-/** Each argument takes eight bytes of the stack. V8 alone needs 40 KB to compile a function. */
+/** Number of arguments used to probe the stack, at eight bytes each. V8 alone needs 40 KB to compile a function. */
 const SPARE_ARGUMENTS = 10_000
 
 /**
- * Checks of signatures and of UTF-8 take any error for a bad input, also the end of the host's stack. So their verdict
- * counts only where the stack has room for them.
+ * Throws if the host's stack is nearly exhausted. Signature and UTF-8 checks treat any error as invalid input, even a
+ * stack overflow, so their verdict can be trusted only if there is enough stack left.
  * @throws RangeError
  */
 export function assertSpareStack(): void {

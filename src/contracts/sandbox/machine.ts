@@ -14,17 +14,17 @@ const DEPTH_MAX = 1_024
  * @limit bytes: `runtime/contract-fault`
  */
 const TEXT_BYTES_MAX = 1024 * 1024
-/** Fuel for each byte that enters or leaves the sandbox. The host parses what leaves. */
+/** Fuel charged per byte that enters or leaves the sandbox. It also pays for parsing the output. */
 const BYTE_FUEL = 1
-/** Fuel for each page of 4 KiB that a call writes or that its code occupies, because the host copies it. */
+/** Fuel charged per 4 KiB page that a call writes or that its code occupies, because the host has to copy it. */
 const PAGE_FUEL = 25
 const BOOT_FUEL = 100_000_000
 const NO_IMAGE: Image = new Map()
 
-/** Answers a request of the code. What it throws ends the call, and the code cannot catch it. */
+/** Serves a request from sandboxed code. If it throws, the call ends, and the code cannot catch the error. */
 export type Host = (request: string) => string
 
-/** The exports of the engine that are used. Its build has shortened their names. Numbers are addresses or counts. */
+/** The engine exports that the host uses. The build has minified their names. All numbers are addresses or counts. */
 interface Exports {
   readonly fuel: WebAssembly.Global
   readonly depth: WebAssembly.Global
@@ -58,8 +58,8 @@ interface Exports {
 }
 
 /**
- * One instance of the engine, which runs one call at a time. The outcome of a call, and its fuel, depend only on the image,
- * on the texts that it is sent, and on the answers of the host. No address from the engine is trusted.
+ * An engine instance, which runs one call at a time. A call's outcome and fuel depend only on the memory image, the
+ * strings sent to it, and the host's responses. Addresses that come from the engine are never trusted.
  */
 export class Machine {
   readonly #memory = new Memory()
@@ -67,14 +67,17 @@ export class Machine {
   readonly #stackTop: number
   readonly #runtime: number
   readonly #context: number
-  /** Where the host puts a text. The four bytes before it are for the address of an argument. */
+  /**
+   * Address of the buffer for strings sent to the engine. The four bytes before it hold the address of a call's
+   * argument.
+   */
   readonly #buffer: number
   readonly #entry: number
-  /** Absent while the engine starts. */
+  /** `undefined` while the engine boots. */
   #host: Host | undefined
   #budget = 0
 
-  /** @throws SandboxFailed, or what WebAssembly throws */
+  /** @throws SandboxFailed, or any error from WebAssembly */
   constructor() {
     const engine = new WebAssembly.Instance(engineModule(), { a: this.#imports() }).exports as unknown as Exports
     this.#engine = engine
@@ -83,19 +86,19 @@ export class Machine {
     engine.u()
     this.#buffer = engine.v(TEXT_BYTES_MAX + 8) + 4
     this.#runtime = engine.K()
-    // The engine's own check would throw an error that code can catch. The metered one ends the call.
+    // Disable the engine's own stack check, whose error the code could catch. The metered depth check ends the call.
     engine.D(this.#runtime, 0)
     this.#context = engine.N(this.#runtime, 0)
     const prelude = engine.pa(this.#context, this.#buffer, this.#put(PRELUDE), this.#buffer + PRELUDE.length, 0, 0)
     const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)
     this.#entry = this.#apply(prelude, host)
     this.#memory.keepAsBase()
-    // The interpreter has few large frames, and `flat` has the largest of the small ones.
+    // Test both extremes: the interpreter uses a few large frames, and `flat` has the largest of the small frames.
     this.#testStack('P')
     this.#testStack('Lconst cycle = []; cycle.push(cycle); cycle.flat(Infinity)')
   }
 
-  /** The engine gets no clock, zone, environment or file of this machine. */
+  /** The engine's imports. They expose none of this machine's clock, time zone, environment or files. */
   #imports(): WebAssembly.ModuleImports {
     const crash = (): never => {
       throw new SandboxFault('crashed')
@@ -104,17 +107,17 @@ export class Machine {
     return {
       ...unused,
       a: this.#memory.wasm,
-      // There are no variables of the environment: this is the error ENOSYS.
+      // There are no environment variables, so return ENOSYS.
       f: (): number => 52,
-      // The heap would have to grow.
+      // Called to grow the heap, whose size is fixed.
       k: (): never => {
         throw new SandboxFault('memory')
       },
-      // localtime: the zone is UTC. The engine reads only the offset.
+      // localtime: the time zone is always UTC. The engine reads only the offset field.
       m: (_time: bigint, fields: number): void => this.#memory.write(this.#inside(fields, 40) + 36, new Uint8Array(4)),
       // tzset
       n: (): void => undefined,
-      // The engine reads the clock once when it starts, for random numbers that the prelude removes.
+      // The engine reads the clock once at boot, to seed `Math.random`, which the prelude disables.
       p: (): number => {
         if (this.#host !== undefined) throw new SandboxFault('threw', NO_CLOCK)
         return 0
@@ -123,12 +126,15 @@ export class Machine {
         const host = this.#host ?? crash
         return count < 1 ? crash() : this.#newString(host(this.#textOf(values)))
       },
-      // A function of the host was collected.
+      // Called when a host function is garbage-collected.
       t: (): void => undefined,
     }
   }
 
-  /** The limit of the depth must come well before the end of the host's stack, which differs between machines. */
+  /**
+   * Checks that the depth limit is reached well before the host's stack overflows, since its size varies between
+   * machines.
+   */
   #testStack(text: string): void {
     this.begin(NO_IMAGE, BOOT_FUEL, () => '')
     this.#engine.depth.value = DEPTH_MAX + (DEPTH_MAX >> 1)
@@ -148,7 +154,7 @@ export class Machine {
   }
 
   /**
-   * Runs a source in an empty engine, and returns the memory after it.
+   * Evaluates source code in a fresh engine, and returns the resulting memory image.
    * @throws SandboxFault
    */
   load(source: string, fuel: number): Image {
@@ -163,7 +169,7 @@ export class Machine {
     return this.#memory.capture((from, to) => !isInBuffer(from, to) && !isOnStack(from, to))
   }
 
-  /** Starts a call. Nothing of an earlier one remains. */
+  /** Starts a call from a memory image. No state remains from earlier calls. */
   begin(image: Image, fuel: number, host: Host): void {
     this.#memory.restore(image)
     this.#reset(fuel)
@@ -172,31 +178,31 @@ export class Machine {
   }
 
   /**
-   * Calls the function `etalon` of the code.
-   * @throws SandboxFault, or what the host throws
+   * Calls the code's `etalon` entry function.
+   * @throws SandboxFault, or any error from the host
    */
   send(text: string): string {
     return this.#exchange(`C${text}`)
   }
 
-  /** Continues what the code has awaited. @throws as `send` */
+  /** Runs the code's pending promise jobs. @throws the same errors as `send` */
   runJobs(): void {
     this.#guarded(() => this.#engine.ga(this.#runtime, -1, this.#buffer))
   }
 
-  /** Takes fuel for work of the host. @throws SandboxFault */
+  /** Charges fuel for work done by the host. @throws SandboxFault */
   charge(fuel: number): void {
     const left = this.#engine.fuel.value - fuel
     this.#engine.fuel.value = Math.max(left, -1)
     if (left < 0) throw new SandboxFault('fuel')
   }
 
-  /** Ends a call that has given its answer. @throws SandboxFault */
+  /** Ends a call that has produced its result, and charges for the pages that it wrote. @throws SandboxFault */
   end(): void {
     this.charge(this.#memory.written().length * PAGE_FUEL)
   }
 
-  /** The fuel that the last call has used. */
+  /** The fuel used by the current or most recent call. */
   get fuelUsed(): number {
     return this.#budget - Math.max(this.#engine.fuel.value, 0)
   }
@@ -207,7 +213,10 @@ export class Machine {
     throw new SandboxFault('threw', answer.slice(1, 400).toWellFormed())
   }
 
-  /** Every replica traps at the same instruction. The end of the host's stack is no trap, and passes through. */
+  /**
+   * Converts a WebAssembly trap into a `SandboxFault`, since every replica traps at the same instruction. A host stack
+   * overflow is not a trap, and is rethrown.
+   */
   #guarded<T>(enter: () => T): T {
     try {
       return enter()
@@ -226,7 +235,7 @@ export class Machine {
     return this.#engine.ma(this.#context, target, this.#engine.E(), 1, values)
   }
 
-  /** Writes a text into the buffer, with the zero byte that ends it. Returns its length. */
+  /** Writes a null-terminated string into the buffer. Returns its length in bytes, without the terminator. */
   #put(text: string): number {
     const bytes = utf8(`${text}\0`)
     this.charge(bytes.length * BYTE_FUEL)

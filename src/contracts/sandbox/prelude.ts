@@ -2,9 +2,10 @@ export const NO_CLOCK = 'there is no clock in the sandbox. Use ctx.timeMs, or pa
 const NO_CHANCE = 'there are no random numbers in the sandbox, and no clock except ctx.timeMs'
 
 /**
- * The only code that runs in the engine before that of a stranger. It gets the function of the host, and returns the one
- * through which the host loads code (`L`), calls it (`C`) and tests its own stack (`P`). The answer is `=` and a text, or `!`
- * and what the code threw. Nothing relies on this, because the code can change all of it.
+ * The only code that runs in the engine before untrusted code. It receives the host function, and returns the entry
+ * point that the host uses to load code (`L`), call it (`C`) and test the host's stack (`P`). The response is `=`
+ * followed by the result, or `!` followed by the error. The sandbox's safety does not depend on the prelude, because
+ * the code can tamper with all of it.
  */
 export const PRELUDE = `(host) => {
   Math.random = () => { throw new Error('${NO_CHANCE}') }

@@ -7,7 +7,7 @@ import { SandboxFailed, SandboxFault } from './faults.js'
 import { Machine } from './machine.js'
 import { bytesOf, type Image } from './memory.js'
 
-/** Fuel that one unit of the cost of a method buys. */
+/** Fuel granted per unit of a method's cost. */
 export const FUEL_PER_COST = 10_000
 /**
  * Fuel for loading code.
@@ -19,37 +19,37 @@ export const LOAD_FUEL_MAX = 10_000_000
  * @limit bytes: `runtime/contract-fault`
  */
 export const LOADED_BYTES_MAX = 3 * 1024 * 1024
-/** What a cache counts for code that cannot be loaded. */
+/** The size that the cache charges for code that failed to load. */
 const FAILED_BYTES = 4_096
 
-/** A built file. Its text is read only if it has to be loaded. */
+/** A built code file. Its contents are read only if it has to be loaded. */
 export interface Code {
   readonly hash: Digest
   text(): string
 }
 
-/** Code that has run its top level. */
+/** Loaded code: the memory image after its top level has run. */
 export interface Program {
   readonly image: Image
-  /** What the loading has used. */
+  /** The fuel used to load it. */
   readonly fuel: number
 }
 
 const machines: { calls?: Machine; queries?: Machine } = {}
 
-/** Returns the machine for work that never waits. All runtimes of a thread share it. */
+/** Returns the machine for synchronous calls. All runtimes in a thread share it. */
 export function machineOfCalls(): Machine {
   machines.calls ??= new Machine()
   return machines.calls
 }
 
-/** Returns the machine for queries, which keep it while they wait for the ledger. */
+/** Returns the machine for queries. It is separate because a query holds it while waiting for the ledger. */
 export function machineOfQueries(): Machine {
   machines.queries ??= new Machine()
   return machines.queries
 }
 
-/** The programs that were used last. Loading gives the same image each time, so the cache changes no result. */
+/** An LRU cache of loaded programs. Loading always produces the same image, so the cache never affects results. */
 export class Programs {
   readonly #bytesMax: number
   readonly #known = new Map<Digest, Program | SandboxFault>()
@@ -92,8 +92,9 @@ function load(source: string): Program | SandboxFault {
 }
 
 /**
- * Sorts what was thrown while the sandbox ran. A failure of the code becomes a `SandboxFault`, and a refusal stays one.
- * Everything else may not have happened on other replicas, so it becomes a `SandboxFailed`.
+ * Classifies an error thrown while the sandbox ran. A failure caused by the code becomes a `SandboxFault`, while
+ * refusals and state read errors pass through. Anything else might not occur on other replicas, so it becomes a
+ * `SandboxFailed`.
  */
 export function sorted(error: unknown): unknown {
   if (error instanceof SandboxFault || error instanceof StateUnreadable || error instanceof Refusal) return error
@@ -102,7 +103,7 @@ export function sorted(error: unknown): unknown {
   return new SandboxFailed(`the sandbox failed: ${String(error)}`, { cause: error })
 }
 
-/** Runs work with the sandbox. @throws SandboxFault, SandboxFailed, or a refusal */
+/** Runs `work`, and classifies any error that it throws. @throws SandboxFault, SandboxFailed, or a refusal */
 export function sandboxed<T>(work: () => T): T {
   try {
     return work()
@@ -112,7 +113,7 @@ export function sandboxed<T>(work: () => T): T {
 }
 
 /**
- * Parses a message of the code: a list in JSON, whose first entry says what it is.
+ * Parses a message from sandboxed code: a JSON array whose first element gives its kind.
  * @throws ContractMistake
  */
 export function parseMessage(text: string): readonly unknown[] {
@@ -120,14 +121,18 @@ export function parseMessage(text: string): readonly unknown[] {
   try {
     message = JSON.parse(text)
   } catch (error) {
-    // The message of a syntax error differs between versions of Node.
+    // Discard the syntax error, because its message differs between Node versions.
     if (!(error instanceof SyntaxError)) throw error
   }
   if (Array.isArray(message)) return message
   throw new ContractMistake('it sent the host a message that is not a list in JSON')
 }
 
-/** Returns a text of a message. A lone surrogate would be another key in memory than on the disk. @throws ContractMistake */
+/**
+ * Validates a string in a message. Lone surrogates are rejected, because such a key would differ between memory and
+ * disk.
+ * @throws ContractMistake
+ */
 export function textIn(value: unknown, what: string, lengthMax: number): string {
   if (typeof value === 'string' && value.length <= lengthMax && value.isWellFormed()) return value
   throw new ContractMistake(`${what} must be a well-formed text of at most ${lengthMax} characters`)

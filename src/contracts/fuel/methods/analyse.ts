@@ -81,7 +81,7 @@ interface Gathered {
   readonly before: DispenserFinding | undefined
 }
 
-/** Collects the data of a region in the order of the numbers of its dispensers. */
+/** Loads a region's dispensers with their readings and previous findings, ordered by dispenser number. */
 function gather(state: StateView, region: RegionRecord): Gathered[] {
   const gathered: Gathered[] = []
   for (let number = 0; number < region.dispensers; number++) {
@@ -105,7 +105,7 @@ function withFindings(state: StateView, region: RegionRecord, gathered: readonly
   })
 }
 
-/** Returns the readings as columns, for the dispensers that have any. */
+/** Converts the readings to columns. Skips dispensers that have no readings or are not in service. */
 function columns(
   gathered: readonly Gathered[],
   nowMs: number,
@@ -174,7 +174,7 @@ function keepFindings(
   return changes
 }
 
-/** Returns the finding of a dispenser without readings since its last inspection. */
+/** Returns the finding for a dispenser that has had no readings since its last inspection. */
 export function emptyFinding(dispenser: string, epoch: number): DispenserFinding {
   return {
     dispenser,

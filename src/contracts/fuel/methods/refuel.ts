@@ -90,7 +90,7 @@ export const declare = defineMethod({
     task: judgeDeclaration,
     input({ state, other }, { dispenser, signature }) {
       const instrument = signature === undefined ? null : (dispensers.get(state, dispenser)?.instrument ?? null)
-      // The time decides only the status of the key.
+      // Any time will do here, because it affects only the key's status.
       const found = instrument === null ? undefined : measuringKey(other('pki'), instrument, 0)
       return found && signingKey(found.key)
     },
@@ -221,7 +221,7 @@ export const reveal = defineMethod({
 
 const clamped = (value: number): number => Math.max(-LOG_RATIO_PPM_MAX, Math.min(LOG_RATIO_PPM_MAX, value))
 
-/** Closes the refuel and records the vote. */
+/** Closes the refuel. If the reading counted, records the vehicle's vote on the dispenser for this window. */
 function settle(
   state: MutableStateView,
   vehicle: VehicleRecord,

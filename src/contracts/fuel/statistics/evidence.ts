@@ -2,11 +2,11 @@ import { lnRatioPpm, mulDiv } from './integers.js'
 import type { Estimate } from './level.js'
 
 /**
- * Evidence against "this dispenser is within its maximum permissible error". All logarithms are in thousandths of a
- * natural unit. Shortages are positive: a shortage of 30,000 ppm is an error of -30,000 ppm.
+ * Evidence against the hypothesis that a dispenser is within its maximum permissible error (MPE). All logarithms are
+ * natural logarithms in thousandths. Shortages are positive: a shortage of 30,000 ppm is an error of -30,000 ppm.
  */
 
-/** Shortages that the tests look for, in ppm as logarithms: from 1.2 to 25 %. */
+/** The shortages that the tests look for, as log ratios in ppm. They range from 1.2 % to 25 %. */
 export const SHORTAGES_PPM = [12_000, 20_000, 30_000, 50_000, 80_000, 125_000, 225_000] as const
 
 /** ln(a / b) in thousandths. */
@@ -23,7 +23,7 @@ export interface Score {
 const SCORE_ONE = 1_000_000_000
 const INFORMATION_ONE = 1_000_000_000_000_000
 
-/** Smallest accepted variance, ppm^2: 100 ppm squared. */
+/** Lower bound on the variance, in ppm^2. It corresponds to a standard deviation of 100 ppm. */
 const VARIANCE_PPM2_MIN = 10_000
 
 export function scoreOf(
@@ -37,7 +37,10 @@ export function scoreOf(
   }
 }
 
-/** Log likelihood ratio of a shortage `beyond` the MPE against one at the MPE: beyond * U - beyond^2 I / 2. */
+/**
+ * Returns the log likelihood ratio of a shortage that exceeds the MPE by `beyondPpm`, against one exactly at the MPE.
+ * This is beyond * U - beyond^2 * I / 2, where U is the score and I the information.
+ */
 export function logRatioMilli({ score, information }: Score, beyondPpm: number): number {
   const linear = mulDiv(beyondPpm * 1_000, score, SCORE_ONE)
   const square = mulDiv(mulDiv(beyondPpm * beyondPpm, 1_000, 2), information, INFORMATION_ONE)
@@ -45,9 +48,9 @@ export function logRatioMilli({ score, information }: Score, beyondPpm: number):
 }
 
 /**
- * Log of an e-process against "error within the MPE": a lower bound of the mixture of the likelihood ratios over
- * `SHORTAGES_PPM` with equal weights (Robbins 1970), by its largest term. Under the hypothesis its expectation is at
- * most 1 at any time, so it is safe to evaluate it after every refuel (Ville 1939).
+ * Returns the log of an e-process against the hypothesis "error within the MPE". The e-process is an equally weighted
+ * mixture of the likelihood ratios for `SHORTAGES_PPM` (Robbins 1970), bounded from below by its largest term. Under
+ * the hypothesis, its expectation is at most 1 at any time, so it is safe to evaluate after every refuel (Ville 1939).
  */
 export function eValueMilli(score: Score, shortMpePpm: number): number {
   const terms = SHORTAGES_PPM.map((shortage) => logRatioMilli(score, shortage - shortMpePpm))
@@ -55,20 +58,21 @@ export function eValueMilli(score: Score, shortMpePpm: number): number {
 }
 
 /**
- * Log of the e-value against "short by `shortagePpm` or more", for the verdict `conforming`: the likelihood ratio of no
- * error against that shortage. For larger shortages it is even smaller.
+ * Returns the log of the e-value against the hypothesis "short by `shortagePpm` or more", which supports the verdict
+ * `conforming`. It is the likelihood ratio of no error against exactly that shortage. Under larger shortages, it tends
+ * to be even smaller.
  */
 export function soundMilli({ errorPpm, deviationPpm }: Estimate, shortagePpm: number): number {
   const variance = Math.max(VARIANCE_PPM2_MIN, deviationPpm * deviationPpm)
   return mulDiv(shortagePpm * 1_000, errorPpm + Math.trunc(shortagePpm / 2), variance)
 }
 
-/** Shortage for which the CUSUM is optimal: fraud that starts late or is intermittent. */
+/** The shortage that the CUSUM is tuned for. The CUSUM targets fraud that starts late or is intermittent. */
 const CUSUM_SHORTAGE_PPM = 50_000
 
 /**
- * One step of a CUSUM (Page 1954): the log likelihood ratio of the new data since the last analysis, reset at 0. The
- * expected time to a false alarm is at least e^threshold analyses (Shin, Ramdas and Rinaldo 2024).
+ * Advances a CUSUM (Page 1954) by one step: adds the log likelihood ratio of the data since the last analysis, with a
+ * floor of 0. The expected time to a false alarm is at least e^threshold analyses (Shin, Ramdas and Rinaldo 2024).
  */
 export function cusumMilli(cusum: number, before: Score, now: Score, shortMpePpm: number): number {
   const information = now.information - before.information
@@ -78,8 +82,9 @@ export function cusumMilli(cusum: number, before: Score, now: Score, shortMpePpm
 }
 
 /**
- * Returns the dispensers that e-BH (Wang and Ramdas 2022) rejects at a false discovery rate, for any dependence between
- * them: the k largest e-values with e >= m / (rate k).
+ * Returns the indices of the dispensers that e-BH (Wang and Ramdas 2022) flags at the given false discovery rate. These
+ * are the k largest of the m e-values, for the largest k at which they all satisfy e >= m / (rate * k). The rate holds
+ * under any dependence between dispensers.
  */
 export function eBenjaminiHochberg(logs: readonly number[], ratePpm: number): Set<number> {
   const order = logs.map((log, i) => ({ log, i })).sort((a, b) => b.log - a.log || a.i - b.i)

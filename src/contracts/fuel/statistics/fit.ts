@@ -4,34 +4,34 @@ import { at, type ByVehicle, byVehicle, type Readings } from './readings.js'
 import { type Noise, readingWeights, type WeightRules } from './weights.js'
 
 /**
- * Model: y = dispenser + vehicle + noise. Dispensers are fixed effects, vehicles are random effects around a common
- * level. Solves the mixed model equations of Henderson (1975) after elimination of the vehicles, repeatedly with
- * Huber's weights (1964). The common level of all dispensers is set by anchors (level.ts).
+ * A fit of the model y = dispenser + vehicle + noise. Dispensers are fixed effects, and vehicles are random effects
+ * around a common level. The fit eliminates the vehicles from Henderson's mixed model equations (1975), and solves them
+ * repeatedly with Huber's weights (1964). Anchors then determine the level common to all dispensers (level.ts).
  */
 export interface Fit {
   /** Effect of each dispenser, ppm, relative to the common level. */
   readonly effectsPpm: readonly number[]
-  /** Effect of each vehicle, ppm, shrunk. */
+  /** Effect of each vehicle in ppm, shrunk toward 0. */
   readonly vehiclesPpm: readonly number[]
-  /** Weight of each reading, in UNIT. */
+  /** Weight of each reading, where UNIT is full weight. */
   readonly weights: readonly number[]
   readonly factors: Factors
   readonly noise: Noise
 }
 
 export interface FitRules extends WeightRules {
-  /** Prior values, with the weight of `PRIOR_READINGS` readings. */
+  /** The prior noise, which has the weight of `PRIOR_READINGS` readings. */
   readonly nominal: Noise
 }
 
-/** Number of solutions with new weights. */
+/** How many times the equations are solved, with updated weights each time. */
 const ROUNDS = 5
 const PRIOR_READINGS = 100
-/** Smallest estimate of a standard deviation, ppm. */
+/** Lower bound on an estimated standard deviation, in ppm. */
 const NOISE_PPM_MIN = 3_000
-/** Largest estimate of a standard deviation, ppm. */
+/** Upper bound on an estimated standard deviation, in ppm. */
 const NOISE_PPM_MAX = 200_000
-/** Fixed point of the ratio of variances. */
+/** Fixed-point scale of the variance ratio. */
 const RATIO_ONE = 1_024
 
 export function fitEffects(readings: Readings, rules: FitRules): Fit {
@@ -49,15 +49,15 @@ export function fitEffects(readings: Readings, rules: FitRules): Fit {
   }
 }
 
-/** Weight of the prior for each vehicle, in readings as UNIT: variance of a reading / variance of the vehicles. */
+/** Returns the weight of each vehicle's prior: the reading variance divided by the vehicle variance, scaled by UNIT. */
 function penaltyOf({ readingPpm, vehiclePpm }: Noise): number {
   const ratio = mulDiv(readingPpm * readingPpm, RATIO_ONE, vehiclePpm * vehiclePpm)
   return Math.max(UNIT / RATIO_ONE, Math.trunc((ratio * UNIT) / RATIO_ONE))
 }
 
 /**
- * Builds the lower triangle of the equations of the dispensers. The readings of a vehicle at one dispenser are
- * combined, so the work is bounded by the pairs of dispensers that vehicles visited.
+ * Builds the lower triangle of the dispenser equations' matrix. A vehicle's readings at one dispenser are combined
+ * first, so the work is bounded by the number of dispenser pairs that each vehicle visited.
  */
 function matrix(readings: Readings, groups: ByVehicle, weights: readonly number[], penalty: number): number[][] {
   const { dispenser, dispensers, vehicles } = readings
@@ -102,7 +102,7 @@ function rightSide(readings: Readings, groups: ByVehicle, weights: readonly numb
   return right
 }
 
-/** Returns the effect of a vehicle beyond the dispensers, shrunk toward 0, in ppm. */
+/** Returns each vehicle's effect in ppm after subtracting the dispenser effects, shrunk toward 0. */
 function vehicleEffects(
   readings: Readings,
   { start, order }: ByVehicle,
@@ -126,8 +126,8 @@ function vehicleEffects(
 }
 
 /**
- * Estimates the noise from the spread within and between vehicles. Both are cut at three standard deviations, so that a
- * few readings do not dominate, and combined with the prior.
+ * Estimates the noise from the spread within and between vehicles. Deviations are clipped at three standard deviations
+ * so that a few outliers do not dominate, and both estimates are combined with the prior.
  */
 function noiseOf(
   readings: Readings,
@@ -161,15 +161,18 @@ function noiseOf(
   return { readingPpm: reading, vehiclePpm: between.deviationPpm }
 }
 
-/** Mean of squares, each cut at nine times the prior, with the prior as the first readings. */
+/**
+ * A robust variance estimate. Each squared deviation is capped at nine times the current variance estimate, and the
+ * prior counts as the first `PRIOR_READINGS` readings.
+ */
 class Spread {
   readonly #known: number
   #sum: number
   #freedom: number
 
   /**
-   * @param assumedPpm prior standard deviation
-   * @param knownPpm current estimate, for the cut
+   * @param assumedPpm the prior standard deviation
+   * @param knownPpm the current estimate, which sets the cap
    */
   constructor(assumedPpm: number, knownPpm: number) {
     this.#known = knownPpm * knownPpm
@@ -177,18 +180,18 @@ class Spread {
     this.#freedom = PRIOR_READINGS
   }
 
-  /** Deviations of two or more values from their mean. */
+  /** Adds the deviations of two or more values from their mean. */
   addGroup(rests: readonly number[]): void {
     for (const rest of rests) this.#sum += Math.min(rest * rest, 9 * this.#known)
     this.#freedom += rests.length - 1
   }
 
-  /** Degrees of freedom that the estimates use. */
+  /** Subtracts the degrees of freedom used up by the fitted effects. */
   spend(freedom: number): void {
     this.#freedom = Math.max(PRIOR_READINGS, this.#freedom - freedom)
   }
 
-  /** A deviation with a known variance of its own noise. */
+  /** Adds a deviation, and subtracts the known variance of its own measurement noise. */
   addBeyond(rest: number, known: number): void {
     this.#sum += Math.min(rest * rest, 9 * (this.#known + known)) - known
     this.#freedom += 1

@@ -1,9 +1,15 @@
-/** Real functions in integer arithmetic with proven error bounds, so that all replicas compute equal results. */
+/**
+ * Real-valued functions in integer arithmetic, with proven error bounds, so that all replicas compute identical
+ * results.
+ */
 
 const SCALE = 1_000_000_000_000_000n
 /** ln 2 in units of 1e-15, with an error below half a unit. */
 const LN_2 = 693_147_180_559_945n
-/** The series 2 artanh(z) for |z| <= 1/3 stops after z^29: the rest is below 2 z^31 / 31 / (1 - z^2) < 1.2e-16. */
+/**
+ * The series 2 artanh(z) for |z| <= 1/3 is truncated after z^29. The remainder is below 2 z^31 / 31 / (1 - z^2) <
+ * 1.2e-16.
+ */
 const LAST_POWER = 29n
 
 /**
@@ -36,7 +42,7 @@ export function lnRatioPpm(a: number, b: number): number {
   return Number(roundedDivision(2n * sum + halvings * LN_2, SCALE / 1_000_000n))
 }
 
-/** Rounds to the nearest integer, and halves away from zero. */
+/** Divides and rounds to the nearest integer, with ties rounded away from zero. */
 function roundedDivision(a: bigint, b: bigint): bigint {
   const half = b / 2n
   return a < 0n ? -((-a + half) / b) : (a + half) / b
@@ -65,7 +71,7 @@ export function squareRoot(n: number): number {
 }
 
 const LN_2_MICRO = 693_147
-/** Above this value e^-x is below one part in a million. */
+/** For x above this value, in millionths, e^-x is below one part in a million. */
 const EXP_MICRO_MAX = 14_000_000
 
 /**

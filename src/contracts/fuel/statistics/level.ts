@@ -12,30 +12,30 @@ export interface Anchor {
   readonly uncertaintyPpm: number
 }
 
-/** Estimated ln(true volume / declared) of a dispenser. Negative values are short measure. */
+/** A dispenser's estimated ln(true volume / declared volume). A negative value means that it delivers too little. */
 export interface Estimate {
   readonly errorPpm: number
   /** Standard deviation of the estimate. */
   readonly deviationPpm: number
-  /** Part of the variance that all dispensers of the component share, from the level of the anchors. */
+  /** The standard deviation of the anchored level. This part of the uncertainty is shared by the whole component. */
   readonly levelDeviationPpm: number
-  /** Number of the component. */
+  /** The connected component that the dispenser belongs to. */
   readonly component: number
-  /** Whether it is one of the anchors. An anchor cannot show that the level is wrong. */
+  /** Whether the dispenser is an anchor. Anchors define the level, so they cannot show that it is wrong. */
   readonly isAnchor: boolean
 }
 
-/** Number of reweightings of the anchors. */
+/** How many times the anchors are reweighted. */
 const ROUNDS = 4
 /**
- * Anchors that deviate by more than two standard deviations get less weight. A dispenser that measured correctly only
- * during its test is an example.
+ * Anchors that deviate by more than this many standard deviations get less weight, such as a dispenser that measured
+ * correctly only during its inspection.
  */
 const CUT = 2
 
 /**
- * Sets the level of each component by its anchors and returns the estimates with their standard deviations. They are
- * `undefined` without an anchor, because only differences between dispensers are known then.
+ * Fixes each component's level from its anchors, and returns each dispenser's estimate with its standard deviation. In
+ * a component without an anchor, the estimates are `undefined`, because only differences between dispensers are known.
  */
 export function estimates(
   readings: Readings,
@@ -73,9 +73,9 @@ export function estimates(
 
 interface Level {
   readonly levelPpm: number
-  /** Share of each dispenser in the level, fixed point. The sum is WEIGHT_ONE. */
+  /** Each dispenser's share in the level, in fixed point. The shares sum to WEIGHT_ONE. */
   readonly weights: readonly number[]
-  /** Variance from the inspections, and the same including the readings of the anchors, ppm^2. */
+  /** The level's variance in ppm^2, from the inspections alone (`inspected`) and including the anchors' readings. */
   readonly inspected: number
   readonly variance: number
 }

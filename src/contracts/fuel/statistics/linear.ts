@@ -1,21 +1,21 @@
 import { mulDiv } from './integers.js'
 
 /**
- * Symmetric linear systems in fixed point. The matrices are diagonally dominant without positive elements off the
- * diagonal, because vehicles visit several dispensers. The factors are in [-1, 0] and pivots only decrease, so no
- * number grows.
+ * Solves symmetric linear systems in fixed point. The matrices are diagonally dominant, and their off-diagonal
+ * elements, which come from vehicles that visit several dispensers, are never positive. So the factors lie in [-1, 0],
+ * the pivots only decrease, and no value grows during factorization.
  */
 
-/** One reading with full weight. */
+/** The weight of one full reading. */
 export const UNIT = 65_536
-/** Fixed point of the factors. */
+/** Fixed-point scale of the factors. */
 const ONE = 16_777_216
-/** Fixed point of the squares in `variance`. */
+/** `variance` divides values by this before squaring them, so that the squares stay safe integers. */
 const COARSE = 16
 const SQUARE_ONE = (ONE / COARSE) * (ONE / COARSE)
 /** Pivots below 1/64 of a reading carry no information. */
 const PIVOT_FLOOR = 1_024
-/** Solutions have 6 fractional bits. */
+/** Fixed-point scale of the solutions, which have 6 fractional bits. */
 const FRACTION = 64
 
 /** M = L D L^T with ones on the diagonal of L. Only the part below the diagonal is stored, row by row. */
@@ -57,7 +57,11 @@ function scaled(share: number, value: number): number {
   return share * high + Math.trunc((share * (value - high * ONE)) / ONE)
 }
 
-/** Solves M x = right. @returns x in 1/64; the right side is in UNIT times the unit of x */
+/**
+ * Solves M x = right.
+ * @param right the right-hand side, scaled by UNIT
+ * @returns x, scaled by 64
+ */
 export function solve({ size, lower, pivots }: Factors, right: readonly number[]): number[] {
   const x = [...right]
   for (let i = 0; i < size; i++) {
@@ -75,7 +79,7 @@ export function solve({ size, lower, pivots }: Factors, right: readonly number[]
   return x
 }
 
-/** Returns L^-1 c for a vector c in fixed point ONE. */
+/** Returns L^-1 c by forward substitution, for a vector c scaled by ONE. */
 function forward({ size, lower }: Factors, vector: readonly number[], from: number): number[] {
   const t = [...vector]
   for (let i = from + 1; i < size; i++) {
@@ -91,8 +95,9 @@ function forward({ size, lower }: Factors, vector: readonly number[], from: numb
 }
 
 /**
- * Returns the variances of x_i - sum_k a_k x_k for solutions x of noise with variance 1 per reading: c^T M^-1 c = sum
- * t_j^2 / D_j with t = L^-1 c. The entries of L^-1 are hitting probabilities, at most 1, so |t_j| <= 2.
+ * Computes the variance of a contrast x_i - sum_k a_k x_k, where x is the solution and each reading has variance 1. For
+ * the contrast vector c, this is c^T M^-1 c = sum t_j^2 / D_j with t = L^-1 c. The entries of L^-1 are hitting
+ * probabilities, so they are at most 1 and |t_j| <= 2.
  */
 export class Contrasts {
   readonly #factors: Factors
@@ -101,7 +106,7 @@ export class Contrasts {
     this.#factors = factors
   }
 
-  /** @param weights a, fixed point 2^20, with the sum one */
+  /** Returns L^-1 a, for use in `variance`. @param weights the a_k, scaled by 2^20. They must sum to 2^20 */
   reference(weights: readonly number[]): readonly number[] {
     return forward(
       this.#factors,
@@ -110,7 +115,7 @@ export class Contrasts {
     )
   }
 
-  /** @returns variance in 2^-24 of the variance of one reading */
+  /** @returns the variance relative to that of one reading, scaled by 2^24 */
   variance(index: number, reference: readonly number[]): number {
     const { size, pivots } = this.#factors
     const unit = new Array<number>(size).fill(0)
@@ -125,8 +130,8 @@ export class Contrasts {
   }
 }
 
-/** Number that represents a variance of 1 in `Contrasts.variance`. */
+/** The value that represents a variance of 1 in the result of `Contrasts.variance`. */
 export const VARIANCE_ONE = SQUARE_ONE / UNIT
-/** Fixed point of the weights of a reference. */
+/** Fixed-point scale of the weights passed to `Contrasts.reference`. */
 export const WEIGHT_ONE = ONE / COARSE
 export const SOLUTION_ONE = FRACTION

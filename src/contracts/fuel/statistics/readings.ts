@@ -1,4 +1,4 @@
-/** Readings of a region as columns. Vehicles, organizations and dispensers have consecutive numbers from 0. */
+/** A region's readings, stored as columns. Vehicles, organizations and dispensers are numbered consecutively from 0. */
 export interface Readings {
   readonly dispensers: number
   readonly vehicles: number
@@ -7,11 +7,11 @@ export interface Readings {
   readonly dispenser: readonly number[]
   readonly vehicle: readonly number[]
   readonly organization: readonly number[]
-  /** ln(volume of the vehicle / declared volume), ppm. */
+  /** ln(volume measured by the vehicle / declared volume), in ppm. */
   readonly logRatioPpm: readonly number[]
 }
 
-/** Indices of the readings grouped by vehicle. Those of vehicle v are at start[v] to start[v + 1]. */
+/** Reading indices grouped by vehicle. Vehicle v's indices are `order.slice(start[v], start[v + 1])`. */
 export interface ByVehicle {
   readonly start: readonly number[]
   readonly order: readonly number[]
@@ -31,13 +31,13 @@ export function byVehicle({ vehicles, vehicle }: Readings): ByVehicle {
   return { start, order }
 }
 
-/** Returns an entry of a list that exists by construction. */
+/** Returns a list element that is known to exist. */
 export const at = (list: readonly number[], index: number): number => list[index] as number
 
 /**
- * Groups dispensers that are connected by common vehicles. Levels of two components could only be compared by assuming
- * that vehicles are alike, which is not reliable.
- * @returns component of each dispenser: the smallest number of a dispenser in it
+ * Groups dispensers into components that are connected by shared vehicles. The levels of two components could be
+ * compared only by assuming that their vehicles are alike, which is not reliable.
+ * @returns each dispenser's component, identified by the smallest dispenser number in it
  */
 export function components(readings: Readings, { start, order }: ByVehicle): number[] {
   const parent = Array.from({ length: readings.dispensers }, (_, i) => i)

@@ -3,9 +3,10 @@ import { expNegativePpm, lnRatioPpm, mulDiv } from './integers.js'
 import type { Estimate } from './level.js'
 
 /**
- * The two-groups model (Efron 2008) over all dispensers of a region: conforming ones around zero error, and fraudulent
- * ones at the shortages of a grid, with estimated shares. It yields the local false discovery rate of each dispenser,
- * which is the probability that it conforms. As a posterior probability it is valid at any time.
+ * The two-groups model (Efron 2008) over all of a region's dispensers. Conforming dispensers scatter around zero error,
+ * fraudulent ones around a grid of shortages, and the share of each kind is estimated from the data. The model yields
+ * each dispenser's local false discovery rate, which is the probability that it conforms. Being a posterior
+ * probability, it is valid at any time.
  */
 export interface Groups {
   /** Probability that the dispenser conforms, ppm. */
@@ -19,16 +20,16 @@ export interface GroupRules {
   readonly conformingSpreadPpm: number
   /** Prior share of fraud, ppm. */
   readonly fraudPpm: number
-  /** Weight of the prior, in dispensers. */
+  /** Weight of the prior, as a number of dispensers. */
   readonly priorDispensers: number
 }
 
-/** Steps of expectation and maximization. */
+/** Number of expectation-maximization steps. */
 const STEPS = 20
-/** Relative spread of fraud around a shortage of the grid. */
+/** The standard deviation of fraud around each grid shortage is that shortage divided by this value. */
 const SPREAD_PART = 6
 const ONE = 1_000_000
-/** Steps between updates of the center. */
+/** Number of steps between updates of the centers. */
 const CENTER_EVERY = 4
 const INFORMATION_ONE = 1_000_000_000_000
 
@@ -60,18 +61,18 @@ export function groupsOf(estimates: readonly Estimate[], rules: GroupRules): Gro
   }
 }
 
-/** Center of the conforming dispensers of each component, and its variance. */
+/** For each component, the mean error of its conforming dispensers and the variance of that mean. */
 type Centers = ReadonlyMap<number, { readonly centerPpm: number; readonly variance: number }>
 
-/** Variance of an estimate if the level is known. */
+/** Returns the variance that an estimate would have if the level were known exactly. */
 function ownVariance({ deviationPpm, levelDeviationPpm }: Estimate): number {
   const all = deviationPpm * deviationPpm
   return Math.max(Math.trunc(all / 4), all - levelDeviationPpm * levelDeviationPpm, 1)
 }
 
 /**
- * Estimates the error of the anchored level, which all dispensers of a component share. The conforming dispensers show
- * it, but only within one standard deviation of the anchors, so a larger common shift stays visible.
+ * Estimates the error in the anchored level, which all dispensers in a component share, from the conforming dispensers.
+ * The correction is limited to one standard deviation of the level, so a larger common shift stays visible.
  */
 function centersOf(estimates: readonly Estimate[], conformingPpm: readonly number[], rules: GroupRules): Centers {
   const spread = rules.conformingSpreadPpm * rules.conformingSpreadPpm
@@ -95,7 +96,10 @@ function centersOf(estimates: readonly Estimate[], conformingPpm: readonly numbe
   return new Map(centers)
 }
 
-/** Likelihood of an estimate under each kind, scaled so that the largest is one million. */
+/**
+ * Returns an estimate's likelihood under each kind (conforming, then each grid shortage), scaled so that the largest is
+ * one million.
+ */
 function likelihoodsOf(estimate: Estimate, centers: Centers, { conformingSpreadPpm }: GroupRules): number[] {
   const { deviationPpm } = estimate
   const center = centers.get(estimate.component)
@@ -118,7 +122,7 @@ function logDensityMicro(distance: number, variance: number, unit: number): numb
   return -square - Math.trunc(lnRatioPpm(variance, unit) / 2)
 }
 
-/** Probabilities of the kinds, ppm. */
+/** Returns the posterior probability of each kind, in ppm. */
 function posterior(likelihood: readonly number[], shares: readonly number[]): number[] {
   const joint = likelihood.map((value, kind) => value * (shares[kind] as number))
   const unit = Math.max(1, Math.trunc(joint.reduce((sum, value) => sum + value, 0) / ONE))
@@ -126,7 +130,8 @@ function posterior(likelihood: readonly number[], shares: readonly number[]): nu
 }
 
 /**
- * Returns the largest set whose mean probability of conformity is at most the rate: the Bayesian false discovery rate.
+ * Returns the largest set of dispensers whose mean probability of conforming is at most `ratePpm`. That mean is the
+ * Bayesian false discovery rate.
  */
 export function likelyFraud(conformingPpm: readonly number[], ratePpm: number): Set<number> {
   const order = conformingPpm.map((value, i) => ({ value, i })).sort((a, b) => a.value - b.value || a.i - b.i)

@@ -4,22 +4,22 @@ import { at, type ByVehicle, type Readings } from './readings.js'
 
 /** Standard deviations, ppm. */
 export interface Noise {
-  /** Noise of one reading. */
+  /** Noise in a single reading. */
   readonly readingPpm: number
-  /** Noise between vehicles. */
+  /** Spread between vehicles. */
   readonly vehiclePpm: number
 }
 
 export interface WeightRules {
-  /** Readings of one vehicle at one dispenser with full weight. */
+  /** How many of a vehicle's readings at one dispenser get full weight. */
   readonly votesPerVehicle: number
-  /** Largest weight of one enrolling organization in the result of a dispenser, ppm. */
+  /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate, in ppm. */
   readonly organizationSharePpm: number
 }
 
 /** Huber's constant for readings, in thousandths of their standard deviation. */
 const READING_CUT_MILLI = 2_000
-/** The same for the mean of the vehicles of one organization at a dispenser. */
+/** Huber's constant for the mean residual of one organization's vehicles at a dispenser, in the same unit. */
 const ORGANIZATION_CUT_MILLI = 2_000
 
 interface Estimate {
@@ -28,7 +28,8 @@ interface Estimate {
 }
 
 /**
- * Returns the weight of each reading, at most UNIT: the product of the caps and of Huber's weights for the estimate.
+ * Returns each reading's weight, which is at most UNIT. It combines the caps per vehicle and per organization with
+ * Huber's weights for the current estimate.
  */
 export function readingWeights(
   readings: Readings,
@@ -43,7 +44,7 @@ export function readingWeights(
   return weights
 }
 
-/** Limits the total weight of many readings of one vehicle at one dispenser. */
+/** Caps the total weight of one vehicle's readings at one dispenser at `votes` full readings. */
 function voteCaps({ vehicles, dispenser }: Readings, { start, order }: ByVehicle, votes: number): number[] {
   const weights = new Array<number>(dispenser.length).fill(UNIT)
   for (let v = 0; v < vehicles; v++) {
@@ -73,8 +74,8 @@ function cutReadings(readings: Readings, weights: number[], { readingPpm }: Nois
 }
 
 /**
- * Limits organizations whose vehicles agree with each other but not with the rest, and the share of every organization.
- * Invented vehicles of one organization can neither clear nor incriminate a dispenser.
+ * Down-weights an organization whose vehicles agree with each other but not with the rest, and caps every
+ * organization's share. This keeps one organization from clearing or incriminating a dispenser with fake vehicles.
  */
 function weighOrganizations(
   readings: Readings,
@@ -93,7 +94,7 @@ function weighOrganizations(
 
 interface OrganizationSum {
   weight: number
-  /** Weighted sum of the residuals, UNIT ppm. */
+  /** Weighted sum of the residuals in ppm, scaled by UNIT. */
   rest: number
 }
 
@@ -114,7 +115,7 @@ function organizationSums(
   return sums
 }
 
-/** Factor of each organization at one dispenser. UNIT is full weight. */
+/** Returns each organization's weight factor at one dispenser, where UNIT is full weight. */
 function organizationFactors(sums: readonly OrganizationSum[], rules: WeightRules, { readingPpm }: Noise): number[] {
   const cut = sums.map(({ weight, rest }) => {
     if (weight === 0) return UNIT

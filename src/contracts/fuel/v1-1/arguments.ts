@@ -1,7 +1,7 @@
 import { Type } from '../../engine/type.js'
 import { MONTH_PATTERN } from './months.js'
 
-/** Longest texts of a listed station, in characters. */
+/** Maximum lengths of a station listing's text fields, in characters. */
 export const LISTING_LENGTHS_MAX = { name: 120, address: 200, city: 64, area: 32, taxId: 32 } as const
 
 /** Text on one line, without control characters. */

@@ -38,7 +38,7 @@ const refusals = {
   },
 } as const satisfies Refusals
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '1.1.0',
   summary: "Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them.",
@@ -56,5 +56,5 @@ export const changes = {
   settings,
 } satisfies ContractChanges<keyof typeof refusals>
 
-/** Adds surveys: authorities list stations, and fleets report on them without the help of their owners. */
+/** Adds surveys: authorities list stations, and fleets report on them without involving the station owners. */
 export const fuel11 = nextVersion(fuel, changes)

@@ -12,7 +12,7 @@ import {
 } from './records.js'
 import type { SurveySettings } from './settings.js'
 
-/** The one place that changes the evidence on stations, and with it their ranks. */
+/** In version 1.1.0, all changes to a station's evidence and rank go through this file. */
 
 type Context = MethodContext<never, 'fuel/station-judged'>
 type Change = Partial<Pick<StationEvidence, 'listing' | 'results' | 'inspection'>>
@@ -23,14 +23,14 @@ export const isExpelled = (ctx: Pick<Context, 'other'>, organization: string): b
 export class EvidenceWriter {
   readonly #ctx: Context
   readonly #expelled = new Map<string, boolean>()
-  /** Stations that were opened without any evidence. */
+  /** Stations that had no stored evidence when they were opened. */
   readonly #new = new Set<string>()
 
   constructor(ctx: Context) {
     this.#ctx = ctx
   }
 
-  /** Returns the evidence on a station, without the results that have expired or come from expelled organizations. */
+  /** Loads a station's evidence, dropping results that have expired or come from expelled organizations. */
   open(listing: StationListing): StationEvidence {
     const { state, height, timeMs } = this.#ctx
     const { leftOut, odds } = this.#ctx.settings<SurveySettings>().surveys
@@ -47,7 +47,7 @@ export class EvidenceWriter {
     }
   }
 
-  /** Stores a change of what `open` returned, and judges the station again. */
+  /** Applies a change to the evidence returned by `open`, judges the station again and stores the result. */
   save(opened: StationEvidence, change: Change): StationEvidence {
     const { state, timeMs } = this.#ctx
     const changed = { ...opened, ...change }
@@ -83,7 +83,10 @@ export class EvidenceWriter {
   }
 }
 
-/** Lets readers of events follow a verdict as results expire. Whole findings could exceed the length of an event. */
+/**
+ * Shortens a future verdict for an event, whose size limit full findings could exceed. It lets event consumers track
+ * the verdict as results expire.
+ */
 export function abridged({ fromMs, finding, rank }: Prospect): Json {
   if (finding === null) return { fromMs, rank, stationVerdict: 'inconclusive' }
   const { strongest: _, measuredMilli: __, untilMs: ___, ...figures } = finding
@@ -91,8 +94,9 @@ export function abridged({ fromMs, finding, rank }: Prospect): Json {
 }
 
 /**
- * Fraud is switched off for inspectors, so an inspection must not hide an accusation. That includes one that is reported
- * after the inspection, for a period that began before it. Only an equal or stronger one replaces it before it expires.
+ * Returns the accusation from before the last inspection. Fraud can be switched off during an inspection, so an
+ * inspection must not hide an accusation, even one that is reported afterwards for a period that began before it. Until
+ * it expires, the accusation can be replaced only by an equal or stronger one.
  */
 function earlierFinding(evidence: Judged, timeMs: number): EarlierFinding | null {
   const { inspection, earlier, results, rules } = evidence

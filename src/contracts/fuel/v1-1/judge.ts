@@ -5,19 +5,20 @@ import { monthNumber, monthStartMs } from './months.js'
 import type { ReportedResult, StationEvidence, StationFinding, StationVerdict, SurveyResult } from './records.js'
 
 /**
- * From the results of fleets to the verdict on a station, as in a comparison of laboratories. Evidence is the natural
- * logarithm of odds, in thousandths. The commands, the dashboard and the verifier all judge with these functions.
+ * Combines the fleets' results into a verdict on a station, as in an interlaboratory comparison. Evidence is measured
+ * as the natural logarithm of the odds, in thousandths. The CLI, the dashboard and the verifier all use these
+ * functions.
  */
 
 /** Shortages beyond the margin that the test looks for. */
 const SHORTAGES_PPM = [20_000, 40_000, 80_000] as const
-/** No result has stronger evidence, so that sums stay short enough to sort as text. */
+/** Caps a single result's evidence, so that sums fit in the fixed-width sort keys. */
 const EVIDENCE_MILLI_MAX = 99_000
 const ONE_PPM = 1_000_000
 
 export const lnMilli = (a: number, b = 1): number => divide(lnRatioPpm(a, b), 1_000)
 
-/** Returns the logarithm of the sum of numbers that are given as logarithms. */
+/** Returns the logarithm of a sum whose terms are given as logarithms (log-sum-exp). */
 export function lnSumMilli(terms: readonly number[]): number {
   const largest = Math.max(...terms)
   const sharesPpm = terms.map((term) => expNegativePpm((largest - term) * 1_000))
@@ -27,9 +28,9 @@ export function lnSumMilli(terms: readonly number[]): number {
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
 /**
- * Returns the evidence of one result: 0.1 + 0.9 e, where e is the mean likelihood ratio of the shortages against the
- * margin itself. At an honest station its expectation is at most 1. It is never below 0.1, so no organization can clear a
- * station alone.
+ * Returns one result's evidence, ln(0.1 + 0.9 e), where e is the mean likelihood ratio of the tested shortages against
+ * a shortage at the margin. At an honest station, the odds have an expectation of at most 1. They are never below 0.1,
+ * so no single organization can clear a station.
  */
 export function evidenceOf(result: Pick<ReportedResult, 'deviationPpm' | 'uncertaintyPpm'>, marginPpm: number): number {
   const uncertaintyPpm = Math.max(result.uncertaintyPpm, divide(marginPpm, 2))
@@ -39,12 +40,18 @@ export function evidenceOf(result: Pick<ReportedResult, 'deviationPpm' | 'uncert
   return Math.min(lnSumMilli([lnMilli(1, 10), ...terms]), EVIDENCE_MILLI_MAX)
 }
 
-/** Multiplies the odds of results that are sorted by their evidence, without those of the strongest accusers. */
+/**
+ * Multiplies the results' odds by adding their logarithms, ignoring the `leftOut` strongest accusers. The results must
+ * be sorted by descending evidence.
+ */
 function combined(sorted: readonly SurveyResult[], leftOut: number): number {
   return sum(sorted.map(({ evidenceMilli }, i) => (i < leftOut ? Math.min(evidenceMilli, 0) : evidenceMilli)))
 }
 
-/** Returns the weighted median. No result weighs more than the most precise one that remains after some are left out. */
+/**
+ * Returns the result with the weighted median deviation. The weights of the `leftOut` most precise results are capped
+ * at that of the next most precise one.
+ */
 function medianOf(results: readonly SurveyResult[], leftOut: number): SurveyResult {
   const uncertainties = results.map(({ uncertaintyPpm }) => uncertaintyPpm).sort((a, b) => a - b)
   const leastPpm = uncertainties[Math.min(leftOut, results.length - 1)] ?? 0
@@ -62,7 +69,7 @@ function medianOf(results: readonly SurveyResult[], leftOut: number): SurveyResu
   throw new RangeError('there is no median of no results')
 }
 
-/** Judges the results for one product. There is at least one. */
+/** Judges the results for one product. `results` must not be empty. */
 function judgeProduct(results: readonly SurveyResult[], leftOut: number, oddsMilli: number): StationFinding {
   const sorted = results.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
   const strongest = sorted[0] as SurveyResult
@@ -94,20 +101,20 @@ function judgeProduct(results: readonly SurveyResult[], leftOut: number, oddsMil
   }
 }
 
-/** Lower numbers are inspected first. The gap is the place of a station that was accused before its inspection. */
+/** Lower numbers are inspected first. The value 2 is reserved for stations accused before their last inspection. */
 export const URGENCY: Readonly<Record<StationVerdict, number>> = { suspect: 0, lead: 1, inconclusive: 3 }
 const EARLIER_URGENCY = 2
 
 const descending = (milli: number): string => String(50_000_000 - milli).padStart(8, '0')
 
-/** Returns a text that sorts findings by their verdict, then by the combined evidence, then by the strongest one. */
+/** Returns a key that sorts findings by urgency, then by combined evidence, then by the strongest single result. */
 export function sortKey(urgency: number, { evidenceMilli, strongest }: StationFinding): string {
   return `${urgency}${descending(evidenceMilli)}${descending(strongest.evidenceMilli)}`
 }
 
 const findingKey = (finding: StationFinding): string => sortKey(URGENCY[finding.stationVerdict], finding)
 
-/** Returns the finding for the product that needs an inspection most, or `null` without results. */
+/** Returns the finding for the product that most urgently needs an inspection, or `null` if there are no results. */
 export function judgeResults(results: readonly SurveyResult[], rules: StationEvidence['rules']): StationFinding | null {
   const oddsMilli = lnMilli(rules.odds)
   let worst: StationFinding | null = null
@@ -122,7 +129,7 @@ export function judgeResults(results: readonly SurveyResult[], rules: StationEvi
 /** The part of the evidence that a verdict depends on. */
 export type Judged = Pick<StationEvidence, 'results' | 'inspection' | 'earlier' | 'rules'>
 
-/** Returns whether a result counts at a time, or why it does not. */
+/** Returns whether a result counts at the given time, or why it does not. */
 export function standingOf(
   result: SurveyResult,
   { inspection }: Pick<Judged, 'inspection'>,
@@ -145,7 +152,9 @@ export function judgeStation(evidence: Judged, timeMs: TimeMs): StationFinding |
   return judgeResults(counting, evidence.rules)
 }
 
-/** Returns a text that sorts stations in the order in which to inspect them, or `null` if nothing ranks the station. */
+/**
+ * Returns a key that sorts stations by inspection priority, or `null` if there is no evidence to rank the station by.
+ */
 export function rankAt(evidence: Judged, timeMs: TimeMs, finding = judgeStation(evidence, timeMs)): string | null {
   const earlier = evidence.earlier?.finding
   return firstOf([
@@ -154,14 +163,14 @@ export function rankAt(evidence: Judged, timeMs: TimeMs, finding = judgeStation(
   ])
 }
 
-/** A verdict that holds from a time on, unless the evidence changes. */
+/** The verdict that will apply from `fromMs` on, unless the evidence changes. */
 export type Prospect = {
   readonly fromMs: TimeMs
   readonly finding: StationFinding | null
   readonly rank: string | null
 }
 
-/** Returns the verdict at a time, and at each later one at which a part of the evidence expires. */
+/** Returns the verdict at `timeMs`, and at each later time at which some of the evidence expires. */
 export function outlookFrom(evidence: Judged, timeMs: TimeMs): readonly Prospect[] {
   const ends = [...evidence.results.map(({ untilMs }) => untilMs), evidence.earlier?.finding.untilMs ?? timeMs]
   const times = new Set([timeMs, ...ends.filter((it) => it > timeMs).sort((a, b) => a - b)])
@@ -171,7 +180,10 @@ export function outlookFrom(evidence: Judged, timeMs: TimeMs): readonly Prospect
   })
 }
 
-/** A station rises when a result that speaks for it expires, so its best rank may be a later one. */
+/**
+ * Returns the most urgent rank in an outlook. It may be a future one, because a station moves up when a result in its
+ * favour expires.
+ */
 export const bestRank = (outlook: readonly Prospect[]): string | null => firstOf(outlook.map(({ rank }) => rank))
 
 export const firstOf = (ranks: readonly (string | null)[]): string | null =>

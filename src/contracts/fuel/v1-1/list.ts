@@ -5,7 +5,7 @@ import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
 import { EvidenceWriter, isExpelled } from './evidence.js'
 import { listings, registers, type StationInspection, type StationListing, stationEvidence } from './records.js'
 
-/** What an authority does: it lists stations, and inspects them. */
+/** The methods for authorities: listing stations and recording inspections. */
 
 /**
  * Stations per `listStations` call.
@@ -29,7 +29,7 @@ export const INSPECTION = { station: ListedStation, passed: Type.Boolean(), note
 
 type Listed = Pick<StationListing, 'name'> & Partial<Omit<StationListing, 'station'>> & { readonly id: string }
 
-/** Stores listings. @param onListed is called after each, with the one that it replaces */
+/** Stores station listings. @param onListed called after each one is stored, with the listing that it replaced */
 export function storeListings<T extends Listed>(
   ctx: MethodContext<'fuel/foreign-register', 'fuel/station-listed'>,
   region: string,

@@ -1,7 +1,7 @@
 import { DAY_MS } from '../../../base/units.js'
 import { daysOf } from '../../../metrology/formats/frozen/civil-time.js'
 
-/** The period of a survey consists of whole months, which are written as `2026-03`. */
+/** A survey period consists of whole months, written as `2026-03`. */
 
 export const MONTH_PATTERN = '^2[0-9]{3}-(?:0[1-9]|1[0-2])$'
 /**
@@ -20,11 +20,11 @@ export const PERIOD_MONTHS_MAX = 12
 /** Returns the number of months since January of the year 0. */
 export const monthNumber = (month: string): number => Number(month.slice(0, 4)) * 12 + Number(month.slice(5, 7)) - 1
 
-/** Returns the UTC time at which the month with a number begins. */
+/** Returns the start of a month in milliseconds since the Unix epoch (UTC), given its `monthNumber`. */
 export const monthStartMs = (number: number): number =>
   (daysOf(Math.trunc(number / 12), (number % 12) + 1, 1) ?? 0) * DAY_MS
 
-/** Returns why a period cannot be reported at a time, or nothing if it can. */
+/** Returns the reason why a period cannot be reported at `timeMs`, or `undefined` if it can. */
 export function periodProblem(from: string, to: string, lifeMonths: number, timeMs: number): string | undefined {
   const end = monthNumber(to) + 1
   const months = end - monthNumber(from)

@@ -25,7 +25,7 @@ import {
   surveys,
 } from './records.js'
 
-/** A query has no clock, so the caller says at which time to judge. */
+/** The queries on listed stations. The caller passes the time at which to judge them. */
 
 /** A station with its verdict. */
 export type JudgedStation = StationListing & {
@@ -40,11 +40,11 @@ export type JudgedStation = StationListing & {
   readonly former?: FormerOwner
 }
 
-/** What a version of the contract makes of the evidence on a station. */
+/** The version-specific rules for judging and ranking a station. */
 export interface Judge {
   judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation
   rankAt(evidence: StationEvidence, timeMs: TimeMs): string | null
-  /** Returns the same text for all spellings of a place. */
+  /** Normalizes a place name, so that different spellings compare equal. */
   folded(place: string): string
 }
 
@@ -58,7 +58,7 @@ const JUDGED_STATIONS_MAX = 1_000
  * @limit stations: The ranking has `complete: false`.
  */
 const SEARCHED_STATIONS_MAX = 50_000
-/** Stations on one page of a register, unless their texts fill the answer earlier. */
+/** Maximum stations per page of a register. A page has fewer if they would exceed the answer size limit. */
 const REGISTER_PAGE_MAX = 400
 
 function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation {
@@ -67,7 +67,7 @@ function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation {
   return { ...listing, stationVerdict: finding?.stationVerdict ?? 'inconclusive', finding, inspection, earlier }
 }
 
-/** Returns the first rows that fit into an answer. */
+/** Returns as many leading rows as fit in a query answer. */
 function fitting<Row extends Json>(rows: readonly Row[]): readonly Row[] {
   let room = OUTPUT_LENGTH_MAX - 1_024
   for (const [i, row] of rows.entries()) {
@@ -84,10 +84,13 @@ interface Search {
   readonly place: string | undefined
 }
 
-/** Only A to Z are folded, because the case of other letters depends on the version of Unicode. */
+/** Lower-cases only A to Z, because the case mapping of other letters depends on the Unicode version. */
 export const folded = (text: string): string => text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
 
-/** Reads stations in the order of their best ranks, until no further one can be among the first. */
+/**
+ * Finds the `limit` most urgent stations. It scans in order of each station's best possible rank, and stops as soon as
+ * no remaining station can make the list.
+ */
 async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: Search, { rankAt, folded }: Judge) {
   const found = new Map<string, { readonly key: string; readonly evidence: StationEvidence }>()
   const first = () => [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit)

@@ -2,7 +2,7 @@ import type { Digest, TimeMs } from '../../../protocol/types/index.js'
 import type { Moment } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'
 
-/** State of the surveys. A listed station has the id `REGION/ID`, where ID is the one of the authority's register. */
+/** The state for surveys. A listed station has the id `REGION/ID`, where ID comes from the authority's register. */
 
 /** What a fleet compares the billed volume with: the rise in tank level, the fuel consumed, or the distance driven. */
 export type SurveyMethod = 'level' | 'counter' | 'odometer'
@@ -170,7 +170,7 @@ export type RankEntry = Pick<StationListing, 'station' | 'city' | 'area'> & { re
 export const registers = table<StationRegister>('registers')
 export const listings = table<StationListing>('listings')
 export const stationEvidence = table<StationEvidence>('station-evidence')
-/** Stations of a region in the order of the best rank that they can reach without a new report. */
+/** Index of each region's stations, sorted by the best rank that they can reach without a new report. */
 export const stationRanks = table<RankEntry>('station-ranks')
 export const surveys = table<SurveyRecord, [organization: string, survey: Digest]>('surveys')
 

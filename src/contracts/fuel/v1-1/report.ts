@@ -13,7 +13,7 @@ import { monthNumber, monthStartMs, periodProblem } from './months.js'
 import { listings, type ReportedResult, regionOf, type SurveyRecord, type SurveyResult, surveys } from './records.js'
 import type { SurveySettings } from './settings.js'
 
-/** What a fleet does: it reports a survey, and withdraws a result that it matched to the wrong station. */
+/** The methods for fleets: reporting a survey, and withdrawing a result that was matched to the wrong station. */
 
 /**
  * Results per `reportSurvey` call, or stations per `withdrawResults` call.
@@ -32,12 +32,12 @@ export const STATION_RESULTS_MAX = 144
  * @limit vehicles: The result is not published.
  */
 export const RESULT_VEHICLES_MIN = 3
-/** Largest deviation and uncertainty of a result. */
+/** Upper bound on a result's deviation, in either direction, and on its uncertainty. */
 export const RESULT_PPM_MAX = 1_000_000
 
-/** No fleet has more refuels, vehicles or results. */
+/** Upper bound on the number of refuels, vehicles or results. No real fleet exceeds it. */
 const COUNT_MAX = 100_000_000
-/** Cost units of a call with all its results, at stations on which many fleets report. */
+/** Cost units per call, sized for a full call on stations that many fleets report on. */
 const COST = 128
 
 export const RESULT = {
@@ -63,14 +63,17 @@ export const REPORT = {
   offset: Type.Integer({ minimum: 0, maximum: COUNT_MAX }),
 }
 
-/** Continues the hash chain of a report, which begins with its id. How the results are divided into calls does not matter. */
+/**
+ * Extends a report's hash chain, which starts with the report's id. The digest does not depend on how the results are
+ * split across calls.
+ */
 export const digestAfter = (crypto: CryptoSuite, digest: Digest, results: readonly ReportedResult[]): Digest =>
   results.reduce(
     (last, result) => hashText(crypto, `etalon fuel survey 1\n${last}\n${encodeCanonical(result)}`),
     digest,
   )
 
-/** Checks that results continue their report, and adds them to its record. */
+/** Checks that the results are the next ones in their report, and adds them to the report's record. */
 export function receive(
   ctx: MethodContext<'fuel/bad-period' | 'fuel/survey-mismatch', never>,
   head: Pick<SurveyRecord, 'survey' | 'region' | 'from' | 'to' | 'calculation' | 'total'>,

@@ -5,13 +5,16 @@ import { settings as before, settingProperties } from '../settings.js'
 const Margin = Type.Integer({ minimum: 2_000, maximum: 200_000 })
 
 const SurveyRules = object({
-  /** What all fleets may get wrong alike with each method. Only a shortage beyond it is evidence. */
+  /** The systematic error that all fleets may share, for each method. Only a shortage beyond it counts as evidence. */
   marginsPpm: object({ level: Margin, counter: Margin, odometer: Margin }),
-  /** Strongest accusers of a station that are left out. So many organizations can lie together without making a suspect. */
+  /**
+   * How many of a station's strongest accusers are ignored. Up to this many organizations can collude without making a
+   * station suspect.
+   */
   leftOut: Type.Integer({ minimum: 1, maximum: 16 }),
-  /** Evidence that makes a lead or a suspect. */
+  /** The odds required for a `lead` or `suspect` verdict. */
   odds: Type.Integer({ minimum: 10, maximum: 1_000_000 }),
-  /** Time after the end of its period for which a result counts. */
+  /** How many months a result counts after its period ends. */
   lifeMonths: Type.Integer({ minimum: 1, maximum: 240 }),
 })
 
@@ -24,7 +27,7 @@ export const SURVEY_RULES: SurveyRules = {
   lifeMonths: 12,
 }
 
-/** `surveys` is optional, so that a proposal written for 1.0.0 stays valid. The defaults then fill it. */
+/** `surveys` is optional, so that a proposal written for 1.0.0 stays valid. It then takes its default value. */
 export const settings = {
   schema: object({ ...settingProperties, surveys: Type.Optional(SurveyRules) }),
   defaults: { ...before.defaults, surveys: SURVEY_RULES },

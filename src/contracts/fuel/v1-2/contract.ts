@@ -6,7 +6,9 @@ import { listings, type SurveyResult, stationEvidence } from '../v1-1/records.js
 import { judged, rankOf } from './judge.js'
 import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.js'
 
-/** Each Latin letter, followed by its forms with accents. The table is our own, because that of Unicode depends on its version. */
+/**
+ * Each Latin letter, followed by its accented forms. The table is hard-coded, because Unicode data varies by version.
+ */
 const LETTERS = [
   'aÀÁÂÃÄÅàáâãäåĀāĂăĄą cÇçĆćĈĉĊċČč dĎďĐđ eÈÉÊËèéêëĒēĔĕĖėĘęĚě gĜĝĞğĠġĢģ hĤĥ iÌÍÎÏìíîïĨĩĪīĬĭĮįİı jĴĵ kĶķ lĹĺĻļĽľŁł',
   'nÑñŃńŅņŇň oÒÓÔÕÖØòóôõöøŌōŎŏŐő rŔŕŖŗŘř sŚśŜŝŞşŠšȘș tŢţŤťȚț uÙÚÛÜùúûüŨũŪūŬŭŮůŰűŲų wŴŵ yÝýÿŶŷŸ zŹźŻżŽž',
@@ -43,7 +45,7 @@ const refusals = {
   },
 } as const satisfies Refusals
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '1.2.0',
   methods: { listStations, reportSurvey, withdrawResults, inspectStation },
@@ -51,5 +53,7 @@ export const changes = {
   refusals,
 } satisfies ContractChanges
 
-/** Keeps verdicts true over the years: through inspections, new owners, further reports and fraud that begins late. */
+/**
+ * Keeps verdicts accurate over time, across inspections, changes of owner, later reports and fraud that starts late.
+ */
 export const fuel12 = nextVersion(fuel11, changes)

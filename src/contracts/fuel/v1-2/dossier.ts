@@ -30,21 +30,28 @@ import {
 } from './judge.js'
 import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
 
-/** The one place that changes the evidence on a station, and with it its rank. */
+/** In version 1.2.0, all changes to a station's evidence and rank go through this file. */
 
 type Context = MethodContext<never, 'fuel/station-judged'>
 type Past = 'earlier' | 'former'
 
-/** The results behind the members `earlier` and `former` of the evidence: one for each organization and product. */
+/** The results behind the evidence's `earlier` and `former` findings, with one per organization and product. */
 const pastResults = table<readonly SurveyResult[], [past: Past, station: string]>('past-results')
 
-/** From so many results on, a station keeps only the evidence of recent estimates. Their figures would not fit its record. */
+/**
+ * Once a station has this many results, further ones are stored without their `recent` figures, which would not fit in
+ * its record. Their evidence still includes those figures.
+ */
 const WITH_RECENT_MAX = 48
 
 const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
   a.organization === b.organization && a.product === b.product
 
-/** Adds results that no longer count. Of two with the same end the fuller one stays, and otherwise the stronger one. */
+/**
+ * Adds results that no longer count to a list of past results, keeping one per organization and product. If two end in
+ * the same month, the new one wins unless it starts later or is much less precise. Otherwise the stronger evidence
+ * wins.
+ */
 function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
   let all = past
   for (const { recent: _, ...result } of added.map(unmarked)) {
@@ -56,7 +63,7 @@ function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[])
   return all.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli).slice(0, STATION_RESULTS_MAX)
 }
 
-/** The evidence on one station while a call changes it. */
+/** A working copy of one station's evidence, which a call modifies and then saves. */
 export class Dossier {
   readonly #ctx: Context
   readonly #stored: StationEvidence | undefined
@@ -64,7 +71,7 @@ export class Dossier {
   #evidence: StationEvidence
   #isSurveyed: boolean
 
-  /** Opens it without the results that have expired, or that come from expelled organizations. */
+  /** Loads the evidence, dropping results that have expired or come from expelled organizations. */
   constructor(ctx: Context, listing: StationListing) {
     this.#ctx = ctx
     this.#stored = stationEvidence.get(ctx.state, listing.station)
@@ -95,7 +102,7 @@ export class Dossier {
     const { surveys } = this.#ctx.settings<SurveySettings>()
     const standing = standingBeside(result, current, this.#evidence, surveys, replace)
     if (standing === 'before-sale') {
-      // A period with the months of two owners says nothing certain of either.
+      // A period that spans two owners cannot be attributed to either.
       const isOfFormer = former && startMsOf(result.from) > former.fromMs && startMsOf(result.to) <= former.untilMs
       if (isOfFormer) this.#past.former = withPast(this.#past.former, [result])
       return standing
@@ -108,7 +115,7 @@ export class Dossier {
     return standing === 'counts' && marked.at(-1)?.copyMilli !== undefined ? 'copy' : standing
   }
 
-  /** Removes all results of an organization, and the accusations that rest on them. Returns whether it had any. */
+  /** Removes all of an organization's results, and the accusations based on them. Returns whether it had any. */
   withdraw(organization: string): boolean {
     const { results, earlier, former } = this.#evidence
     const all = [...results, ...this.#past.earlier, ...this.#past.former]
@@ -118,7 +125,7 @@ export class Dossier {
     const without = (some: readonly SurveyResult[]): readonly SurveyResult[] => some.filter((it) => !isOwn(it))
     this.#past.earlier = without(this.#past.earlier)
     this.#past.former = without(this.#past.former)
-    // Other findings are made again from the remaining results, but one of 1.1.0 has none behind it.
+    // Findings are recomputed from the remaining results. One made by 1.1.0 has no stored results, so it is dropped.
     const isVoid = isInEarlier && earlier?.finding.from === undefined
     this.#evidence = { ...this.#evidence, results: without(results), earlier: isVoid ? null : earlier }
     if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }
@@ -131,7 +138,10 @@ export class Dossier {
     this.#setAside()
   }
 
-  /** Moves all results to the former owner. A second sale does not hide a stronger accusation of the owner before. */
+  /**
+   * Records a change of owner, and attributes all results to the former owner. If the owner before that one has a
+   * stronger accusation, that accusation is kept instead.
+   */
   sell({ name, address, taxId }: StationListing): void {
     const { timeMs } = this.#ctx
     const { results, earlier, former, soldMs = 0 } = this.#evidence
@@ -183,7 +193,10 @@ export class Dossier {
     this.#past.earlier = withPast(this.#past.earlier, before)
   }
 
-  /** Version 1.1.0 kept no results behind its findings, which have no period. They stay until they expire or are surpassed. */
+  /**
+   * Returns the accusation that past results support. Findings from version 1.1.0 have no period and no stored results,
+   * so they stay until they expire or an equally urgent or more urgent one replaces them.
+   */
   #accusation(past: readonly SurveyResult[], stored: StationFinding | null | undefined): StationFinding | null {
     const found = accusationIn(past, this.#evidence.rules)
     const inherited = stored?.from === undefined ? unexpired(stored, this.#ctx.timeMs) : null
@@ -193,7 +206,7 @@ export class Dossier {
   #judgedAgain(): StationEvidence {
     const { results, earlier, former, inspection: last } = this.#evidence
     const finding = this.#accusation(this.#past.earlier, earlier?.finding)
-    // An accusation stays with the inspection that first ended its period.
+    // An accusation stays attached to the inspection that first cut off its period.
     const isSame = (it: TimeMs): boolean => finding?.to === undefined || startMsOf(finding.to) <= it
     const inspection = earlier !== null && isSame(earlier.inspection.at.timeMs) ? earlier.inspection : last
     return {

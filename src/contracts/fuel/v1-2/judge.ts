@@ -14,11 +14,13 @@ import {
 import type { JudgedStation } from '../v1-1/queries.js'
 import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.js'
 
-/** The stored results keep the meaning that they have in 1.1.0, so a program of release 0.4.0 finds the same verdict. */
+/**
+ * Stored results have the same meaning as in version 1.1.0, so a program from release 0.4.0 reaches the same verdict.
+ */
 
 type Rules = StationEvidence['rules']
 
-/** Returns the evidence of a result: three quarters of the odds of its period, and a quarter of those of its last months. */
+/** Returns a result's evidence as a weighted mean of odds: 3/4 for its whole period and 1/4 for its last months. */
 export function evidenceWithRecent(result: Omit<ReportedResult, 'station'>, marginPpm: number): number {
   const whole = evidenceOf(result, marginPpm)
   if (result.recent === undefined) return whole
@@ -33,7 +35,10 @@ export const unmarked = ({ copyMilli, ...result }: SurveyResult): SurveyResult =
   evidenceMilli: copyMilli ?? result.evidenceMilli,
 })
 
-/** Lets only one of several results with the same figures count. The others stay, in case that one is withdrawn. */
+/**
+ * Marks results with identical figures as copies, so that only one counts. The copies are kept in case that one is
+ * withdrawn.
+ */
 export function markCopies(marked: readonly SurveyResult[]): readonly SurveyResult[] {
   const results = marked.map(unmarked)
   const originals = new Map<string, SurveyResult>()
@@ -79,7 +84,10 @@ export const urgencyOf = (finding: StationFinding | null): number => URGENCY[fin
 export const endsOf = (results: readonly SurveyResult[]): readonly TimeMs[] =>
   [...new Set(results.map(({ untilMs }) => untilMs))].sort((a, b) => a - b)
 
-/** Returns the accusation in results that no longer count. It lasts until so many have expired that it becomes weaker. */
+/**
+ * Returns the accusation supported by results that no longer count, or `null` if there is none. It lasts until enough
+ * of those results have expired to weaken the verdict.
+ */
 export function accusationIn(past: readonly SurveyResult[], rules: Rules): StationFinding | null {
   const results = markCopies(past)
   const finding = findingOf(results, rules)
@@ -106,18 +114,23 @@ export function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation
   }
 }
 
-/** The place between the leads and the inconclusive stations. */
+/** Urgency of past accusations. They rank between leads and inconclusive stations. */
 const PAST_URGENCY = 2
-/** A station that nobody has accused, and that fails, comes first in that place. */
+/** The rank of a station that failed its inspection without being accused: first among those with `PAST_URGENCY`. */
 const FAILED_RANK = `${PAST_URGENCY}`.padEnd(17, '0')
 
-/** A station that is never inspected again, perhaps because it has closed, leaves the ranking after five years. */
+/**
+ * A failed station that is never inspected again, perhaps because it has closed, leaves the ranking after five years.
+ */
 const FAILED_RANK_MS = 1_826 * DAY_MS
 
 export const failedUntilMs = ({ inspection }: Pick<Judged, 'inspection'>): TimeMs | undefined =>
   inspection?.passed === false ? inspection.at.timeMs + FAILED_RANK_MS : undefined
 
-/** Returns a text that sorts stations in the order in which to inspect them. One that fails keeps its place until it passes. */
+/**
+ * Returns a key that sorts stations by inspection priority. A station that failed its inspection keeps its earlier rank
+ * until it passes one, or until `FAILED_RANK_MS` has elapsed.
+ */
 export function rankOf(station: JudgedStation, timeMs: TimeMs): string | null {
   const { finding, earlier, former } = station
   const hasFailed = timeMs < (failedUntilMs(station) ?? 0)

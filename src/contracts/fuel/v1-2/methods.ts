@@ -54,7 +54,7 @@ export const inspectStation = defineMethod({
     const dossier = new Dossier(ctx, listings.need(ctx, station, 'fuel/unlisted-station'))
     const lastMs = dossier.inspection?.at.timeMs ?? 0
     const givenMs = dateMs ?? ctx.timeMs
-    // A date has no time of day and no zone, so it may be up to a day off.
+    // A date has no time of day or time zone, so allow it to be up to a day off.
     if (givenMs >= ctx.timeMs + DAY_MS) return ctx.refuse('fuel/bad-date', 'that day has not come yet')
     if (givenMs <= lastMs - DAY_MS) return ctx.refuse('fuel/bad-date', `${station} has had a later inspection`)
     const timeMs = Math.min(Math.max(givenMs, lastMs), ctx.timeMs)
@@ -94,7 +94,7 @@ export const reportSurvey = defineMethod({
     let counted = 0
     for (const { station, from = head.from, to = head.to, ...reported } of results) {
       if (regionOf(station) !== region) return ctx.refuse('fuel/unlisted-station', `${station} is not in ${region}`)
-      // The early part of a valid report may have expired, which is no reason to refuse the rest.
+      // Results from the early part of a valid report may have expired. That must not get the whole report refused.
       const problem = periodProblem(from, to, lifeMonths + PERIOD_MONTHS_MAX, ctx.timeMs)
       if (problem !== undefined || from < head.from || to > head.to) {
         return ctx.refuse('fuel/bad-period', problem ?? `the period of ${station} is not within that of the report`)

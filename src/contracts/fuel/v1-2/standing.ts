@@ -3,9 +3,15 @@ import { monthNumber, monthStartMs } from '../v1-1/months.js'
 import type { StationEvidence, SurveyResult } from '../v1-1/records.js'
 import type { SurveyRules } from '../v1-1/settings.js'
 
-/** What becomes of a reported result. The contract decides it, and the fleet's command foretells it. */
+/**
+ * Decides whether a reported result counts. The contract applies these rules, and the CLI uses them to predict the
+ * outcome.
+ */
 
-/** `older` and `thinner`: the organization's current result stays. `copy`: another one has the same figures. */
+/**
+ * The outcome for a reported result. With `older` or `thinner` (much less precise), the organization's current result
+ * stays. `copy` means that another organization reported the same figures.
+ */
 export type Standing =
   | 'counts'
   | 'expired'
@@ -24,17 +30,22 @@ export const startMsOf = (month: string): TimeMs => monthStartMs(monthNumber(mon
 /** Returns the time of the last inspection or change of owner, or 0. Only periods that begin after it count. */
 export const sinceMsOf = ({ inspection, soldMs = 0 }: Dates): TimeMs => Math.max(inspection?.at.timeMs ?? 0, soldMs)
 
-/** Returns the shortage that a result could hardly miss. */
+/**
+ * Returns the smallest shortage that a result would almost certainly detect: the margin plus three standard deviations.
+ */
 export const blindPpm = (it: Pick<Compared, 'method' | 'uncertaintyPpm'>, margins: SurveyRules['marginsPpm']): number =>
   margins[it.method] + 3 * it.uncertaintyPpm
 
-/** A corrected statement changes the uncertainty a little, and must still replace the first one. */
+/**
+ * Returns whether a result's detection threshold is more than 25 % above another's. The tolerance lets a corrected
+ * statement, whose uncertainty differs slightly, replace the original.
+ */
 export const isThinner = (result: Compared, other: Compared, { marginsPpm }: SurveyRules): boolean =>
   4 * blindPpm(result, marginsPpm) > 5 * blindPpm(other, marginsPpm)
 
 /**
- * Returns whether a result takes the place of the organization's current one and counts, or why it does not.
- * @param replace lets a thinner result with the same end take that place
+ * Returns `counts` if a result replaces the organization's current one, and otherwise the reason why it does not count.
+ * @param replace allows a less precise result to replace one that ends in the same month
  */
 export function standingBeside(
   result: Compared,

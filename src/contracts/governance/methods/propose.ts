@@ -90,7 +90,7 @@ export const proposeWith = <const More extends LaterRefusal = never>(
         return { kind, replica: { id: replicas - 1, ...replica } }
       })
       const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
-      // Only the changes of a version that lists the further refusals can have them.
+      // The cast is safe: a `LaterRefusal` arises only from changes whose version also lists it in `more`.
       if (problem !== undefined) return ctx.refuse(problem.code as ChangeRefusal, problem.detail)
       const id = known.proposals
       const proposed = { height: ctx.height, timeMs: ctx.timeMs }
@@ -117,7 +117,10 @@ export const proposeWith = <const More extends LaterRefusal = never>(
 
 export const propose = proposeWith(ChangeArgument)
 
-/** Describes why the caller cannot open another proposal. @param added replicas that it would add or give a new key */
+/**
+ * Returns the reason why the caller cannot open another proposal, or `undefined` if it can.
+ * @param added the number of replicas that the proposal would add or rekey
+ */
 function roomProblem(ctx: Context, open: RegisterRecord['open'], added: number): string | undefined {
   const { organization } = ctx.caller
   const voters = electorate(newestView(ctx))

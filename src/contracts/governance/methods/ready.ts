@@ -31,7 +31,7 @@ export const ready = defineMethod({
     }
     const statement = utf8(readyStatement({ replica, height, timeMs, header }))
     const signed = fromHex(signature, 64) as Uint8Array
-    // Several proposals may replace the key of one replica. The signature shows which one is meant.
+    // Several proposals may replace the same replica's key. The signature identifies which one is meant.
     const candidate = candidates.find(
       ({ replica: { id, consensusKey } }) =>
         id === replica && ctx.crypto.verifyEd25519(fromHex(consensusKey, 32) as Uint8Array, statement, signed),

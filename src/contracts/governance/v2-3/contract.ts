@@ -4,11 +4,11 @@ import { governance } from '../contract.js'
 import { proposeWith } from '../methods/propose.js'
 import type { refusals } from '../refusals.js'
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '2.3.0',
   methods: { propose: proposeWith(ProvenChangeArgument) },
 } satisfies ContractChanges<keyof typeof refusals>
 
-/** An admission may prove the possession of its key, so that no member can void it. */
+/** An admission may prove possession of its admin key, so that no member can void it by enrolling that key first. */
 export const governance23 = nextVersion(governance, changes)

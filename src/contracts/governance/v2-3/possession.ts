@@ -5,8 +5,9 @@ import { memberKeys, members, organizations } from '../../identity/records.js'
 import type { Change, NewAdmin } from '../records.js'
 
 /**
- * V3: anyone can enroll a public key without holding it, also that of an admin who is about to be admitted. The key
- * therefore goes to the organization that its holder has signed for. Only the arguments of 2.3.0 have this signature.
+ * Anyone can enroll a public key without holding it, even the key of an admin who is about to be admitted. The key
+ * therefore goes to the organization that its holder signed for (rule V3). Versions before 2.3.0 do not accept this
+ * signature.
  */
 
 type Admission = Extract<Change, { readonly kind: 'admit' }>
@@ -23,7 +24,7 @@ export function isSignedBy({ crypto }: MethodContext, admin: NewAdmin, statement
   return admin.keyType === 'p256' ? crypto.verifyP256(...signed) : crypto.verifyEd25519(...signed)
 }
 
-/** Retires the member that was enrolled with the key. Otherwise its admin could retire the key later. */
+/** Retires the member that holds the key, if any. Otherwise that member's admin could retire the key later. */
 export function releaseKey(ctx: MethodContext, publicKey: string): void {
   const identity = ctx.writable('identity')
   const key = memberKeys.get(identity, publicKey)

@@ -30,7 +30,7 @@ const added = {
   },
 }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '2.4.0',
   refusals: added,
@@ -59,5 +59,7 @@ export const changes = {
   },
 } satisfies ContractChanges<keyof typeof refusals | keyof typeof added>
 
-/** Votes deploy code that is on the ledger, and replace or retire it. They also undo a switch, and replace lost admins. */
+/**
+ * Adds votes to deploy, replace or retire code on the ledger, to cancel a version switch, and to replace lost admins.
+ */
 export const governance24 = nextVersion(governance23, changes)

@@ -6,7 +6,7 @@ import { compareVersions } from '../../engine/next-version.js'
 import { type Change, contractVersions } from '../records.js'
 import { type Deployment, deployedNow, deployments, inForceAt } from './records.js'
 
-/** Changes that deploy or retire code. Only the arguments of 2.4.0 have them. */
+/** Changes that deploy or retire code. They are available from version 2.4.0 on. */
 
 type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 
@@ -17,8 +17,8 @@ type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 const DEPLOYMENTS_MAX = 128
 
 /**
- * Names that no deployed contract may have: `lanes`, which the state uses, the built-in contracts, and the first parts of
- * the codes of errors, which clients act on. This list is part of version 2.4.0, and never changes.
+ * Names that deployed contracts may not use: `lanes`, which is a state key prefix, the built-in contracts, and the
+ * error code prefixes that clients act on. This list is part of version 2.4.0 and must never change.
  */
 const RESERVED: readonly string[] =
   `api backup block cli client cluster code confidential config dcc etalon export feed fuel
@@ -26,11 +26,14 @@ const RESERVED: readonly string[] =
   read receipt records recovery release replica runtime sim snapshot state sums system timestamp transaction verify
   wal`.split(/\s+/)
 
-/** Returns the deployments that will execute the next block. */
+/** Returns the deployments in effect for the next block. */
 const nextDeployments = (ctx: MethodContext): readonly Deployment[] =>
   inForceAt(deployedNow.get(ctx.state), ctx.height + 1)
 
-/** @param earlier names in the earlier changes of the same proposal */
+/**
+ * Returns the reason why code cannot be deployed or retired, or `undefined` if it can.
+ * @param earlier the contracts affected by earlier changes in the same proposal
+ */
 export function deployProblem(
   ctx: MethodContext,
   change: DeployChange,
@@ -55,12 +58,15 @@ export function deployProblem(
   return `${contract} needs a version above ${last.version}`
 }
 
-/** The change holds from the next block on. Its code is in the state, so no replica needs time to prepare for it. */
+/**
+ * Applies a deployment or retirement from the next block on. The code is already in the state, so replicas need no time
+ * to prepare.
+ */
 export function applyDeployment(ctx: MethodContext, proposal: number, change: DeployChange): void {
   const { contract } = change
   const before = deployments.get(ctx.state, contract) ?? []
   const { version, code } = change.kind === 'code' ? change : { version: before.at(-1)?.version ?? '', code: null }
-  // Code that is replaced in the block of its approval never runs.
+  // Code that is replaced in the same block that approved it never runs.
   const hasRun = before.some((it, i) => it.code !== null && it.from < (before[i + 1]?.from ?? ctx.height + 1))
   const isFirst = code !== null && !hasRun
   const deployment: Deployment = { contract, version, code, from: ctx.height + 1, proposal, isFirst }

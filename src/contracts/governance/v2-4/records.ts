@@ -8,19 +8,24 @@ export type Deployment = {
   readonly version: string
   /** SHA-256 of the file. `null` if the contract is retired. */
   readonly code: Digest | null
-  /** First height at which it holds. */
+  /** First height at which the decision applies. */
   readonly from: Height
   readonly proposal: number
-  /** No code has run under this name before, so the contract starts with its initial state. */
+  /**
+   * Whether this is the first code to run under this name, in which case the contract starts with its initial state.
+   */
   readonly isFirst: boolean
 }
 
-/** All decisions on each name, oldest first. */
+/** All decisions for each contract name, oldest first. */
 export const deployments = table<readonly Deployment[]>('deployments')
-/** The decisions that held in the block of the last one, followed by those of that block. Replicas read it for every block. */
+/**
+ * A short list that replicas read for every block. It holds the deployments that were in effect in the block of the
+ * latest decision, followed by the decisions made in that block.
+ */
 export const deployedNow = cell<readonly Deployment[]>('deployed-code', [])
 
-/** Returns the deployments that execute a height, in the order of their names. */
+/** Returns the deployments in effect at a height, sorted by name. */
 export function inForceAt(list: readonly Deployment[], height: Height): readonly Deployment[] {
   const newest = new Map(list.filter(({ from }) => from <= height).map((it) => [it.contract, it]))
   return [...newest.values()].filter(({ code }) => code !== null).sort((a, b) => (a.contract < b.contract ? -1 : 1))

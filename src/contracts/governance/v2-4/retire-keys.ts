@@ -8,7 +8,10 @@ import { electorate, newestView } from '../decide.js'
 import { RETIRED_PER_CALL_MAX, takeovers } from './records.js'
 import { completeTakeover, retireMembers, setTakeover } from './takeover.js'
 
-/** @param events further events, which `onReplaced` emits once the new admin has taken over */
+/**
+ * Defines the `retireKeys` method.
+ * @param events additional events that `onReplaced` emits after the new admin has taken over
+ */
 export const retireKeysWith = (
   events: readonly string[] = [],
   onReplaced?: (ctx: MethodContext, organization: string) => void,

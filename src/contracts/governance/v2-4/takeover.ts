@@ -10,8 +10,8 @@ import { isSignedBy, releaseKey } from '../v2-3/possession.js'
 import { type Takeover, takeovers } from './records.js'
 
 /**
- * Votes give an organization a new admin, because its own are lost or stolen. The approval freezes its set of keys. After
- * a delay, all of them are retired, and the new admin takes over.
+ * Takeovers: a vote gives an organization a new admin, because its admin keys are lost or stolen. Approval freezes the
+ * organization's set of keys. After a delay, they are all retired and the new admin takes over.
  */
 
 type TakeoverChange = Extract<Change, { readonly kind: 'replace-admin' | 'keep-admins' }>
@@ -22,7 +22,10 @@ type TakeoverChange = Extract<Change, { readonly kind: 'replace-admin' | 'keep-a
  */
 const TAKEOVERS_MAX = 32
 
-/** @param earlier organizations in the earlier takeovers of the same proposal */
+/**
+ * Returns the reason why a takeover cannot be started or cancelled, or `undefined` if it can.
+ * @param earlier the organizations affected by earlier takeover changes in the same proposal
+ */
 export function takeoverProblem(
   ctx: MethodContext,
   change: TakeoverChange,
@@ -34,7 +37,7 @@ export function takeoverProblem(
   const pending = all.find((it) => it.organization === organization)
   if (change.kind === 'keep-admins') {
     if (pending === undefined) return `no new admin is approved for ${organization}`
-    // Some keys may be retired already, and the organization could be left without an admin.
+    // After the delay, some keys may already be retired, so cancelling could leave the organization without an admin.
     return ctx.timeMs < pending.dueMs ? undefined : `the delay for ${organization} is over`
   }
   const { admin, possession } = change
@@ -46,7 +49,7 @@ export function takeoverProblem(
   return isFull ? `${TAKEOVERS_MAX} organizations wait for a new admin` : undefined
 }
 
-/** A new approval replaces the one before, and begins the delay again. */
+/** Starts or cancels a takeover. A new approval replaces a pending one and restarts the delay. */
 export function applyTakeover(ctx: MethodContext, proposal: number, change: TakeoverChange): void {
   const { organization } = change
   if (change.kind === 'keep-admins') {
@@ -57,7 +60,9 @@ export function applyTakeover(ctx: MethodContext, proposal: number, change: Take
   setTakeover(ctx, organization, { organization, admin, proposal, dueMs: ctx.timeMs + delayMs, confirmations: [] })
 }
 
-/** Stores or ends a takeover, together with the mark by which the runtime freezes the keys. */
+/**
+ * Stores or removes a takeover, along with the organization's `frozen` field, which makes the runtime freeze its keys.
+ */
 export function setTakeover(ctx: MethodContext, organization: string, takeover: Takeover | undefined): void {
   const all = takeovers.get(ctx.state)
   const others = all.filter((it) => it.organization !== organization)
@@ -69,7 +74,7 @@ export function setTakeover(ctx: MethodContext, organization: string, takeover: 
   organizations.set(identity, organization, { ...record, ...mark })
 }
 
-/** Retires members with their keys. Returns the names of those that were not retired before. */
+/** Retires members and their keys. Returns the names of the members that were still active. */
 export function retireMembers(ctx: MethodContext, organization: string, names: readonly string[]): readonly string[] {
   const identity = ctx.writable('identity')
   const retired: string[] = []
@@ -84,8 +89,8 @@ export function retireMembers(ctx: MethodContext, organization: string, names: r
 }
 
 /**
- * Lets the new admin take over if no old key is left. The record of the organization counts its admins. A method cannot
- * list the other members, so more than f replicas must confirm that they have found none.
+ * Installs the new admin if no old key remains, and returns whether it did. The organization's record counts its
+ * admins, but a method cannot list its other members, so more than f replicas must confirm that they found none.
  */
 export function completeTakeover(ctx: MethodContext, takeover: Takeover, voters: ReadonlySet<string>): boolean {
   const { organization, admin, proposal, confirmations } = takeover
@@ -93,7 +98,7 @@ export function completeTakeover(ctx: MethodContext, takeover: Takeover, voters:
   const isConfirmed = confirmations.filter((name) => voters.has(name)).length > quorumOf(voters.size).f
   if (!isConfirmed || organizations.expect(identity, organization).admins > 0) return false
   setTakeover(ctx, organization, undefined)
-  // A thief may have enrolled the key or the name, to keep the new admin out.
+  // An attacker may have enrolled the new admin's key or name to block the takeover.
   releaseKey(ctx, admin.publicKey)
   const at = { height: ctx.height, timeMs: ctx.timeMs }
   for (const { key, value } of memberEntries(organization, { ...admin, kind: 'admin' }, at)) identity.set(key, value)

@@ -6,7 +6,7 @@ import { observerList } from './records.js'
 import { retireKeys } from './retire-keys.js'
 import { Settings } from './settings.js'
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '2.5.0',
   settings: { schema: Settings, defaults: { dailyBytesMax: 0 } },
@@ -21,5 +21,8 @@ export const changes = {
   },
 } satisfies ContractChanges
 
-/** Votes admit observers, and set a daily budget. A takeover clears open votes, and no switch back can strand it. */
+/**
+ * Adds votes to admit observers and to set a daily budget. A takeover clears the organization's open proposals and
+ * votes, and cannot be stranded by a switch back to an older version.
+ */
 export const governance25 = nextVersion(governance24, changes)

@@ -17,7 +17,9 @@ export const OBSERVERS_MAX = 64
 const Addition = object({ addObserver: object({ organization: Name, peerId: PeerId }) })
 const Removal = object({ removeObserver: object({ peerId: PeerId }) })
 
-/** Returns the vote on an observer that a change carries. Earlier versions take it for settings, and refuse it. */
+/**
+ * Returns the observer vote in a change, if any. Versions before 2.5.0 treat it as a settings change, and refuse it.
+ */
 export const observerVote = (ctx: MethodContext, change: Change): ObserverChange | undefined =>
   runsOlder(ctx) ? undefined : observerChangeOf(change)
 
@@ -25,8 +27,8 @@ export const voteProblem = (vote: ObserverChange): string | undefined =>
   explain('addObserver' in vote ? Addition : Removal, vote)
 
 /**
- * Judges the votes on observers against the outcome of the whole proposal, which may also demote a voter.
- * @param voters the replicas of the view after the proposal
+ * Validates the observer votes against the outcome of the whole proposal, which may also demote a voter.
+ * @param voters the view's replicas after the proposal
  */
 export function observersProblem(
   ctx: MethodContext,
@@ -62,7 +64,10 @@ function isServedFormerVoter(ctx: MethodContext, peerId: string): boolean {
   return false
 }
 
-/** An observer also leaves the list when it is promoted, or when its organization is expelled. */
+/**
+ * Returns the observers after the changes. An observer is also removed when it is promoted to a voter, or when its
+ * organization is expelled.
+ */
 function changedObservers(
   before: readonly ObserverRecord[],
   changes: readonly Change[],
@@ -79,7 +84,7 @@ function changedObservers(
   return list
 }
 
-/** Applies what an approved proposal means for observers. It must have passed `observersProblem`. */
+/** Applies an approved proposal's effects on observers. The proposal must have passed `observersProblem`. */
 export function applyToObservers(ctx: MethodContext, proposal: number, changes: readonly Change[]): void {
   if (runsOlder(ctx)) return
   const before = observerList.get(ctx.state)

@@ -11,17 +11,17 @@ export type ObserverRecord = {
 
 /** All observers, in order of admission. */
 export const observerList = cell<readonly ObserverRecord[]>('observers', [])
-/** Transport keys that a vote has disconnected. A former voter is served unless it is listed here. */
+/** Peer ids that were disconnected by vote. A former voter may still connect unless it is listed here. */
 export const disconnected = table<{ readonly proposal: number }>('disconnected')
 
-/** A vote on an observer. */
+/** A vote to add or remove an observer. */
 export type ObserverChange =
   | { readonly addObserver: Omit<ObserverRecord, 'proposal'> }
   | { readonly removeObserver: { readonly peerId: string } }
 
 /**
- * Returns the vote on an observer that a change carries, without validating it. Such votes have the form of governance
- * settings, because the command line of release 0.5.0 crashes on a new kind of change. They leave the settings alone.
+ * Returns the observer vote in a change, without validating it. Such votes are encoded as changes to the governance
+ * settings, because the CLI in release 0.5.0 crashes on an unknown kind of change. They do not modify the settings.
  */
 export function observerChangeOf(change: Change): ObserverChange | undefined {
   if (change.kind !== 'parameters' || change.contract !== GOVERNANCE) return undefined
@@ -31,6 +31,6 @@ export function observerChangeOf(change: Change): ObserverChange | undefined {
     : undefined
 }
 
-/** Returns the argument of `propose` for a vote on an observer. */
+/** Returns the change to pass to `propose` for an observer vote. */
 export const observerProposal = (change: ObserverChange) =>
   ({ kind: 'parameters', contract: GOVERNANCE, values: JSON.stringify(change) }) as const

@@ -7,7 +7,10 @@ import { openProposals } from './way-back.js'
 
 export const retireKeys = retireKeysWith(['governance/closed'], clearOpen)
 
-/** Withdraws the organization's open proposals and removes its votes from the others, because a thief may have signed them. */
+/**
+ * Withdraws the organization's open proposals and removes its votes from other open proposals, because they may have
+ * been signed with a stolen key.
+ */
 function clearOpen(ctx: MethodContext, organization: string): void {
   const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== organization)
   for (const proposal of openProposals(ctx)) {

@@ -14,9 +14,9 @@ import {
 import { takeovers } from '../v2-4/records.js'
 
 /**
- * From version 2.5.0 on, a takeover and a switch to an older governance are never pending together. Versions before 2.4.0
- * cannot retire the keys. 2.4.0 would keep a thief's votes, and allow a further switch back. A height is not a date, so
- * it does not matter how far ahead the switch is.
+ * From version 2.5.0 on, a takeover and a switch to an older governance version cannot be pending at the same time.
+ * Versions before 2.4.0 cannot retire the keys, and 2.4.0 would keep votes cast with stolen keys and allow a further
+ * switch back. This holds however far ahead the switch is, because there is no telling when a height will be reached.
  */
 
 const isOlder = (version: string): boolean => compareVersions(version, '2.5.0') < 0
@@ -29,7 +29,7 @@ const switchesBack = (change: Change): boolean =>
 
 const takesOver = ({ kind }: Change): boolean => kind === 'replace-admin'
 
-/** Returns the first scheduled switch to an older governance. The older versions themselves ignore it. */
+/** Returns the first scheduled switch to a governance version before 2.5.0. Always `undefined` under those versions. */
 function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): ApprovedVersion | undefined {
   if (runsOlder(ctx)) return undefined
   const approved = versions ?? contractVersions.get(ctx.state, GOVERNANCE) ?? []
@@ -37,15 +37,16 @@ function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): A
 }
 
 /**
- * Judges the outcome of the whole proposal, which may cancel either side.
- * @param versions the versions of governance after the proposal, if it changes them
+ * Returns the problem if a proposal would leave both a takeover and a switch back pending. It considers the whole
+ * proposal, which may cancel either one.
+ * @param versions the approved governance versions after the proposal, if it changes them
  */
 export function wayBackProblem(
   ctx: MethodContext,
   changes: readonly Change[],
   versions: VersionsRecord | undefined,
 ): string | undefined {
-  // Version 2.4.0 may have approved both, which must not block other proposals.
+  // Version 2.4.0 may already have approved both. That must not block unrelated proposals.
   if (!changes.some((change) => switchesBack(change) || takesOver(change))) return undefined
   const back = switchBack(ctx, versions)
   if (back === undefined) return undefined
@@ -67,8 +68,8 @@ export const openProposals = (ctx: MethodContext): readonly ProposalRecord[] =>
     .map(({ id }) => proposals.expect(ctx.state, id))
 
 /**
- * Returns the proposed takeovers that an approved switch back makes void, because the older version would still enact
- * them. If they blocked the switch instead, any member could veto it.
+ * Returns the open takeover proposals that an approved switch back must void, because the older version would still
+ * enact them. If they blocked the switch instead, any member could veto it.
  */
 export function strandedBy(ctx: MethodContext, changes: readonly Change[]): readonly ProposalRecord[] {
   if (!changes.some(switchesBack) || switchBack(ctx, undefined) === undefined) return []

@@ -38,10 +38,10 @@ export const DCC_IDENTIFIER_BYTES_MAX = 400
  * @limit files: `logbook/dcc-replaced-too-often`
  */
 export const DCC_REPLACED_MAX = 32
-/** Cost units of a call. Even a short one may rewrite a record of 64 KiB. */
+/** Cost units per call. Even a small call may rewrite a 64 KiB record. */
 const DCC_COST = 32
 
-/** Text without white space at its start and end. */
+/** A certificate identifier, with no leading or trailing white space. */
 export const DccIdentifier = Type.String({
   minLength: 1,
   maxLength: DCC_IDENTIFIER_BYTES_MAX,
@@ -127,7 +127,9 @@ export const registerDcc = defineMethod({
   },
 })
 
-/** Returns the earlier files of an identifier. A corrected file may follow only if the last one was revoked. */
+/**
+ * Returns the earlier files registered under an identifier. Refuses the call unless the latest one has been revoked.
+ */
 function replacedFiles(
   ctx: MethodContext<'logbook/dcc-exists' | 'logbook/dcc-replaced-too-often'>,
   identifier: string,
@@ -170,7 +172,7 @@ export const revokeDcc = defineMethod({
 
 const DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const
 
-/** Returns whether a text is a day of the Gregorian calendar. */
+/** Returns whether a `YYYY-MM-DD` string is a valid Gregorian date. */
 function isDate(text: string): boolean {
   const [year = 0, month = 0, day = 0] = text.split('-').map(Number)
   const leap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)

@@ -122,7 +122,7 @@ export const record = defineMethod({
 
 type NamedQuantity = { readonly name: string } & { readonly [K in keyof QuantityText]: string }
 
-/** Returns a quantity with the canonical form of its unit. Everything else stays as written. */
+/** Validates a quantity, and converts its unit to canonical form. The other fields stay as written. */
 function checkedQuantity({
   name,
   ...text
@@ -131,7 +131,7 @@ function checkedQuantity({
   return 'problem' in quantity ? { name, ...quantity } : { name, ...text, unit: quantity.unit.canonical }
 }
 
-/** Appends this transaction to a chain. Returns its number and the previous transaction. */
+/** Appends this transaction to a chain. Returns its position in the chain and the previous transaction's id. */
 function nextOf(
   { state, transaction, height, timeMs }: MethodContext,
   chains: typeof subjects,

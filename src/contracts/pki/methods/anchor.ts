@@ -29,7 +29,10 @@ import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
  */
 export const BATCH_RECORDS_MAX = 1_048_576
 
-/** The state that the anchoring of a record reads, and the key with which its task will probably run. */
+/**
+ * Ahead-of-time hints for anchoring a record: the state keys that it reads, and the key that its task will probably
+ * use.
+ */
 export const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly key?: number | undefined }>, 'task'> = {
   keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`, `pki/${recordChains.key(instrument)}`],
   input({ state }, { instrument, key: wanted }) {
@@ -118,8 +121,8 @@ export const anchor = defineMethod({
 type Entitled = MethodContext<'pki/wrong-usage' | 'pki/not-operator' | (typeof NOT_ACTIVE)[number]>
 
 /**
- * Requires a key that was active at the judged time and has not been revoked since. The owner of a stolen key can state
- * any time.
+ * Refuses the call unless the key was active at `judgedMs` and has not been revoked since. A later revocation matters
+ * because whoever holds a stolen key can claim any time.
  */
 export function demandEntitled(
   ctx: Entitled,
@@ -139,7 +142,7 @@ export function demandEntitled(
   }
 }
 
-/** Counter of all formats except OCMF. */
+/** The counter stream used by every format except OCMF. */
 const OWN_STREAM: CounterStream = 'record'
 
 const Stream = Type.Union([Type.Literal('record'), Type.Literal('ocmf-T'), Type.Literal('ocmf-F')])
@@ -196,7 +199,7 @@ export const anchorBatchIn = (openSeries: OpenSeries) =>
           return ctx.refuse('pki/bad-signature', `the signature over the batch by key ${key.number} is ${verdict}`)
       }
       const gap = last === undefined ? 0 : firstCounter - last.counter - 1
-      // The records of the batch are not known here, so times and registers stay as they were.
+      // The contract does not see the batch's records, so times and registers keep their previous values.
       const known = last ?? { recordTimeMs: null, trustedTimeMs: null, ...NOTHING_BEFORE }
       const now = { ...known, counter: lastCounter, height: ctx.height, timeMs: ctx.timeMs }
       const facts = { ...batch, key: key.number, stream, counterSigned, gap, missing: room - count }

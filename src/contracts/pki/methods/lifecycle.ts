@@ -11,7 +11,10 @@ import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../i
  */
 export const REVOCATIONS_MAX = 8
 
-/** Without `key` the whole instrument is affected. */
+/**
+ * Selects an instrument and optionally a key. Without `key`, `suspend` and `resume` affect the whole instrument, while
+ * `revoke` and `retire` use its default key.
+ */
 const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const
 
 const named = (instrument: string, key: number | null) => (key === null ? instrument : `key ${key} of ${instrument}`)

@@ -61,7 +61,7 @@ export const propose = defineMethod({
   ahead: {
     task: examineKey,
     keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`],
-    // An import that runs again proposes many instruments that exist.
+    // Skip the task for existing instruments. A repeated import proposes many of them.
     input: ({ organization, state }, { instrument, serial = null }) =>
       instruments.has(state, instrument) ? undefined : { organization, serial },
   },
@@ -101,7 +101,9 @@ export const propose = defineMethod({
 
 type Announcing = MethodContext<string, 'pki/proposed' | 'pki/activated'>
 
-/** Returns the first events of a key. Without required endorsements it is active immediately. */
+/**
+ * Returns a new key's first history entries. If the network requires no endorsements, the key is active immediately.
+ */
 function birthOf(ctx: Announcing, instrument: string, key: InstrumentKey): readonly HistoryEntry[] {
   const { number, possession } = key
   const proposed = entryOf(ctx, 'proposed', number)
@@ -125,8 +127,8 @@ function announce(ctx: Announcing, record: InstrumentRecord, { number, key, curv
 }
 
 /**
- * Checks a type approval (OIML D 19; Directive 2014/32/EU, module B). It must be valid at the registration of the
- * instrument, not later.
+ * Checks a type approval (OIML D 19; Directive 2014/32/EU, module B). It only has to be valid when the instrument is
+ * registered.
  */
 function checkApproval(
   ctx: MethodContext<'pki/unknown-approval' | 'pki/approval-not-valid' | 'pki/approval-required'>,
@@ -224,7 +226,7 @@ export const endorse = defineMethod({
     const since = pastTime(ctx, sinceMs)
     const endorsements = given.length + 1
     const active = endorsements >= ctx.parameters.endorsements
-    // All endorsing organizations must agree that the key was in use at a time.
+    // The key is active only from a time at which all endorsers agree that it was in use.
     const activeSince = Math.max(since, ...given.map((it) => it.sinceMs))
     const activated = active ? [entryOf(ctx, 'activated', number, { sinceMs: activeSince })] : []
     if (active) reserveActive(ctx, instrument, key)
@@ -243,7 +245,7 @@ type Endorsing = MethodContext<
   'pki/revoked' | 'pki/retired' | 'pki/already-active' | 'pki/expired' | 'pki/own-proposal' | 'pki/already-endorsed'
 >
 
-/** Requires a proposed key that the caller may endorse. Returns its endorsements. */
+/** Refuses the call unless the key is proposed and the caller may endorse it. Returns its existing endorsements. */
 function demandEndorsable(
   ctx: Endorsing,
   record: InstrumentRecord,

@@ -22,7 +22,7 @@ import {
 } from '../instrument.js'
 import { SIGNATURE_COST } from '../measuring-key.js'
 
-/** Emits the event of a rotation, and returns the result of the method. */
+/** Emits the rotation event, and returns the method's result. */
 function announce(
   ctx: Pick<MethodContext<never, 'pki/rotated'>, 'emit' | 'caller'>,
   instrument: string,
@@ -84,7 +84,7 @@ export const rotate = defineMethod({
   },
 })
 
-/** The new key takes over the endorsements of the old one, so the old one must have had them. */
+/** Returns whether a key was ever activated. Its replacement inherits its endorsements, so it must have had them. */
 const wasActive = ({ history }: InstrumentRecord, number: number): boolean =>
   history.some(({ event, key }) => event === 'activated' && key === number)
 

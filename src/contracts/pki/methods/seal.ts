@@ -6,7 +6,7 @@ import { object, Type } from '../../engine/type.js'
 import { Instrument, Reason, Seals } from '../arguments.js'
 import { entryOf, isParty, loadInstrument, pastTime, store } from '../instrument.js'
 
-/** Organizations with one of these roles can report the seal of any instrument. */
+/** Organizations with one of these roles can report a broken seal on any instrument. */
 const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']
 
 export const breakSeal = defineMethod({

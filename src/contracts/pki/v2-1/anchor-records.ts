@@ -5,9 +5,11 @@ import { table } from '../../engine/table.js'
 import { object, Type } from '../../engine/type.js'
 import { BATCH_RECORDS_MAX } from '../methods/anchor.js'
 
-/** Fleet batches: one root over records of any instruments. The network never sees the records. */
+/**
+ * Fleet batches: a single Merkle root over records from any number of instruments. The network never sees the records.
+ */
 
-/** By organization, so that nobody can block the root of another one by anchoring it first. */
+/** Keyed by organization, so that no organization can block another's root by anchoring it first. */
 const anchoredRoots = table<
   Moment & { readonly transaction: Digest; readonly count: number },
   [organization: string, root: Digest]
@@ -28,7 +30,7 @@ export const fleetRefusals = {
 export const anchorRecords = defineMethod({
   summary: 'Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters.',
   args: object({ root: Hash, count: Type.Integer({ minimum: 1, maximum: BATCH_RECORDS_MAX }) }),
-  // A root changes nothing about an instrument. The proof of a record shows who anchored it.
+  // Anyone may call this, because a root does not affect any instrument and a record's proof shows who anchored it.
   roles: 'any',
   events: ['pki/records-anchored'],
   refusals: ['pki/already-anchored'],

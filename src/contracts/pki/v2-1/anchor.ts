@@ -84,7 +84,7 @@ export const anchorIn = (
       })
       const legal = judgeKey(record, key, { timeMs: judgedMs })
       const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
-      // Clients need the local time to judge the key again by later events.
+      // Clients need the local time to judge the key again after later events.
       const localMs = signed.readings.at(-1)?.localMs
       const verdict = isCertain ? 'entitled' : 'undecided'
       const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
@@ -104,7 +104,10 @@ export const anchorIn = (
     },
   })
 
-/** Returns the time at which the key must have been entitled. A zone that is not signed counts only as far as it is possible. */
+/**
+ * Returns the time at which the key must have been entitled to sign. If the record signs only a local time, the result
+ * is limited to the range of real time zones, and to the block time where that range allows.
+ */
 function statedTime(signed: SignedRecord, blockMs: TimeMs): TimeMs {
   const timeMs = judgedTime(signed) ?? blockMs
   const localMs = signed.readings.at(-1)?.localMs

@@ -28,7 +28,7 @@ export const RECORD = {
 
 const AnyRecord = object(RECORD)
 
-/** Returns a method that takes a record of any format as the proof of possession of a new key. */
+/** Extends a method to accept a record in any format as proof of possession of a new key. */
 export function withAnyRecord<A extends { readonly record?: unknown }, J extends Json, R extends string>(
   method: Method<A, J, R>,
 ): Method<{ [K in keyof A]: K extends 'record' ? Static<typeof AnyRecord> : A[K] }, J, R> {

@@ -13,7 +13,7 @@ import { lookUp } from './look-up.js'
 import { seriesInChain, seriesOfBatches } from './series.js'
 import { verifyWith } from './verify.js'
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '2.1.0',
   methods: {
@@ -30,5 +30,5 @@ export const changes = {
   refusals: fleetRefusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>
 
-/** Reads the records of all formats, and judges each register by itself. */
+/** Accepts records in all supported formats, and judges each meter register separately. */
 export const pki21 = nextVersion(pki, changes)

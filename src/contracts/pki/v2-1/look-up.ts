@@ -6,7 +6,9 @@ import { object, Type } from '../../engine/type.js'
 import { Instrument } from '../arguments.js'
 import { instruments } from '../records.js'
 
-/** Characters of the records in one answer. With its brackets and commas, it stays within the limit of a result. */
+/**
+ * Total characters of the records in one answer. It leaves room for brackets and commas within the result size limit.
+ */
 export const ANSWER_LENGTH_MAX = 65_000
 
 export const lookUp = defineQuery({

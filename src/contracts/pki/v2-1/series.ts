@@ -2,15 +2,15 @@ import { table } from '../../engine/table.js'
 import { type CountersRecord, lastCounters, type RecordChain, recordChains } from '../records.js'
 import { type OpenSeries, seriesApart } from '../series.js'
 
-/** The end of a chain. It may also hold the key that signed last, and its counters. */
+/** The tail of a chain. It may also hold the number and the counters of the key that signed last. */
 type ChainEnd = RecordChain & { readonly key?: number; readonly counters?: CountersRecord }
 
 export const ends = table<ChainEnd>(recordChains.name)
 
 /**
- * Keeps the counters of the key that signed last in the end of the chain, so that a record changes one state key. Those of
- * the other keys are where pki 2.0.0 has all of them. Programs of release 0.1.0 read them there, so they stay there for an
- * instrument that has a record of 2.0.0, or a batch.
+ * The layout of pki 2.1.0. The counters of the key that signed last are stored in the chain's tail, so that anchoring a
+ * record changes only one state key. The other keys' counters stay in the 2.0.0 table. An instrument that has a batch,
+ * or a record anchored by 2.0.0, keeps the 2.0.0 layout, because programs from release 0.1.0 read its counters there.
  */
 export const seriesInChain: OpenSeries = (state, instrument, key) => {
   const end = ends.get(state, instrument)
@@ -30,7 +30,7 @@ export const seriesInChain: OpenSeries = (state, instrument, key) => {
   }
 }
 
-/** Moves the counters out of the end of the chain, for good. */
+/** The layout for batches in pki 2.1.0. It permanently moves an instrument's counters out of the chain's tail. */
 export const seriesOfBatches: OpenSeries = (state, instrument, key) => ({
   counters: seriesInChain(state, instrument, key).counters,
   append(ctx, counters) {

@@ -32,7 +32,7 @@ export const verifyWith = (more: MoreFindings = (findings) => findings, read: Re
       if (format.startsWith('etalon') && given.counter === undefined) {
         return ctx.refuse('pki/counter-missing', `the format ${format} signs the counter`)
       }
-      // A time that the record does not sign is only the time for which the caller asks, not a part of the record.
+      // Only `etalon-2` signs `timeMs`. For other formats it is just the time at which to judge the key.
       const input: RecordInput = { ...given, format, ...(format === 'etalon-2' ? { timeMs } : {}) }
       if (number !== undefined) pick(ctx, record, number)
       const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, read)
@@ -41,7 +41,8 @@ export const verifyWith = (more: MoreFindings = (findings) => findings, read: Re
       const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
       const isOld = !isNew(signed, last)
       const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
-      // An old record has lower values and times than the last one, and its begin may be anchored.
+      // Do not compare an old record with the last one: its values and times are lower, and the start of its
+      // transaction may already be anchored.
       const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
       const findings = isOld
         ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))

@@ -9,7 +9,10 @@ import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.
 import { table } from '../../engine/table.js'
 import { object, Type } from '../../engine/type.js'
 
-/** Archives and their closings. The network sees only roots, and makes sure that there is one set of books for any time. */
+/**
+ * Archives and their closings. The network sees only Merkle roots, and ensures that an organization has a single set of
+ * books at any time.
+ */
 
 /** The current archive of each organization. */
 const archives = table<ArchiveRecord>('archives')

@@ -8,12 +8,12 @@ import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.js'
 import { causeOf, storeLife } from './life-events.js'
 import { unlistSerial } from './serials.js'
 
-/** What only authorities state about an instrument: its period of verification, and corrections. */
+/** Methods that only authorities may call: setting an instrument's verification period, and making corrections. */
 
 const OF_AUTHORITY = { roles: ['nmi', 'notified-body'], signed: true } as const
 const REFUSALS = ['pki/unknown-instrument', 'pki/already-recorded', 'pki/history-full'] as const
 
-/** Loads an instrument that the caller has not registered. */
+/** Loads an instrument, and refuses the call if the caller's own organization registered it. */
 function loadOthers(ctx: MethodContext<'pki/unknown-instrument' | 'pki/own-proposal'>, id: string): InstrumentRecord {
   const record = loadInstrument(ctx, id)
   if (record.organization !== ctx.caller.organization) return record
@@ -81,7 +81,8 @@ export const correctEndorsement = defineMethod({
       endorsed.filter((it) => it.event === event && it.key === key).map((it) => it.sinceMs)
     const [activeMs, previousActiveMs] = [Math.max(...timesOf('endorsed')), Math.min(...timesOf('activated'))]
     const isActive = Number.isFinite(previousActiveMs)
-    // Verifiers of all releases take the earliest activation. So an earlier one is added, and a later time moves them all.
+    // Verifiers in all releases use the earliest activation. To move it earlier, add an entry. To move it later, every
+    // earlier entry must be updated.
     const history = endorsed.map((it) =>
       it.event === 'activated' && it.key === key && it.sinceMs < activeMs ? { ...it, sinceMs: activeMs } : it,
     )

@@ -17,7 +17,7 @@ import { seriesInBoth } from './series.js'
 
 const refusals = { ...archiveRefusals, ...lifeRefusals }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal The call types are generated from this export. */
 export const changes = {
   version: '2.2.0',
   methods: {
@@ -40,5 +40,7 @@ export const changes = {
   refusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof refusals>
 
-/** Adds archives and the legal life of instruments, and keeps counters where the programs of every release read them. */
+/**
+ * Adds archives and instrument lifecycle events, and stores counters where programs from every release can read them.
+ */
 export const pki22 = nextVersion(pki21, changes)

@@ -4,7 +4,7 @@ import type { TimeMs } from '../../../protocol/types/index.js'
 import type { Json, Method } from '../../engine/contract.js'
 import { instruments } from '../records.js'
 
-/** A new key expires no later than the one that it succeeds. */
+/** Ensures that a new key expires no later than its predecessor. */
 
 interface NewKey {
   readonly instrument: string
@@ -18,7 +18,10 @@ type UsagesOf = (args: NewKey, record: InstrumentRecord) => readonly KeyUsage[]
 export const ofAddedKey: UsagesOf = ({ usages = ['measure'] }) => usages
 export const ofReplacedKey: UsagesOf = ({ key }, record) => keyOf(record, key ?? defaultKey(record))?.usages ?? []
 
-/** Returns the latest expiry of a new key. Once the old one has passed, only an authority's period gives more time. */
+/**
+ * Returns the latest allowed expiry for a new key. Once the predecessor has expired, only a verification period set by
+ * an authority can extend it.
+ */
 function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], nowMs: TimeMs): TimeMs {
   const activated = record.keys.filter(({ number }) =>
     record.history.some(({ event, key }) => event === 'activated' && key === number),
@@ -28,7 +31,7 @@ function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], n
   return expiryMs > nowMs ? expiryMs : Math.max(expiryMs, verifiedUntilMs(record, nowMs) ?? 0)
 }
 
-/** Returns a method whose new key inherits the expiry if the call states none, and cannot exceed it. */
+/** Wraps a method so that its new key inherits the predecessor's expiry by default, and cannot exceed it. */
 export const keepingExpiry = <A, J extends Json, R extends string>(
   method: Method<A, J, R>,
   usagesOf: UsagesOf,
@@ -41,7 +44,7 @@ export const keepingExpiry = <A, J extends Json, R extends string>(
     if (latestMs === undefined || latestMs === Number.POSITIVE_INFINITY) return method.handler(ctx, args as never)
     const inherited = latestMs > ctx.timeMs ? { validUntilMs: latestMs } : {}
     const given = { ...inherited, ...args }
-    // The refusals of the method come first. A later one drops its changes.
+    // Run the method first, so that its own refusals take precedence. A refusal below discards its changes.
     const result = method.handler(ctx, given as never)
     if (given.validUntilMs !== undefined && given.validUntilMs <= latestMs) return result
     return ctx.refuse('pki/expiry-extended', `a new key of ${args.instrument} must expire at ${latestMs} or before`)

@@ -4,7 +4,7 @@ import type { MethodContext, Refusals } from '../../engine/contract.js'
 import { store } from '../instrument.js'
 import { listSerial } from './serials.js'
 
-/** What the methods on the legal life of an instrument share. */
+/** Events, refusals and helpers shared by the methods that record an instrument's legal lifecycle. */
 
 export const lifeEvents = {
   'pki/verified': "An authority set an instrument's verification period: `sinceMs` and `untilMs`.",
@@ -43,10 +43,15 @@ export const lifeRefusals = {
   },
 } as const satisfies Refusals
 
-/** The longest event of pki 2.0.0 in canonical JSON. A full history of those just fits into a value of the state. */
+/**
+ * Length of the longest pki 2.0.0 history entry in canonical JSON. A full history of those just fits in a state value.
+ */
 const ENTRY_LENGTH = 460
 
-/** Appends events that have more fields than those of pki 2.0.0. Together, they may take no more room. */
+/**
+ * Appends history entries that have more fields than those of pki 2.0.0. Refuses the call if the history would then
+ * average more than `ENTRY_LENGTH` per entry.
+ */
 export function storeLife(
   ctx: MethodContext<'pki/history-full', 'pki/serial-listed'>,
   record: InstrumentRecord,
@@ -59,7 +64,7 @@ export function storeLife(
   listSerial(ctx, record)
 }
 
-/** Returns the fields that every event of these methods has. */
+/** Returns the fields common to all lifecycle events. */
 export const causeOf = ({ caller }: Pick<MethodContext, 'caller'>, instrument: string, reason: string) => ({
   instrument,
   organization: caller.organization,

@@ -8,7 +8,7 @@ import { Instrument, Reason } from '../arguments.js'
 import { entryOf, loadInstrument, pastTime } from '../instrument.js'
 import { causeOf, storeLife } from './life-events.js'
 
-/** What operators do with their instruments: they pass them on, and exchange them. */
+/** The methods for operators: transferring an instrument, and exchanging it for another. */
 
 const REFUSALS = ['pki/unknown-instrument', 'pki/other-operator', 'pki/already-recorded', 'pki/history-full'] as const
 
@@ -56,7 +56,8 @@ export const exchange = defineMethod({
     const problem = exchangeProblem(old, next, sinceMs)
     if (problem !== undefined) return ctx.refuse('pki/bad-exchange', problem)
     const cause = causeOf(ctx, instrument, reason)
-    // A final reading at the time of the exchange still counts. Verifiers of earlier releases see only the retirement.
+    // Retire the keys 1 ms later, so that a final reading at the time of the exchange still counts. Verifiers from
+    // earlier releases see only the retirement.
     const after = { sinceMs: sinceMs + 1 }
     const keys = old.keys.filter(({ number }) => !isOver(statusAt(old, number, after.sinceMs)))
     ctx.emit('pki/exchanged', { ...cause, successor, sinceMs })

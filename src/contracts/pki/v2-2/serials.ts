@@ -7,14 +7,14 @@ import { object, Type } from '../../engine/type.js'
 import { Instrument, Serial } from '../arguments.js'
 import { instruments } from '../records.js'
 
-/** The index of instruments by serial number. Manufacturers choose their numbers, so several can have the same one. */
+/** An index of instruments by serial number. Manufacturers choose their own numbers, so they are not unique. */
 
-/** A serial number may contain slashes, so the key has its SHA-256. */
+/** Keyed by the serial number's SHA-256, because the number may contain slashes. */
 const serials = table<string, [serialHash: string, instrument: string]>('serials')
 
 type Listing = Pick<MethodContext<never, 'pki/serial-listed'>, 'state' | 'crypto' | 'emit'>
 
-/** Adds an instrument to the index unless it is there. One that an earlier version registered is not. */
+/** Adds an instrument to the index if it is missing, as it is for instruments registered before version 2.2.0. */
 export function listSerial(ctx: Listing, { instrument, serial }: InstrumentRecord): void {
   if (serial === null) return
   const hash = hashText(ctx.crypto, serial)
@@ -27,7 +27,7 @@ export function unlistSerial(ctx: Listing, { instrument, serial }: InstrumentRec
   if (serial !== null) serials.delete(ctx.state, [hashText(ctx.crypto, serial), instrument])
 }
 
-/** Returns a method that also lists the instrument that it registers. */
+/** Wraps a registration method so that it also adds the instrument to the serial number index. */
 export const listingSerial = <A, J extends Json, R extends string>(method: Method<A, J, R>): Method<A, J, R> => ({
   ...method,
   events: [...method.events, 'pki/serial-listed'],

@@ -2,12 +2,15 @@ import { lastCounters } from '../records.js'
 import type { OpenSeries } from '../series.js'
 import { ends, seriesInChain } from '../v2-1/series.js'
 
-/** Writes the counters to their own state key, as pki 2.0.0 does, and to the end of the chain, as 2.1.0 does. */
+/**
+ * The layout of pki 2.2.0. It writes the counters both to their own state key, like 2.0.0, and to the chain's tail,
+ * like 2.1.0.
+ */
 export const seriesInBoth: OpenSeries = (state, instrument, key) => ({
   counters: seriesInChain(state, instrument, key).counters,
   append(ctx, counters) {
     const end = ends.get(state, instrument)
-    // After a record of 2.1.0, only the end has the counters of the key that signed it.
+    // If the last record was anchored by 2.1.0, its key's counters exist only in the tail, so save them first.
     if (end?.key !== undefined && end.key !== key)
       lastCounters.set(ctx.state, [instrument, end.key], end.counters ?? {})
     lastCounters.set(ctx.state, [instrument, key], counters)

@@ -23,8 +23,8 @@ export const FIELDS_MAX = 1_024
 export const DocumentName = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 
 /**
- * Points of small order of Curve25519 and their other encodings (RFC 7748, section 6.1). Anyone can decrypt what is
- * encrypted to them.
+ * The small-order points of Curve25519, including their non-canonical encodings (RFC 7748, section 6.1). Anyone can
+ * decrypt data that is encrypted to one of them.
  */
 const SMALL_ORDER: ReadonlySet<string> = new Set([
   '0000000000000000000000000000000000000000000000000000000000000000',
