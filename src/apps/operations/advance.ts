@@ -5,26 +5,29 @@ import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingText } from './versions.js'
 
-/** Time between two calls, so that each gets a block of its own, ms. */
+/** Delay between two calls, so that each lands in its own block. */
 const PACE_MS = 10
-/** No network has this proposal, so its withdrawal is refused and changes nothing. */
+/** A proposal number that no network has. Withdrawing it is refused, and so changes nothing. */
 const NO_PROPOSAL = 99_999_999
 
 /**
- * @param window a switch just above the height counts too, because the votes to cancel it would come too late
- * @throws EtalonError `org/would-stop` if no quorum is known to have a version that starts on the way to a height
+ * Refuses to advance to a height if that would stop the network.
+ * @param window a contract switch up to two windows above the height counts too, because the votes to cancel it would
+ * come too late
+ * @throws EtalonError `org/would-stop` if a contract version takes effect on the way, and no quorum is known to have it
  */
 export function refuseStop(states: readonly ReplicaState[], height: Height, window: number): void {
-  // Deployed code stops a replica when it is called, and not at a height.
+  // Ignore deployed code, which stops a replica when it is called rather than at a fixed height.
   const switches = missingIn(states).filter((it) => !isDeployed(it))
   const missing = switches.find((it) => it.approved && it.stopsNetwork && it.from <= height + 2 * window)
   if (missing !== undefined) throw new EtalonError('org/would-stop', missingText(missing))
 }
 
 /**
- * Makes blocks until the ledger has a height, because an idle network makes none. Each costs one refused call of an admin.
- * @param from the final height now
- * @returns the final height
+ * Produces blocks until the ledger reaches a height, because an idle network produces none. Each block costs one
+ * refused admin call.
+ * @param from the current final height
+ * @returns the new final height
  */
 export async function advance(
   admin: EtalonClient,

@@ -22,11 +22,11 @@ export interface Report extends Omit<LedgerReport, 'problems'> {
   readonly problems: readonly DataProblem[]
   readonly certified: number
   readonly replayed: boolean
-  /** Results of measuring programs, which a replay cannot recompute. Present only after a replay. */
+  /** Number of results from measuring programs, which a replay cannot recompute. Present only after a replay. */
   readonly attestedResults?: number
 }
 
-/** Verifies the whole ledger of a stopped replica. @param replay also executes its transactions again */
+/** Verifies a stopped replica's whole ledger. @param replay whether to also re-execute its transactions */
 export async function auditLedger(
   { data, ledger: path, genesis, modules = [], isConfigured = false }: DataFolder,
   replay: boolean,
@@ -36,7 +36,7 @@ export async function auditLedger(
   const { sealed } = genesisBlock(genesis, runtime)
   const audit = new LedgerAudit(genesis, sealed.hash, runtime, replay)
   say(`checking ${path}`)
-  // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
+  // Read the write-ahead log first, so that if a replica stops in the meantime, the ledger is never older than the log.
   const witness = await readWitness(data, genesis.parameters.window)
   const stages = replay ? await startStages(runtime, modules) : undefined
   const copy = linkedCopy(path)
@@ -76,7 +76,7 @@ export async function auditLedger(
   return { ...report, certified, replayed, ...(replayed && { attestedResults }), witness }
 }
 
-/** @throws EtalonError `system/self-test` if a replay needs the sandbox and this machine cannot run it, else the error */
+/** Rethrows an error. @throws EtalonError `system/self-test` if a replay needs the sandbox and it cannot run here */
 function explainSandboxFailure(error: unknown): never {
   if (!(error instanceof SandboxFailed)) throw error
   const remedy =
@@ -88,8 +88,9 @@ function explainSandboxFailure(error: unknown): never {
 }
 
 /**
- * A missing module and a wrong header both show as a different hash. Installed contracts are never removed, so a runtime
- * that matches the first and the newest header lacks no module, and the header in between is wrong.
+ * Explains a header whose contracts hash does not match. A missing module and a wrong header look the same, but
+ * installed contracts are never removed. So if the runtime matches both the first and the newest header, no module is
+ * missing, and the header in between is wrong.
  * @throws EtalonError `runtime/contract-missing` if a module may be missing
  */
 function wrongContractsProblem(
@@ -105,7 +106,7 @@ function wrongContractsProblem(
   })
 }
 
-/** Starts a worker on each free core. Returns nothing without one. */
+/** Starts a worker on each spare core. Returns `undefined` if there is none. */
 async function startStages(
   runtime: Runtime,
   modules: readonly string[],
@@ -117,7 +118,7 @@ async function startStages(
   return { workers, first: new FirstStage({ ...inMemory, clock: systemClock, runtime, workers }) }
 }
 
-/** Reports the progress once per second. */
+/** Returns a callback that prints the progress at most once per second. */
 export function progress(say: Say): (progress: VerifyProgress) => void {
   const report = atMostEvery(PROGRESS_MS, say)
   return ({ phase, done, total }) => report(`  ${phase}: ${done}${total === undefined ? '' : ` of ${total}`}`)

@@ -29,7 +29,7 @@ export class BlockReader {
     return this.#patiently(() => this.#blocks.tip())
   }
 
-  /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
+  /** Returns the range of heights available from all replicas combined. @throws EtalonError `client/unreachable` */
   async range(): Promise<BlockRange> {
     const { block, ...staleness } = await this.tip()
     const finalized = block?.height ?? 0
@@ -39,7 +39,7 @@ export class BlockReader {
       urls,
       async (url, signal) => {
         const ask = () => this.#patiently(() => this.#blocks.edgeOf(url, 'oldest', signal))
-        // A replica can prune the block that it has just named.
+        // Retry once, because a replica may prune the block that it has just reported as its oldest.
         const edge = await ask().catch((error: EtalonError) =>
           error.code === 'block/pruned' ? ask() : Promise.reject(error),
         )
@@ -65,12 +65,12 @@ export class BlockReader {
     return this.stream({ from, to })
   }
 
-  /** Returns the links from one view to a later one that a returned block belongs to. */
+  /** Returns the view links after view `after`, up to view `to`, which must be the view of a block already read. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[] {
     return after >= to ? [] : this.#light.links.slice(after, to).map(viewLinkDocument)
   }
 
-  /** Waits while the replicas limit the rate of requests. */
+  /** Runs a request, and retries it for a limited time while it is rate-limited. */
   async #patiently<T>(ask: () => Promise<T>): Promise<T> {
     for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
       try {

@@ -20,7 +20,7 @@ export function hasClique(replicas: readonly ReplicaId[], missing: readonly Pair
     if (links.length <= spare) return true
     const [worst, count] = mostFrequent(links.flat())
     if (links.length > spare * count) return false
-    // Either this replica is left out, or all those that it cannot reach.
+    // Either this replica is left out, or all the replicas that it cannot reach are.
     const unreached = links.filter((link) => link.includes(worst)).map(([a, b]) => (a === worst ? b : a))
     return [[worst], unreached].some((dropped) => {
       const rest = links.filter((link) => !link.some((id) => dropped.includes(id)))

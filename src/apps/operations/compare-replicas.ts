@@ -7,15 +7,15 @@ const LOOK_MS = 100
 const TIMEOUT_MS = 5_000
 
 export interface Comparison {
-  /** Highest height that all answering replicas have. */
+  /** The highest height that all responding replicas have reached. */
   readonly finalizedHeight: Height
-  /** Replicas whose block differs from the block of the majority. */
+  /** Number of replicas whose block differs from the most common one. */
   readonly divergent: number
 }
 
 /**
- * Compares the replicas at the highest height that all of them have, after a short time to catch up. A replica that
- * does not return the block counts as divergent.
+ * Gives the replicas up to `settleMs` to catch up, and then compares their blocks at the highest height that all of
+ * them have. A replica that does not return the block counts as divergent.
  */
 export async function compare(
   replicas: readonly { readonly url: string; readonly token?: string }[],

@@ -9,9 +9,12 @@ import { checkInitialState } from '../code/initial-state.js'
 import { type CodeFile, provenCode } from '../code/proven-code.js'
 import type { Say } from '../progress.js'
 
-/** Brings contracts onto the ledger, and reads them back. */
+/** Deploys contracts to the ledger, and reads them back. */
 
-/** Returns the last decision on a name, without a proof. @throws EtalonError `code/needs-governance` */
+/**
+ * Returns the latest deployment or retirement of a contract, without verifying a proof.
+ * @throws EtalonError `code/needs-governance`
+ */
 export async function lastDeployment(client: EtalonClient, contract: string): Promise<Deployment | undefined> {
   try {
     return (await client.query(GOVERNANCE, 'deployments', { contract })).at(-1)
@@ -29,7 +32,7 @@ export async function checkDeployment(client: EtalonClient, file: CodeFile): Pro
   return [...(await checkInitialState(client, file)), ...(await costWarnings(client, file))]
 }
 
-/** Returns a warning for each method that no block of the network can hold. */
+/** Returns a warning for each method whose cost exceeds the network's limit per block. */
 async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
   const { costMax } = (await client.query(GOVERNANCE, 'view', {})).bounds
   const methods = declaration.kind === 'contract' ? declaration.methods : []
@@ -45,8 +48,8 @@ export async function uploadContract(client: EtalonClient, file: CodeFile<'contr
 }
 
 /**
- * Deploys a contract unless its version is deployed, and returns a line about it.
- * @param admins one for each organization that votes
+ * Deploys a contract unless that version or a later one is deployed, and returns a one-line summary.
+ * @param admins one client for each voting organization
  */
 export async function deployWith(
   admins: readonly EtalonClient[],
@@ -67,7 +70,7 @@ export async function deployWith(
   return readyHeight === undefined ? `${name} ${version} needs more votes on proposal ${proposal}` : deployed
 }
 
-/** Returns the files that changes would deploy, except those that the state no longer has. */
+/** Returns the code files that these changes would deploy, except those that are no longer in the state. */
 export async function proposedCode(client: EtalonClient, changes: readonly Change[]): Promise<readonly CodeFile[]> {
   const hashes = changes.flatMap((change) => (change.kind === 'code' ? [change.code] : []))
   const files = await Promise.all(hashes.map((hash) => provenCode(client, GOVERNANCE, hash)))
@@ -75,8 +78,8 @@ export async function proposedCode(client: EtalonClient, changes: readonly Chang
 }
 
 /**
- * Returns the code in force under a name, the file with a hash, or the code of a proposal. Every step has a proof.
- * @param wanted a name or a hash. A proposal needs one only if it deploys several contracts
+ * Finds a code file by contract name (its current version), by hash, or by proposal. Every read is verified by a proof.
+ * @param wanted a name or a hash. With `proposal`, it is needed only if that deploys several contracts
  * @throws EtalonError `code/unknown`
  */
 export async function findCode(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<CodeFile> {
@@ -88,7 +91,7 @@ export async function findCode(client: EtalonClient, wanted: string | undefined,
 
 async function hashOf(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<Digest> {
   if (proposal === undefined && /^[0-9a-f]{64}$/.test(wanted ?? '')) return wanted as Digest
-  // A proof alone would let one replica answer with code that has been replaced since.
+  // Require the current height, because a proof alone would let a replica return code that has since been replaced.
   const newest = { minHeight: await client.height() }
   if (proposal === undefined) {
     const { value = [] } = await client.state(`${GOVERNANCE}/${deployments.key(wanted ?? '')}`, newest)

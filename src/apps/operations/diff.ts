@@ -23,7 +23,7 @@ export interface Difference {
   readonly transaction?: string
 }
 
-/** Returns the heights that two replicas have, and the first one at which their blocks differ. */
+/** Returns the range of heights that two replicas share, and the first height at which their blocks differ, if any. */
 export async function findFork(
   replicas: Replicas,
 ): Promise<{ height: Height | undefined; oldest: Height; newest: Height; finalized: readonly Height[] }> {

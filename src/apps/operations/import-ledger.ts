@@ -31,11 +31,11 @@ import { contextIn, hasLedger, requireLedger } from './stopped-ledger.js'
 const PROGRESS_MS = 1_000
 
 export interface ImportResult {
-  /** The blocks that the ledger gained. */
+  /** The blocks that were added to the ledger. */
   readonly added: HeightRanges
   readonly oldest: Height
   readonly newest: Height
-  /** The blocks below the newest one that it still lacks. */
+  /** The blocks below the newest one that are still missing. */
   readonly gaps: HeightRanges
   /** The damaged blocks that were replaced, and those that remain. */
   readonly repaired: HeightRanges
@@ -43,8 +43,10 @@ export interface ImportResult {
 }
 
 /**
- * Imports blocks from another replica's data folder or backup. Only the source's ledger is read, and it does not change.
- * @throws EtalonError `cli/no-ledger`, `cli/usage`, `ledger/locked`, `ledger/other-network`, and as `importBlocks`
+ * Imports blocks from another replica's data folder or backup. Only the source's ledger is read, and it is not
+ * modified.
+ * @throws EtalonError `cli/no-ledger`, `cli/usage`, `ledger/locked`, `ledger/other-network`, and the errors of
+ * `importBlocks`
  */
 export async function importLedger(config: NodeConfig, folder: string, say: Say): Promise<ImportResult> {
   const backup = backupDamage(basename(resolve(folder)) === 'ledger' ? join(folder, '..') : folder, 'ledger/')
@@ -65,7 +67,7 @@ export async function importLedger(config: NodeConfig, folder: string, say: Say)
       const onProgress = (height: Height): void => report(`  imported block ${height}`)
       const modules = { ledger, source, runtime, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
       await importBlocks(contextIn(config, ledger), { ...modules, onProgress, onRepaired })
-      // The source cannot tell that it has lost its newest blocks.
+      // Only the backup's manifest shows whether the source has lost its newest blocks.
       if (
         backup !== undefined &&
         difference(heightsFrom(source.tip().header.height + 1, backup.height ?? 0), blocksOf(ledger)).length > 0
@@ -95,7 +97,7 @@ export async function importLedger(config: NodeConfig, folder: string, say: Say)
 const blocksOf = (ledger: Ledger): HeightRanges =>
   intersection(ledger.held(), heightsFrom(1, ledger.tip().header.height))
 
-/** @param folder contains the folder `ledger`, or is that folder itself */
+/** Opens the ledger to import from. @param folder either the `ledger` folder or its parent */
 async function openSource(config: NodeConfig, folder: string, genesis: SealedHeader): Promise<SalvagedLedger> {
   const isLedger = ['CURRENT', 'NETWORK'].some((name) => existsSync(join(folder, name)))
   if (!isLedger && !existsSync(join(folder, 'ledger', 'NETWORK'))) requireLedger({ data: folder })
@@ -109,7 +111,7 @@ async function openSource(config: NodeConfig, folder: string, genesis: SealedHea
     return await salvageLedger({ path, networkId, genesis, suite: nativeSuite })
   } catch (cause) {
     if (!(cause instanceof EtalonError)) throw cause
-    // The usual remedies of these errors would have the operator replace the wrong ledger.
+    // The default remedies for these errors would tell the operator to replace the wrong ledger.
     const remedy =
       cause.code === 'ledger/locked'
         ? 'Stop the replica that uses it, or import a backup: `etalon backup` works while a replica runs.'

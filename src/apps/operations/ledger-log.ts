@@ -5,18 +5,18 @@ import { decodeLogRecord } from '../../protocol/codec/wal.js'
 import type { Height, WalRecord } from '../../protocol/types/index.js'
 import { highestAccept, reachedHeight } from '../../replica/index.js'
 
-/** A problem of the ledger or of the log beside it. */
+/** A problem in a data folder's ledger or write-ahead log. */
 export interface DataProblem {
   readonly code: string
   readonly height?: Height
   readonly detail: string
 }
 
-/** What the write-ahead log tells about the ledger beside it. */
+/** Evidence from the write-ahead log about how far the ledger should reach. */
 export interface LogWitness {
-  /** A height that the ledger had reached; 0 if the log shows none. Absent without a log. */
+  /** A height that the ledger must have reached, or 0 if the log proves none. Absent if there is no log. */
   readonly reached?: Height
-  /** Highest height with an ACCEPT of this replica. After a crash, the ledger may lack the last ones. */
+  /** The highest height for which this replica logged an ACCEPT. After a crash, the ledger may lack the last few. */
   readonly accepted?: Height
   readonly problem?: DataProblem
 }
@@ -33,7 +33,7 @@ export async function readWitness(data: string, window: number): Promise<LogWitn
     const votes = records.flatMap(voteIn)
     return { reached: reachedHeight(votes, window), accepted: highestAccept(votes) }
   } catch (error) {
-    // A log of another format is not damaged.
+    // A log in another format is not damaged, so it is not reported as a problem.
     if (!(error instanceof EtalonError) || error.code === 'wal/format') throw error
     return { problem: { code: error.code, detail: error.message } }
   }
@@ -45,9 +45,9 @@ function voteIn(bytes: Uint8Array): readonly WalRecord[] {
 }
 
 /**
- * Returns the problem of a ledger that lost its newest blocks. The rest is still a valid chain, so only the log shows
- * the loss.
- * @param blocks height of the newest block
+ * Returns a problem if the ledger has lost its newest blocks. The remaining blocks still form a valid chain, so only
+ * the write-ahead log reveals the loss.
+ * @param blocks height of the ledger's newest block
  */
 export function lostBlocks(blocks: Height, { reached = 0 }: LogWitness): DataProblem | undefined {
   const missing = reached - blocks

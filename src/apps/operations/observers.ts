@@ -34,7 +34,10 @@ async function needObservers(client: EtalonClient): Promise<void> {
   throw new EtalonError('org/needs-governance', 'observers need governance 2.5.0', { remedy })
 }
 
-/** @param given the path of a public part, or the number of a replica, which is demoted if it still votes */
+/**
+ * Builds the changes that add an observer.
+ * @param given the path of a public key file, or the number of a replica, which is demoted if it is still a voter
+ */
 export async function observerAddition(client: EtalonClient, given: string): Promise<readonly ProposedChange[]> {
   const { organization, peerId } = await identify(client, given)
   const { replicas } = await client.query('governance', 'view', {})
@@ -44,7 +47,10 @@ export async function observerAddition(client: EtalonClient, given: string): Pro
   return [...removals, observerProposal({ addObserver: { organization, peerId } })]
 }
 
-/** @param given the path of a public part, or the number of an observer or of a former voter */
+/**
+ * Builds the change that removes an observer.
+ * @param given the path of a public key file, or the number of an observer or a former voter
+ */
 export async function observerRemoval(client: EtalonClient, given: string): Promise<ProposedChange> {
   const { peerId } = await identify(client, given)
   return observerProposal({ removeObserver: { peerId } })

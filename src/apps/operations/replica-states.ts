@@ -5,10 +5,10 @@ import type { OperatedReplica } from '../../protocol/types/index.js'
 import type { Releases } from '../../replica/status/status-types.js'
 import { isStatus } from './status-shape.js'
 
-/** The status of a replica of any release. The first one did not report its contracts. */
+/** The status of a replica of any release. The first release did not report its contracts. */
 export type ReplicaState = Omit<NodeStatus, keyof Releases> & Partial<Releases>
 
-/** The state of the replica at an address, or the code of the error. */
+/** The status of the replica at a URL, or the error code if the request failed. */
 export type Row =
   | { readonly url: string; readonly status: ReplicaState }
   | { readonly url: string; readonly error: string }
@@ -19,21 +19,27 @@ export const rowDocument = (row: Row): object => ('status' in row ? { url: row.u
 export const statesIn = (rows: readonly Row[]): readonly ReplicaState[] =>
   rows.flatMap((row) => ('status' in row ? [row.status] : []))
 
-/** Returns the members whose key two processes use, if any replica has noticed. The others may not know yet. */
+/**
+ * Returns the members whose key is in use by two processes. One replica's report is enough, because the others may not
+ * have noticed yet.
+ */
 export function twinsIn(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)
   const ids = new Set(states.flatMap(({ replica, silent, twins }) => (silent === 'twin' ? [...twins, replica] : twins)))
   return membersIn(states).filter(({ replica }) => ids.has(replica))
 }
 
-/** Returns the members that do not answer, if as many addresses are left. Which of them has which address is unknown. */
+/**
+ * Returns the members that did not respond, provided that their number equals the number of failed addresses. Otherwise
+ * returns an empty list. It is not known which member has which address.
+ */
 export function unansweredMembers(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)
   const missing = membersIn(states).filter(({ replica }) => !states.some((state) => state.replica === replica))
   return missing.length === rows.length - states.length ? missing : []
 }
 
-/** Returns all members that these replicas know, ascending by number. */
+/** Returns all members known to these replicas, sorted by replica number. */
 function membersIn(states: readonly ReplicaState[]): readonly OperatedReplica[] {
   const all = states.flatMap<OperatedReplica>((it) => (it.observer === undefined ? [it, ...it.peers] : it.peers))
   const names = new Map(all.map(({ replica, organization }) => [replica, organization]))
@@ -55,7 +61,7 @@ export const areHealthy = (rows: readonly Row[]): boolean => rows.every(isHealth
 export const isHealthy = (row: Row): boolean =>
   'status' in row && ['running', 'observes'].includes(healthOf(row.status)) && isServing(row.status)
 
-/** A replica that runs but does not vote is not shown as running. */
+/** Returns the health label to display. A replica that runs but does not vote is not labelled `running`. */
 export function healthOf({ health, observer, silent }: ReplicaState): string {
   if (health !== 'running' || silent === undefined) return health
   if (observer !== undefined) return 'observes'

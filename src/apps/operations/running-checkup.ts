@@ -6,7 +6,7 @@ import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
 
-/** Larger differences of the clock are reported, ms. */
+/** A clock difference larger than this is reported. */
 const CLOCK_AHEAD_MS_MAX = 1_000
 
 const BUSY: Finding = {
@@ -31,7 +31,10 @@ export const runningFindings = (status: ReplicaState | 'busy'): readonly Finding
 const ownSandbox = ({ sandboxProblem, contractVersions = [] }: ReplicaState): readonly Finding[] =>
   sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))
 
-/** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
+/**
+ * Checks the peer connections as the running replica reports them. This is more accurate than dialling the peers,
+ * because the replica has the current view, and some peers may only connect inbound.
+ */
 function connections({ observer, peers, votesNeeded }: ReplicaState): Finding {
   const missing = peers.filter(({ connected }) => !connected).map(({ organization }) => organization)
   return peerFinding('are connected', missing, {

@@ -31,17 +31,20 @@ export async function writeSnapshot(
   })
 }
 
-/** Starts the ledger of a replica from such a file. @throws EtalonError `snapshot/invalid`, `cli/exists` */
+/** Initializes a replica's ledger from a snapshot file. @throws EtalonError `snapshot/invalid`, `cli/exists` */
 export async function installSnapshot(config: NodeConfig, path: string): Promise<SealedHeader> {
   await refuseNewerSnapshot(path)
   await refuseData(config)
   return await installLedger(config, 'import.partial', (partial) => install(partial, path))
 }
 
-/** Bytes in which the first line of a newer snapshot must end. */
+/** The first line of a snapshot in a newer format must end within this many bytes. */
 const FORMAT_LINE_BYTES_MAX = 4_096
 
-/** A snapshot of a later format begins with a line of JSON that names it. @throws EtalonError `release/newer` */
+/**
+ * Rejects a snapshot in a newer format, which starts with a line of JSON that names the format.
+ * @throws EtalonError `release/newer`
+ */
 async function refuseNewerSnapshot(path: string): Promise<void> {
   // Reading the start of a pipe would consume it.
   if (!statSync(path).isFile()) return
@@ -57,7 +60,7 @@ async function install(config: NodeConfig, path: string): Promise<SealedHeader> 
     const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
     const sealed = await adoptReplies(contextIn(config, ledger), modules, readReplies(path))
     if (sealed === undefined) throw invalid(path)
-    // Only now does the ledger show which contracts it needs.
+    // The contracts that the snapshot needs are known only once it is in the ledger.
     if (hasContractsOf(ledger, runtime)) return sealed
     throw new EtalonError('runtime/contract-missing', await missingContractsText(config.data, ledger, runtime))
   } finally {
@@ -68,7 +71,7 @@ async function install(config: NodeConfig, path: string): Promise<SealedHeader> 
 const invalid = (path: string): EtalonError =>
   new EtalonError('snapshot/invalid', `${path} is not a complete snapshot of this network`)
 
-/** Writes the frames that a peer would receive. @returns size of the file */
+/** Writes the same frames that a peer would receive. @returns the size of the file in bytes */
 async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>): Promise<number> {
   const file = await open(path, 'wx', 0o600)
   let bytes = 0
@@ -77,7 +80,7 @@ async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>)
       const frame = encodeFrame({ kind: 'snapshot-reply', reply })
       const length = new Uint8Array(FRAME_HEADER_BYTES)
       writeFrameHeader(length, 0, frame.length)
-      // `writev` would report success for a part of the frame if the disk fills.
+      // Avoid `writev`, which would report success after a partial write if the disk fills up.
       await file.appendFile(Buffer.concat([length, frame]))
       bytes += length.length + frame.length
     }

@@ -1,8 +1,9 @@
 import { SCHEMAS } from '../../node/api/generated/schemas.js'
 
 /**
- * Commands combine the statuses of all replicas, so one malformed status must not break them: they are needed most when
- * a member is faulty. The check is looser than the API's schema, because it must accept older and newer releases.
+ * Validates the shape of a replica's status. Commands combine the statuses of all replicas, and are needed most when a
+ * member is faulty, so one malformed status must not break them. The check is looser than the API's schema, because it
+ * must accept older and newer releases.
  */
 
 /**
@@ -10,7 +11,7 @@ import { SCHEMAS } from '../../node/api/generated/schemas.js'
  * @limit entries: The command shows `client/unexpected-answer` for that replica.
  */
 const ENTRIES_MAX = 2_048
-/** Characters per string in such a status. */
+/** Maximum length of a string in a status, in characters. */
 const TEXT_LENGTH_MAX = 65_536
 
 /** The fields that commands rely on. Every release with the current protocol reports them. */

@@ -10,7 +10,7 @@ import { type ReplicaState, type Row, statesIn } from './replica-states.js'
 const BROKEN_LINK_DELAY_MS = 7_000
 /** Up to release 0.7.0, the only sign of a broken link is that its round trip expires after 30 s. */
 const ROUND_TRIP_DELAY_MS = 31_000
-/** Missing links that a verdict names. */
+/** Maximum number of missing links that a verdict lists. */
 const LINKS_NAMED_MAX = 10
 
 export interface StopVerdict {
@@ -23,14 +23,14 @@ interface Baseline {
   readonly atMs: number
   /** A peer counts as caught up once it has reached this height. */
   readonly height: Height
-  /** The replicas that answered, with their views. */
+  /** Identifies the responding replicas and their views, to detect a change during the check. */
   readonly subject: string
 }
 
 /**
- * Decides whether the other voters keep a quorum if all the given replicas stop. One status cannot show that, because
- * failures take seconds to appear in it. So a peer counts only by a report that is late enough to reflect every failure
- * from before the check began. After an unsafe verdict, the check starts over.
+ * Decides whether the other voters would still form a quorum if all the given replicas stopped. A single status cannot
+ * show that, because failures take seconds to appear in it. So a peer counts only once its report is recent enough to
+ * reflect every failure from before the check began. After an unsafe verdict, the check starts over.
  */
 export class StopCheck {
   #baseline: Baseline | undefined
@@ -60,7 +60,7 @@ const nameOf = ({ replica, organization }: OperatedReplica): string => `${replic
 
 const votersIn = ({ voting, silentMembers }: ReplicaState): number => voting + silentMembers.length
 
-/** Returns what rules out a safe verdict, whatever the peers report. */
+/** Returns the reasons that rule out a safe verdict, regardless of what the peers report. */
 function obstaclesIn(row: Row): readonly string[] {
   const address = shownAddress(row.url)
   if ('error' in row) return [`${address} is not responding (${row.error}), so the other voters cannot be checked.`]
@@ -129,7 +129,7 @@ function verdictOf(
   }
 }
 
-/** The median, because a lying peer could claim any regency. */
+/** Returns the median of the connected peers' regencies, since a lying peer could claim any value. */
 function medianRegency(peers: readonly PeerSummary[]): number | undefined {
   const regencies = peers.flatMap(({ connected, regency }) => (connected ? (regency ?? []) : [])).sort((a, b) => a - b)
   return regencies[Math.floor(regencies.length / 2)]
@@ -153,11 +153,14 @@ function problemOf(
   return written < height ? `is behind, at height ${written} of ${height}` : undefined
 }
 
-/** A relayed link counts as missing, since a new leader must hear its peers directly. */
+/**
+ * Returns whether `peer` may be receiving messages directly from `other`. A relayed link counts as missing, because a
+ * new leader needs direct links to its peers.
+ */
 function mayHear(peer: PeerSummary, other: PeerSummary, watchedMs: number): boolean {
   const { roundTrips = [], silentForMs = Infinity, unheard = [] } = peer
   if (unheard.includes(other.replica)) return false
-  // A peer that has just started lists no broken links, so it must show a round trip by the time its report counts.
+  // A peer that has just started lists no broken links. So once its report counts, it must also show a round trip.
   const isEarly = watchedMs - silentForMs < BROKEN_LINK_DELAY_MS
   return isEarly || roundTrips.some(({ replica }) => replica === other.replica)
 }

@@ -10,16 +10,21 @@ import type { Ledger } from '../../protocol/ports.js'
 import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.js'
 import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.js'
 
-/** Tasks on the ledger of a replica that does not run. */
+/** Operations on the ledger of a stopped replica. */
 
 export const hasLedger = (data: string): boolean => existsSync(join(data, 'ledger', 'CURRENT'))
 
-/** Call it before a ledger is opened, because LevelDB would create an empty one. @throws EtalonError `cli/no-ledger` */
+/**
+ * Checks that a ledger exists. Call this before opening one, because LevelDB would otherwise create it.
+ * @throws EtalonError `cli/no-ledger`
+ */
 export function requireLedger({ data }: Pick<NodeConfig, 'data'>): void {
   if (!hasLedger(data)) throw new EtalonError('cli/no-ledger', `there is no ledger in ${join(data, 'ledger')}`)
 }
 
-/** Creates the ledger if there is none. @throws EtalonError `ledger/locked` while the replica runs */
+/**
+ * Opens the ledger for a task, creating it if necessary. @throws EtalonError `ledger/locked` if the replica is running
+ */
 export async function withLedger<T>(config: NodeConfig, task: (ledger: Ledger) => T | Promise<T>): Promise<T> {
   const ledger = await openConfiguredLedger(config)
   try {
@@ -29,7 +34,7 @@ export async function withLedger<T>(config: NodeConfig, task: (ledger: Ledger) =
   }
 }
 
-/** Returns the context of a replica with the views that its ledger knows. */
+/** Returns a replica's context, with the views loaded from its ledger. */
 export function contextIn(
   { genesisDocument, organization = '', replica: id }: NodeConfig,
   ledger: Ledger,
@@ -39,7 +44,7 @@ export function contextIn(
   return context
 }
 
-/** Builds a ledger in a folder of another name, so that no replica starts with an unfinished one. */
+/** Builds a ledger in a temporary folder and then moves it into place, so that no replica starts with a partial one. */
 export async function installLedger<T>(
   config: NodeConfig,
   name: string,
@@ -56,11 +61,14 @@ export async function installLedger<T>(
   }
 }
 
-/** Checks that the data folder contains no data of a replica. @throws EtalonError `ledger/locked` while the replica runs, `cli/exists` */
+/**
+ * Checks that the data folder contains no replica data.
+ * @throws EtalonError `ledger/locked` if the replica is running, `cli/exists`
+ */
 export async function refuseData(config: NodeConfig): Promise<void> {
   const { data } = config
   if (hasLedger(data)) await withLedger(config, () => undefined)
-  // An old log or counter of starts could let the replica vote although it has forgotten votes.
+  // A leftover write-ahead log or start counter could let the replica vote although it has forgotten earlier votes.
   const found = ['ledger', 'wal', 'starts'].map((name) => join(data, name)).find((path) => existsSync(path))
   if (found === undefined) return
   throw new EtalonError('cli/exists', `${found} already exists`, {
@@ -90,11 +98,11 @@ export async function prune(
 
 export interface CurrentKey {
   readonly view: number
-  /** Key with which the view expects the votes of this replica. Absent if it is not a member. */
+  /** The key with which this replica must vote in that view. `undefined` if it is not a member. */
   readonly key: string | undefined
 }
 
-/** Reads the key of the replica in the newest view that its ledger knows. @throws EtalonError `ledger/locked` */
+/** Reads the replica's key from the newest view in its ledger. @throws EtalonError `ledger/locked` */
 export async function currentKey(config: NodeConfig): Promise<CurrentKey | undefined> {
   if (!hasLedger(config.data)) return undefined
   const { view, members } = await withLedger(config, (ledger) => contextIn(config, ledger).views.current)
@@ -104,17 +112,20 @@ export async function currentKey(config: NodeConfig): Promise<CurrentKey | undef
 /** The data folder of a stopped replica of any release. */
 export interface DataFolder {
   readonly data: string
-  /** The folder of the ledger in it. */
+  /** Path of the ledger folder inside it. */
   readonly ledger: string
   readonly genesis: Genesis
-  /** A replica's config names it. Any other folder may be a backup or evidence, which must not change. */
+  /**
+   * Whether the folder comes from a replica's config. Any other folder may be a backup or evidence, and must not be
+   * modified.
+   */
   readonly isConfigured?: boolean
-  /** Modules of contracts that the config names. */
+  /** The contract modules listed in the config. */
   readonly modules?: readonly string[]
 }
 
 /**
- * Checks that a data folder contains a ledger of the network of a genesis.
+ * Checks that a data folder contains a ledger, and that it belongs to the genesis file's network.
  * @throws EtalonError `cli/no-ledger`, `ledger/other-network`, `ledger/corrupt`
  */
 export async function checkedFolder(place: Omit<DataFolder, 'ledger'>): Promise<DataFolder> {

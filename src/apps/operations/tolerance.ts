@@ -9,9 +9,9 @@ import { reportedReleases } from './versions.js'
 const faults = (count: number): string => (count === 1 ? '1 faulty replica' : `${count} faulty replicas`)
 
 /**
- * Warns if the replicas after a proposal would tolerate fewer faults, or could not reach a quorum as they are now. A
- * replica that is added or gets a new key counts as voting, because the proposal waits for it (rule V4).
- * @param states a member counts as silent if any of these replicas says so
+ * Returns warnings if a proposal would make the network tolerate fewer faults, or leave too few voting replicas for a
+ * quorum. A replica that is added or gets a new key counts as voting, because the proposal waits for it (rule V4).
+ * @param states a member counts as not voting if any of these replicas reports it so
  */
 export function toleranceWarnings(
   replicas: readonly ReplicaRecord[],

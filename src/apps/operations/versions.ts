@@ -10,9 +10,9 @@ import type { Say } from '../progress.js'
 import { runsGovernance } from './governance.js'
 import { type ReplicaState, statesIn, statusOf } from './replica-states.js'
 
-/** A missing version, as several replicas report it. */
+/** A contract version that some members lack, merged from the reports of several replicas. */
 interface Missing extends MissingVersion {
-  /** Too few members for a quorum are known to have it. */
+  /** True if the members known to have the version are too few for a quorum. */
   readonly stopsNetwork: boolean
 }
 
@@ -21,7 +21,7 @@ export const isDeployed = ({ engine }: ContractVersion): boolean => engine !== u
 const membersText = (members: readonly LackingMember[]): string =>
   members.map(({ organization, release }) => `${organization} (${release ?? 'not heard from'})`).join(', ')
 
-/** Says which members lack a version, and what follows from it. */
+/** Describes which members lack a version, and the consequences. */
 export function missingText(missing: Missing): string {
   const { name, version, from, proposal, approved, lacking, stopsNetwork } = missing
   if (isDeployed(missing)) {
@@ -46,12 +46,12 @@ const SANDBOX_REMEDY =
 
 export const missingRemedy = (missing: Missing): string => (isDeployed(missing) ? SANDBOX_REMEDY : MISSING_REMEDY)
 
-/** Returns the states of the replicas that answer. Release 0.1.0 reports nothing about versions. */
+/** Returns the statuses of the replicas that respond. Release 0.1.0 reports nothing about versions. */
 export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
   return statesIn(await Promise.all(urls.map(statusOf)))
 }
 
-/** Returns each missing version once. A member counts as lacking it if any replica says so. */
+/** Returns each missing version once. A member counts as lacking it if any replica reports that. */
 export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] {
   const all = reports.flatMap(({ missingVersions = [] }) => missingVersions)
   const keyOf = ({ proposal, name, version }: MissingVersion): string => `${proposal} ${name} ${version}`
@@ -61,12 +61,12 @@ export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] 
   })
 }
 
-/** Lists each member once, and says whether the others still make a quorum. */
+/** Deduplicates the lacking members, and determines whether the remaining ones are too few for a quorum. */
 function combined(
   members: readonly LackingMember[],
   reports: readonly ReplicaState[],
 ): Pick<Missing, 'lacking' | 'stopsNetwork'> {
-  // A replica that has heard a member knows more than one that has not, so its entry comes last and stays.
+  // An entry that includes the member's release is more informative, so it sorts last and wins in the map below.
   const ordered = members.toSorted((a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b))
   const lacking = [...new Map(ordered.map((member) => [member.replica, member])).values()]
   return { lacking, stopsNetwork: reports.some((status) => lacking.length > spareMembers(status)) }
@@ -85,7 +85,7 @@ export async function warnOfMissingSandbox(urls: readonly string[], say: Say): P
   for (const line of sandboxWarnings(await reportedReleases(urls))) say(line)
 }
 
-/** Returns how many members a quorum can do without. */
+/** Returns how many members the network can lose and still have a quorum. */
 const spareMembers = ({ voting, silentMembers, votesNeeded }: ReplicaState): number =>
   voting + silentMembers.length - votesNeeded
 
@@ -95,7 +95,7 @@ export const missingWarnings = (reports: readonly ReplicaState[], proposal?: num
     .filter((it) => !isDeployed(it) && it.proposal === (proposal ?? it.proposal))
     .map((it) => `warning: ${missingText(it)}`)
 
-/** Describes the approved switches that have not happened yet, and how far they are. */
+/** Describes the approved contract switches that are still pending, and how many blocks away they are. */
 export function pendingTexts(reports: readonly ReplicaState[]): readonly string[] {
   const [newest] = reports.filter((it) => it.pendingSwitches !== undefined).sort((a, b) => b.finalized - a.finalized)
   const { pendingSwitches = [], finalized = 0 } = newest ?? {}
@@ -104,7 +104,7 @@ export function pendingTexts(reports: readonly ReplicaState[]): readonly string[
   })
 }
 
-/** Says how far a proposed switch is, and what becomes of the pending ones of its contract. */
+/** Returns notes on a proposed switch: how far away it is, and how it affects the contract's pending switches. */
 export async function switchNotes(
   client: EtalonClient,
   change: Extract<Change, { readonly kind: 'contract' }>,
@@ -128,7 +128,7 @@ export async function switchNotes(
   return from > earliest ? [...notes, far] : notes
 }
 
-/** Returns the hashes under which the replicas have a version, without duplicates. */
+/** Returns the distinct code hashes that the replicas report for a contract version. */
 export function reportedCodes(
   reports: readonly Partial<Releases>[],
   { name, version }: Omit<ContractVersion, 'code'>,
@@ -137,7 +137,7 @@ export function reportedCodes(
   return [...new Set(all.filter((it) => it.name === name && it.version === version).map(({ code }) => code))]
 }
 
-/** @throws EtalonError `org/no-initial-state` if votes would add a contract without the state of its `genesis` */
+/** @throws EtalonError `org/no-initial-state` if a contract added by vote would lack its `genesis` state */
 export function refuseEmptyStart(
   reports: readonly Partial<Releases>[],
   { name, version }: Omit<ContractVersion, 'code'>,
@@ -154,8 +154,9 @@ export function builtInCode(name: string, version: string): string | undefined {
 }
 
 /**
- * Warns of members that lack a proposed version. Refuses a version that neither this release nor the contacted replicas
- * have: if no replica has it, all of them stop, and no vote can revert the change.
+ * Warns about members that lack a proposed version. Unless `unseen` is set, it also rejects a version that is neither
+ * built into this release nor present on all responding replicas. If no replica has a version, all of them stop, and no
+ * vote can revert the change.
  */
 export async function checkVersions(
   { id, changes }: ProposalRecord,
@@ -172,7 +173,7 @@ export async function checkVersions(
   if (warnings.length > 0) say(MISSING_REMEDY)
   for (const { contract: name, version, code, from } of unseen ? [] : versions) {
     if (builtInCode(name, version) === code) continue
-    // Only replicas know a module. One that lies about it must not be enough.
+    // Only the replicas can confirm that a module exists. Require all of them, so that one liar is not enough.
     const haveIt = reports.filter((report) => reportedCodes([report], { name, version }).includes(code))
     if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
     throw new EtalonError(

@@ -7,11 +7,14 @@ import { portablePath } from '../../../platform/files.js'
 import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.js'
 import type { ContractVersion } from '../../../protocol/types/index.js'
 
-/** Content of a backup. The write-ahead log is never part of it: a replica that forgets votes must abstain. */
+/**
+ * The files in a backup. The write-ahead log is never included, so a restored replica has forgotten its votes and must
+ * abstain.
+ */
 export const BACKUP = {
   manifest: 'manifest.json',
   keys: 'keys.json',
-  /** Proves that the key has voted, so that a restored replica abstains. */
+  /** Records that the key may have voted, so that a restored replica abstains. */
   marker: 'keys.json.used',
   ledger: 'ledger',
 } as const
@@ -21,11 +24,11 @@ export interface Manifest {
   readonly format: 'etalon-backup-1'
   readonly network: string
   readonly replica: number
-  /** Newest block. */
+  /** Height of the newest block. */
   readonly height: number
   readonly hash: string
   readonly time: string
-  /** Versions of contracts that the replica had, besides those of every release. Absent in backups of 0.1.0. */
+  /** The contract versions that the replica had in addition to those in every release. Absent in backups from 0.1.0. */
   readonly contracts?: readonly ContractVersion[]
   readonly files: readonly BackupFile[]
 }
@@ -45,7 +48,7 @@ export function filesIn(folder: string): readonly string[] {
     .sort()
 }
 
-/** Returns size and hash of every file of a backup, except the manifest. */
+/** Returns the size and hash of every file in a backup, except the manifest. */
 export function describeFiles(folder: string): readonly BackupFile[] {
   return filesIn(folder)
     .filter((path) => path !== BACKUP.manifest)
@@ -88,7 +91,7 @@ export function checkFiles(folder: string, files: readonly BackupFile[], require
   if (wrong !== undefined) throw new EtalonError('backup/damaged', `${join(folder, wrong)} does not match the manifest`)
 }
 
-/** Copies a folder file by file. Only the owner can read the copies, and they are synced. */
+/** Copies a folder file by file. The copies are synced to disk, and readable only by their owner. */
 export function copyFolder(from: string, to: string): void {
   createPrivateFolder(to)
   for (const path of filesIn(from)) copySecret(join(from, path), join(to, path))
@@ -101,8 +104,8 @@ export function copySecret(from: string, to: string): void {
 }
 
 /**
- * Fills a new folder and writes its manifest. Removes the folder after an error.
- * @param copy returns the manifest without its files
+ * Fills a new backup folder and writes its manifest. Removes the folder on error.
+ * @param copy copies the data, and returns the manifest without its file list
  */
 export async function writeBackup<Head extends object>(
   folder: string,

@@ -16,7 +16,7 @@ interface GatewayManifest extends Pick<Manifest, 'network' | 'time' | 'files'> {
   readonly closing: number
 }
 
-/** Copies an archive into a new data folder, while its gateways may run. @returns the id of its network */
+/** Copies an archive into a new data folder. Its gateways may keep running. @returns the id of its network */
 export async function copyArchive(from: Address | string, folder: string): Promise<string> {
   if (typeof from === 'string') return copyDataFolder(from, folder)
   return await (await import('../../gateway/store/postgres/copy.js')).copyDatabase(from, folder)
@@ -31,7 +31,7 @@ export async function copyGateway(from: Address | string, out: string): Promise<
   return { format: FORMAT, network, closing: closed - before, time }
 }
 
-/** @throws EtalonError `backup/damaged`, `cli/exists` */
+/** Restores a gateway backup into an empty data folder. @throws EtalonError `backup/damaged`, `cli/exists` */
 export function restoreGateway(folder: string, data: string): Omit<GatewayManifest, 'files'> {
   const { files, ...head } = readManifest(folder)
   const unfinished = join(data, `${STORE_FOLDER}.unfinished`)
@@ -46,7 +46,7 @@ export function restoreGateway(folder: string, data: string): Omit<GatewayManife
   createPrivateFolder(data)
   rmSync(unfinished, { recursive: true, force: true })
   copyFolder(join(folder, STORE_FOLDER), unfinished)
-  // A gateway refuses a folder that has only one of the two.
+  // A crash between these two steps is safe, because a gateway rejects a folder with only the marker or the store.
   copySecret(join(folder, MARKER_FILE), join(data, MARKER_FILE))
   renameSync(unfinished, join(data, STORE_FOLDER))
   return head

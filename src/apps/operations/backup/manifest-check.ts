@@ -5,7 +5,7 @@ import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { BACKUP, type Manifest, wrongFiles } from './files.js'
 
-/** Size of a backup's manifest, which lists every file. */
+/** Maximum size of a backup's manifest, which lists every file. */
 const MANIFEST_BYTES_MAX = 2 ** 28
 
 export interface BackupDamage {
@@ -15,13 +15,13 @@ export interface BackupDamage {
 }
 
 /**
- * Compares a folder with its manifest, if it is the backup of a replica or a gateway.
- * @param within only files whose path begins with this matter
+ * Compares a replica's or gateway's backup with its manifest. Returns `undefined` if it is intact, or is not a backup.
+ * @param within check only the files whose path starts with this prefix
  */
 export function backupDamage(folder: string, within = ''): BackupDamage | undefined {
   const has = (name: string): boolean => existsSync(join(folder, name))
   const damaged = (message: string): EtalonError => new EtalonError('backup/damaged', message)
-  // A replica has been started in it, so it has become a data folder.
+  // A replica has been started in this folder, so it is a data folder now and no longer a backup.
   if (has('starts')) return undefined
   const path = join(folder, BACKUP.manifest)
   if (!has(BACKUP.manifest)) return undefined

@@ -17,7 +17,10 @@ import type { Say } from '../../progress.js'
 import { installLedger, refuseData, withLedger } from '../stopped-ledger.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
-/** Copies a replica, which may run. @throws EtalonError `keys/unreadable`, and as `backUpLedger` */
+/**
+ * Backs up a replica, even while it is running.
+ * @throws EtalonError `keys/unreadable`, and the errors of `backUpLedger`
+ */
 export async function copyReplica(config: NodeConfig, out: string, say: Say): Promise<Omit<Manifest, 'files'>> {
   createPrivateFolder(out)
   const keys = keyFileOf(config)
@@ -30,7 +33,7 @@ export async function copyReplica(config: NodeConfig, out: string, say: Say): Pr
   const tip = await backUpLedger(config, join(out, BACKUP.ledger))
   if (tip.damaged.length > 0)
     say(`warning: blocks ${rangesText(tip.damaged)} are damaged in this backup; keep an older one`)
-  // After the ledger, so that the file has the key of every view that the copy has reached.
+  // Copy the keys after the ledger, so that they include the key for every view in the copied ledger.
   copySecret(keys, join(out, BACKUP.keys))
   copySecret(marker, join(out, BACKUP.marker))
   return {
@@ -44,7 +47,7 @@ export async function copyReplica(config: NodeConfig, out: string, say: Say): Pr
   }
 }
 
-/** Restores a backup into an empty data folder. `kept` says that a key file existed. */
+/** Restores a backup into an empty data folder. `kept` is true if an existing key file was left in place. */
 export async function restoreReplica(
   folder: string,
   config: NodeConfig,
@@ -56,7 +59,7 @@ export async function restoreReplica(
   return await installLedger(config, 'ledger.partial', async (partial) => {
     copyFolder(join(folder, BACKUP.ledger), join(partial.data, 'ledger'))
     noteContracts(partial.data, manifest.contracts ?? [])
-    // Opening the ledger shows whether the config has its contracts.
+    // Opening the ledger checks that the config provides all the contracts that it needs.
     await withLedger(partial, () => undefined)
     return { ...manifest, kept: restoreKeys(folder, config) }
   })
@@ -79,7 +82,10 @@ function checkOwner({ network, replica }: Manifest, config: NodeConfig): void {
   )
 }
 
-/** Returns whether a key file existed and was kept. The marker comes first: a key without it could vote at once. */
+/**
+ * Restores the key file and its marker, and returns whether an existing key file was kept. The marker is written first,
+ * because a key without it could vote immediately.
+ */
 function restoreKeys(folder: string, config: NodeConfig): boolean {
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })

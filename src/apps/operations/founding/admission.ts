@@ -12,8 +12,8 @@ import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 export type ProposedChange = Static<typeof DeployingChangeArgument>
 
 /**
- * Creates the admission of an organization from its public file.
- * @param withReplica also adds its replica
+ * Builds the changes that admit an organization, from its public file.
+ * @param withReplica whether to also add its replica
  * @throws EtalonError `cli/unreadable`, `cli/usage`, `init/bad-founder`, `org/bad-public`
  */
 export function admission(
@@ -38,20 +38,23 @@ export function admission(
   return withReplica ? [admit, addition(path, founder, [])] : [admit]
 }
 
-/** Creates the replacement of an organization's admins from the file of `etalon keys admin`. */
+/** Builds the change that replaces an organization's admins, from a file written by `etalon keys admin`. */
 export function adminReplacement(path: string, organization: string, delayMs: number): ProposedChange {
   const { organization: owner, possession, ...admin } = readAdminPart(path)
   if (owner !== organization) throw badPublic(path, `it belongs to ${owner}, not to ${organization}`)
   return { kind: 'replace-admin', organization, admin, possession: sentSignature(admin.keyType, possession), delayMs }
 }
 
-/** Returns a signature in hexadecimal, which a device may have made, as replicas accept it. */
+/** Normalizes a hexadecimal P-256 signature to the low-S form that replicas require, which a device may not produce. */
 function sentSignature(keyType: KeyType, signature: string): string {
   const bytes = fromHex(signature)
   return keyType === 'p256' && bytes !== undefined ? toHex(withLowS(bytes)) : signature
 }
 
-/** Creates the addition of a replica from a file of `etalon init organization` or `etalon keys replica --public`. */
+/**
+ * Builds the change that adds a replica, from a file written by `etalon init organization` or
+ * `etalon keys replica --public`.
+ */
 export function replicaAddition(path: string, addresses: readonly string[]): ProposedChange {
   const isFounder = readTextFile(path).includes('"etalon-founder-1"')
   return isFounder ? addition(path, readFounder(path), addresses) : addressed(readReplicaPart(path), addresses)

@@ -33,7 +33,7 @@ const FounderSchema = Type.Object(
       },
       Closed,
     ),
-    /** Signature by which the admin claims its key for this organization. */
+    /** The admin's proof of possession: a signature that binds its key to this organization. */
     possession: Type.Optional(Type.String()),
     /** Absent for an organization that runs no replica. */
     replica: Type.Optional(
@@ -79,7 +79,7 @@ function founderProblem({ organization, replica }: Founder): string | undefined 
 
 export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
 
-/** Returns the addresses that `--address` gave. `none` stands for a replica that only dials out. */
+/** Returns the addresses passed with `--address`. The value `none` means that the replica only dials out. */
 export const givenAddresses = (given: readonly string[]): string[] =>
   given.length === 1 && given[0] === 'none' ? [] : [...given]
 

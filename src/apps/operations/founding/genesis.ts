@@ -6,7 +6,7 @@ import type { Genesis } from '../../../protocol/types/index.js'
 import type { Say } from '../../progress.js'
 import type { Founder } from './founder.js'
 
-/** Returns the genesis of these founders. Their order does not change it. */
+/** Builds the genesis for these founders. The result does not depend on their order. */
 export function assemble(
   founders: readonly Founder[],
   { network, createdMs, parameters }: Pick<Genesis, 'network' | 'createdMs' | 'parameters'>,
@@ -29,7 +29,7 @@ export function assemble(
   return { format: 'etalon-genesis-1', network, createdMs, organizations, replicas, parameters }
 }
 
-/** Runs the checks of a replica's first start. @throws EtalonError `init/founders-disagree` */
+/** Runs the checks that a replica would run at its first start. @throws EtalonError `init/founders-disagree` */
 export function checkGenesis(text: string, contracts: readonly Contract[], say: Say): void {
   try {
     const genesis = parseGenesis(text)

@@ -9,8 +9,9 @@ const BEHIND_PROXY = '/ip4/127.0.0.1/tcp/4011/ws'
 type Family = keyof typeof WILDCARD
 
 /**
- * Returns the multiaddrs on which a replica must listen, so that peers reach it at the given ones. A loopback address stays
- * on loopback. Any other may belong to a router in front of the machine, so it needs all interfaces of its IP version.
+ * Returns the multiaddrs on which a replica must listen so that peers can reach it at the given ones. A loopback
+ * address stays on loopback. Any other address may belong to a router in front of the machine, so the replica listens
+ * on all interfaces of that IP version.
  * @param addresses valid multiaddrs such as `/dns6/replica.example/tcp/4001`
  */
 export function listenAddresses(addresses: readonly string[]): string[] {

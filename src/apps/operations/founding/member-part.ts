@@ -3,7 +3,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import { readDocument } from '../../../node/files/json-document.js'
 
-/** The public part of a member's key. Every command that signs loads this file, so it imports nothing of libp2p. */
+/** The public part of a member's key. Every signing command loads this file, so it avoids importing libp2p. */
 
 const MemberPart = Type.Object(
   {
@@ -20,7 +20,7 @@ const AdminPart = Type.Object(
   { additionalProperties: false },
 )
 
-/** Reads the file of `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
+/** Reads a file written by `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
 export const readAdminPart = (path: string): Static<typeof AdminPart> =>
   readDocument(path, AdminPart, (file, detail) =>
     badPublic(file, `${detail}; expected a file written by \`etalon keys admin --public\``),

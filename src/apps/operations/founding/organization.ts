@@ -24,7 +24,7 @@ export interface Settings {
   readonly api: NodeConfigFile['api']
 }
 
-/** Writes the keys and files of an organization. @param settings of its replica, if it runs one */
+/** Writes an organization's keys and files. @param settings its replica's settings, if it runs one */
 export async function createOrganization(options: Options, roles: Role[], settings?: Settings): Promise<FounderFiles> {
   const at = (name: string) => join(options.out, name)
   const files = {

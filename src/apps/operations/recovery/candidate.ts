@@ -11,9 +11,9 @@ import { viewLinks } from '../../../replica/index.js'
 import { contextIn, hasLedger, withLedger } from '../stopped-ledger.js'
 import type { CandidateDocument } from './documents.js'
 
-/** Creates the key of a stopped replica for the new view, and proves its newest block. */
+/** Builds a stopped replica's recovery candidate: a new key for the next view, and a proof of its newest block. */
 export async function candidateOf(config: NodeConfig): Promise<CandidateDocument> {
-  // Opening the ledger fails while the replica runs. A running replica would overwrite the new key.
+  // Open the ledger first, which fails if the replica is running. A running replica would overwrite the new key.
   const base = hasLedger(config.data) ? await withLedger(config, (ledger) => proofOfTip(config, ledger)) : null
   const consensusKey = unusedKey(config.keys)
   const { peerId } = await publicPartOfReplica(readReplicaKeys(config.keys))

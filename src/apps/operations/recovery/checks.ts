@@ -14,9 +14,12 @@ import { leftBehindError } from '../../../replica/index.js'
 import type { Say } from '../../progress.js'
 import type { Statement } from './statement.js'
 
-/** What a stopped replica checks before it applies a recovery. */
+/** The checks that a stopped replica runs before it applies a recovery. */
 
-/** Checks that a member has the key that the statement names. @throws EtalonError `recovery/no-key` */
+/**
+ * If this replica is in the new view, checks that it has the key named in the statement.
+ * @throws EtalonError `recovery/no-key`
+ */
 export function checkKey({ keys, replica }: NodeConfig, { view }: RecoveryLink, say: Say): void {
   const member = view.replicas.find(({ id }) => id === replica)
   if (member === undefined) {
@@ -27,7 +30,10 @@ export function checkKey({ keys, replica }: NodeConfig, { view }: RecoveryLink, 
   throw new EtalonError('recovery/no-key', `${keys} lacks the key that the statement names for replica ${replica}`)
 }
 
-/** @throws EtalonError `replica/left-behind`, `recovery/other-block` */
+/**
+ * Checks that the ledger does not conflict with the recovery's base block.
+ * @throws EtalonError `replica/left-behind`, `recovery/other-block`
+ */
 export function checkLedger(ledger: Ledger, link: RecoveryLink): void {
   const { header, hash } = ledger.tip()
   const base = link.sealed.header.height
@@ -61,8 +67,8 @@ export function checkFirst(
 }
 
 /**
- * Returns the heights above the base that this replica accepted in the old view. It cannot know whether they became
- * final.
+ * Returns the heights above the base for which this replica logged an ACCEPT in the old view. It cannot know whether
+ * those blocks became final.
  */
 export async function votesAbove(config: NodeConfig, { sealed, view }: RecoveryLink): Promise<readonly number[]> {
   const path = join(config.data, 'wal')

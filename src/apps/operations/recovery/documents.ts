@@ -3,8 +3,8 @@ import { EtalonError } from '../../../base/errors.js'
 import { readDocument } from '../../../node/files/json-document.js'
 
 /**
- * The files of a recovery: the candidate of each organization, and the statement that administrators sign. Both are
- * readable JSON.
+ * Schemas of the two JSON files in a recovery: each organization's candidate, and the statement that administrators
+ * sign.
  */
 
 const Closed = { additionalProperties: false } as const
@@ -28,7 +28,7 @@ const ProvenRecord = Type.Object(
   Closed,
 )
 
-/** A key that may sign for its organization, with its proof under the header of the base. */
+/** A key that may sign for its organization, with state proofs against the base block's header. */
 const Administrator = Type.Object(
   {
     organization: Text,
@@ -43,14 +43,12 @@ const Administrator = Type.Object(
   Closed,
 )
 
-/**
- * Proof of the base: its header and certificate, the links from the genesis to the old view, and the administrators.
- */
+/** Proof of the base block: its header and certificate, and the view links from the genesis to the old view. */
 const Proof = Type.Object(
   {
     header: Base64,
     certificate: Certificate,
-    /** Links in the form of receipt files. The light client checks them. */
+    /** View links, in the same format as in receipt files. The light client validates them. */
     views: Type.Array(Type.Any(), { maxItems: 10_000 }),
   },
   Closed,

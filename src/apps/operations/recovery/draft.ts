@@ -16,12 +16,13 @@ interface Candidate {
   readonly path: string
   readonly document: CandidateDocument
   /**
-   * Newest block of the candidate with its proof, and the views up to the next height. Absent if the ledger is empty.
+   * The candidate's verified newest block, and a light client that has followed the views up to the next height. Absent
+   * if its ledger is empty.
    */
   readonly base?: { readonly light: LightClient; readonly sealed: SealedHeader }
 }
 
-/** Returns the unsigned statement for the highest block that the files of candidates prove. */
+/** Drafts the unsigned statement, based on the highest block that any of the candidate files proves. */
 export function draftOf(
   paths: readonly string[],
   genesis: Genesis,
@@ -59,7 +60,7 @@ function openCandidate(path: string, genesis: Genesis): Candidate {
   return { path, document, base: { light, sealed } }
 }
 
-/** @throws EtalonError `recovery/no-base`, `recovery/forked` */
+/** Returns the candidate with the highest block. @throws EtalonError `recovery/no-base`, `recovery/forked` */
 function highestOf(candidates: readonly Candidate[]): Candidate & { readonly base: NonNullable<Candidate['base']> } {
   let highest: Candidate | undefined
   const byHeight = new Map<number, Candidate>()

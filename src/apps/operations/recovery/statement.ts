@@ -35,7 +35,7 @@ export function openStatement(path: string, genesis: Genesis): Statement {
   return checkStatement(path, readStatement(path), genesis)
 }
 
-/** Verifies a statement document. @throws EtalonError as `openStatement` */
+/** Verifies a statement document. @throws EtalonError the same codes as `openStatement` */
 export function checkStatement(path: string, document: StatementDocument, genesis: Genesis): Statement {
   const light = lightFor(path, document.network, genesis)
   followLinks(path, light, document.proof.views)
@@ -71,12 +71,12 @@ function readLink(path: string, document: unknown): ViewLink {
     const link = readViewLink(sha256, document as ViewLinkDocument)
     if (link !== undefined) return link
   } catch {
-    // The header has another format.
+    // The header is in another format, which is reported as malformed below.
   }
   throw badFile(path, 'a link between views is malformed')
 }
 
-/** The readable fields must match the proven and signed ones. */
+/** Builds the unsigned link, and checks that the human-readable fields match the proven and signed ones. */
 function readUnsigned(path: string, document: StatementDocument): RecoveryLink {
   const { oldView, base, newView, reason, time, proof } = document
   const timeMs = Date.parse(time)
@@ -139,7 +139,7 @@ export async function signStatement(
   return { document: { ...document, administrators }, own }
 }
 
-/** Returns a statement with the signatures of one or more copies. @throws EtalonError `recovery/differs` */
+/** Merges the signatures from one or more copies of a statement. @throws EtalonError `recovery/differs` */
 export function combineCopies(paths: readonly string[], genesis: Genesis): StatementDocument {
   const statements = paths.map((path) => openStatement(path, genesis))
   const first = statements[0] as Statement
