@@ -62,7 +62,7 @@ export interface LoadOrder {
   readonly auth: Senders['auth']
   readonly workload: WorkloadName
   readonly modulePath: string | undefined
-  /** Number of this generator, and of its first client in a closed loop. */
+  /** This generator's number, and the number of its first closed-loop client. */
   readonly generator: number
   readonly firstClient: number
   readonly payloadBytes: number
@@ -70,19 +70,19 @@ export interface LoadOrder {
   readonly meters: { readonly first: number; readonly count: number }
 }
 
-/** A closed loop of clients, or an open loop with a rate. */
+/** The load to generate: a closed loop with a number of clients, or an open loop with a fixed rate. */
 export type Demand = { readonly clients: number } | Readonly<Record<'rate' | 'turn' | 'turns', number>>
 
 export interface Usage {
-  /** CPU time of the correct replicas of one machine, and of an Ed25519 verification on it. */
+  /** Total CPU time of one machine's correct replicas, and the CPU time of one Ed25519 verification there, in µs. */
   readonly cpuMicros: number
   readonly verifyMicros: number
-  /** CPU time of its faulty replicas, and how often they misbehaved. */
+  /** Total CPU time of the machine's faulty replicas in µs, and how often they misbehaved. */
   readonly faultyMicros: number
   readonly faultActions: number
   /** Peak memory of the largest replica. */
   readonly rssMiB: number
-  /** The ledgers were on a file system in memory, where a sync costs nothing. */
+  /** Whether any ledger was on an in-memory file system, where a sync costs nothing. */
   readonly inMemory: boolean
 }
 
@@ -92,7 +92,7 @@ type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'> & { readonl
 export type Counters = Readonly<Record<'bytesSent' | 'transactions', number>>
 
 const ATTACKER = compiledFile('src/apps/benchmark/attacker/main.js')
-/** Time for which a slow replica runs between two pauses, ms. */
+/** How long a slow replica runs between two pauses. */
 const AWAKE_MS = 50
 
 export function describeMachine(): Machine {
@@ -114,19 +114,21 @@ export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   readonly #links = new Links()
   readonly #processes = new Map<number, ReplicaProcess>()
-  /** The voters whose CPU time and memory the results describe, and those that `--byzantine` has chosen. */
+  /**
+   * `#correct` holds the voters whose CPU time and memory are reported, and `#faulty` those chosen by `--byzantine`.
+   */
   readonly #correct: ReplicaProcess[] = []
   readonly #faulty: ReplicaProcess[] = []
-  /** The faulty ones, except in the control run. */
+  /** The faulty replicas that actually attack. Empty in the control run. */
   readonly #attackers: ReplicaProcess[] = []
   #load: Load | undefined
   #steps: readonly Step[] = []
-  /** CPU time before the measured time. */
+  /** CPU time used before the measurement began, in µs. */
   #began = { correct: 0, faulty: 0 }
   #probe: VerifyProbe | undefined
   #isStopped = false
 
-  /** Describes this machine. The address is the one at which ssh reached it. */
+  /** Describes this machine. `address` is the one at which ssh reached it. */
   hello(): { readonly machine: Machine; readonly address: string | undefined; readonly nowMs: number } {
     return { machine: describeMachine(), address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }
   }
@@ -152,7 +154,7 @@ export class Agent {
     return freePorts(count)
   }
 
-  /** Returns the process id of each replica, by its number. */
+  /** Starts this machine's replicas. @returns their process ids, indexed by replica number */
   async startReplicas(order: ReplicasOrder): Promise<Record<number, number>> {
     const { genesis, replicas, modulePath } = order
     writeFileSync(join(this.#folder, 'genesis.json'), genesis)
@@ -193,12 +195,12 @@ export class Agent {
     return forkReplica(configPath, log)
   }
 
-  /** Returns the CPU time of all correct replicas so far. */
+  /** Returns the total CPU time of all correct replicas so far, in µs. */
   cpuMicros(): number {
     return cpuMicrosOf(this.#correct)
   }
 
-  /** Also begins the attack. */
+  /** Starts measuring resource usage, and tells the attackers to begin. */
   beginUsage(): void {
     this.#began = { correct: this.cpuMicros(), faulty: cpuMicrosOf(this.#faulty) }
     this.#probe = new VerifyProbe()
@@ -223,7 +225,7 @@ export class Agent {
     await this.#processes.get(id)?.end('SIGKILL')
   }
 
-  /** Starts a replica again. One that still runs is shut down gracefully first. */
+  /** Restarts a replica. If it is still running, it is shut down gracefully first. */
   async restart(id: number): Promise<void> {
     const replica = this.#processes.get(id)
     await replica?.end('SIGTERM')
@@ -235,12 +237,12 @@ export class Agent {
     this.#links.partition(groups)
   }
 
-  /** Returns the log of each replica and observer, by its number. */
+  /** Returns the logs of all replicas and observers, indexed by replica number. */
   logs(): Record<number, string> {
     return Object.fromEntries([...this.#processes].map(([id, replica]) => [id, replica.log()]))
   }
 
-  /** Stops a replica's process again and again, as an overloaded machine would. It runs again at the end. */
+  /** Repeatedly suspends a replica's process, as an overloaded machine would, and leaves it running at the end. */
   async slow({ id, pauseMs, forMs }: Readonly<Record<'id' | 'pauseMs' | 'forMs', number>>): Promise<void> {
     const endMs = performance.now() + forMs
     while (performance.now() < endMs) {
@@ -264,7 +266,7 @@ export class Agent {
     return { bytesSent: counter('etalon_bytes_total{kind="sent"}'), transactions: counter('etalon_transactions_total') }
   }
 
-  /** Returns the lag of an observer in ms, or `null` while it hears too few voters. */
+  /** Returns an observer's lag in ms, or `null` while it is in contact with too few voters to measure it. */
   async observerLag(url: string): Promise<number | null> {
     const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
     return (status as NodeStatus).observer?.lagMs ?? null
@@ -274,7 +276,7 @@ export class Agent {
     return compare(urls.map((url) => ({ url })))
   }
 
-  /** Connects a load generator. Returns the steps that must be final before the load. */
+  /** Connects a load generator. Returns the preparation steps, which must be final before the load starts. */
   async connectLoad(order: LoadOrder): Promise<readonly Omit<Step, 'at'>[]> {
     const { replicas, auth } = order
     const genesis = parseGenesis(order.genesis)
@@ -294,7 +296,7 @@ export class Agent {
     return this.#steps.map(({ at: _, ...step }) => step)
   }
 
-  /** The first step shows that the network makes transactions final. */
+  /** Builds the workload, adding a first preparation step that checks that the network finalizes transactions. */
   protected async workloadOf(senders: Senders, order: LoadOrder): Promise<MixedWorkload> {
     const workload = await namedWorkload(senders, order)
     const first = { count: order.replicas.length, at: textWorkload(senders, 'order', () => '').next }

@@ -4,12 +4,12 @@ import { marksOf } from './marks.js'
 import { type Figures, type Run, round, servedPercentOf } from './results.js'
 import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.js'
 
-/** What clients saw during a whole attack, in a real or a simulated network. */
+/** The service that clients received over a whole attack, in a real or a simulated network. */
 export interface AttackOutcome extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs'> {
   readonly name: string
   /** `null` in a closed loop, whose chart shows the throughput instead. */
   readonly servedPercent: number | null
-  /** The letters of its marks. */
+  /** The letters of the warning marks that apply (see marks.ts). */
   readonly letters?: string
 }
 

@@ -1,11 +1,14 @@
 import { quorumOf } from '../../protocol/types/quorum.js'
 
-/** What the faulty replicas of a run may do. docs/how-to/benchmark.md describes them, and attacker/ implements them. */
+/**
+ * The attacks that a run's faulty replicas can perform. docs/how-to/benchmark.md describes them, and attacker/
+ * implements them.
+ */
 export const BEHAVIOURS = ['silent', 'equivocate', 'paced-leader', 'censor-lane', 'withhold', 'flood'] as const
 
 export type Behaviour = (typeof BEHAVIOURS)[number]
 
-/** The run to compare with. The same replicas get no clients, but they are correct. */
+/** The control run, for comparison. As in an attack, the chosen replicas get no clients, but they behave correctly. */
 export const CONTROL = 'none'
 
 /** Returns the f replicas that lead first. */

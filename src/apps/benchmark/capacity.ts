@@ -3,7 +3,7 @@ import { Host, type Place } from './host.js'
 import type { Settings } from './results.js'
 import type { Placement } from './run.js'
 
-/** Beyond these, replicas starve each other and everything else on their machine. */
+/** With more replicas per core, or less memory per replica, they starve each other and the rest of the machine. */
 const REPLICAS_PER_CORE = 8
 const REPLICA_GIB = 0.4
 
@@ -19,7 +19,7 @@ export async function overloadWarnings(combinations: readonly Settings[], placem
   const warnings = []
   for (const place of new Map(placement.replicas.map((it) => [it.destination, it])).values()) {
     const count = combinations.reduce((most, it) => Math.max(most, countAt(place.destination, it)), 0)
-    // This saves a login. Any machine can carry a few.
+    // Any machine can run a few replicas, so skip the ssh login.
     if (count <= 4) continue
     const { cores, memoryGiB } = await machineAt(place, placement)
     const carried = Math.floor(Math.min(cores * REPLICAS_PER_CORE, memoryGiB / REPLICA_GIB))

@@ -1,24 +1,28 @@
-/** V8 compiles a replica while it works, so a transaction gets cheaper for half a minute, or much longer on shared cores. */
+/**
+ * Detects whether the replicas have warmed up. V8 optimizes a replica's code while it runs, so the CPU cost per
+ * transaction falls for about half a minute, or much longer on shared cores.
+ */
 
-/** The CPU time of all replicas, and the transactions that became final, both since the start. */
+/** The total CPU time of the replicas and the number of finalized transactions, both since the start. */
 export interface CostSample {
   readonly cpuMicros: number
   readonly finalized: number
 }
 
 /**
- * CPU time after which V8 has compiled most of a replica, µs. Replicas that share a core reach it late, and until then
- * their cost may fall too slowly to be seen.
+ * CPU time after which V8 has compiled most of a replica's code, in µs. Replicas that share a core reach it late, and
+ * until then their cost may fall too slowly to detect.
  */
 const WARM_MICROS_MIN = 15_000_000
 
-/** Returns whether the replicas had worked too little at a sample. */
+/** Returns whether the replicas had not used enough CPU time to be warm when the sample was taken. */
 export const isCold = (sample: CostSample | undefined, replicas: number): boolean =>
   sample !== undefined && sample.cpuMicros < replicas * WARM_MICROS_MIN
 
 /**
- * Returns by which share the CPU time of a transaction fell from the second third of the samples to the last. The thirds
- * grow with the time, so a slow fall shows as well as a fast one. Returns nothing if one has no transaction.
+ * Returns the fraction by which the CPU time per transaction fell from the middle third of the samples to the last
+ * third. The thirds grow with the number of samples, so a slow decline is detected as well as a fast one. Returns
+ * `undefined` if either third has no transactions or no CPU time.
  */
 export function costFall(samples: readonly CostSample[]): number | undefined {
   const at = (thirds: number): CostSample | undefined => samples[Math.round(((samples.length - 1) * thirds) / 3)]

@@ -3,10 +3,10 @@ import type { CatchUp, FaultReport, ScheduledFault, TimelineEvent } from './faul
 import type { Host } from './host.js'
 import type { RunningReplica } from './network.js'
 
-/** Interval at which a replica that catches up is sampled, ms. */
+/** Interval at which a replica is sampled while it catches up. */
 const SAMPLE_MS = 500
 
-/** Carries out the scheduled faults of one measurement, and follows the replicas that come back. */
+/** Injects the scheduled faults of one measurement, and tracks how the affected replicas catch up afterwards. */
 export class FaultRunner {
   readonly #replicas: readonly RunningReplica[]
   readonly #hosts: readonly Host[]
@@ -15,14 +15,19 @@ export class FaultRunner {
   readonly #events: TimelineEvent[] = []
   readonly #catchUps: Promise<CatchUp>[] = []
   readonly #partitions = new Set<ScheduledFault>()
-  /** A replica's kills and restarts happen in order, even if a start takes until after the next one is due. */
+  /**
+   * Serializes each replica's kills and restarts, because a start may still be in progress when the next one is due.
+   */
   readonly #turns = new Map<number, Promise<void>>()
-  /** The replicas that have no process that answers. */
+  /** The replicas that are currently killed or restarting. */
   readonly down = new Set<number>()
-  /** The replicas whose counters have started again. */
+  /** The replicas that have been killed or restarted, which resets their counters. */
   readonly restarted = new Set<number>()
 
-  /** @param replicas the correct ones @param hosts all that run replicas */
+  /**
+   * @param replicas the correct replicas
+   * @param hosts all hosts that run replicas
+   */
   constructor(replicas: readonly RunningReplica[], hosts: readonly Host[], forMs: number) {
     this.#replicas = replicas
     this.#hosts = hosts
@@ -33,7 +38,7 @@ export class FaultRunner {
     return Math.round(performance.now() - this.#beganMs)
   }
 
-  /** Resolves when the measurement is over. No partition is left then, so that the ledgers can be compared. */
+  /** Resolves when the measurement is over, after healing all partitions so that the ledgers can be compared. */
   async run(faults: readonly ScheduledFault[]): Promise<FaultReport> {
     await Promise.all([...faults.map((fault) => this.#strike(fault)), this.#until(this.#forMs)])
     this.#partitions.clear()
@@ -102,11 +107,14 @@ export class FaultRunner {
     return this.down.has(id) || [...this.#partitions].some(({ replicas }) => replicas.includes(id))
   }
 
-  /** A replica has caught up when it votes in the others' regency, and has every block that they had a moment before. */
+  /**
+   * Samples a replica until it has caught up: it votes in the others' regency, and has every block that they had one
+   * sample earlier.
+   */
   async #follow({ id, host, url }: RunningReplica, sinceMs: number): Promise<CatchUp> {
     const rates: [number, number][] = []
     let last: { readonly atMs: number; readonly transactions: number } | undefined
-    // A fault may strike between a check and the question, so a missing answer is no error.
+    // A fault may hit a replica just before the request, so a missing response is not an error.
     const statusOf = (it: RunningReplica) => it.host.call('status', it.url).catch(() => undefined)
     while (this.#nowMs < this.#forMs && !this.#isAway(id)) {
       const others = await Promise.all(

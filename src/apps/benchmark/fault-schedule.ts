@@ -4,14 +4,14 @@ export const FAULT_KINDS = ['kill', 'restart', 'partition', 'heal'] as const
 
 export interface ScheduledFault {
   readonly kind: (typeof FAULT_KINDS)[number]
-  /** None for `heal`, which ends all partitions. */
+  /** The affected replicas. Empty for `heal`, which ends all partitions. */
   readonly replicas: readonly number[]
   readonly atMs: number
   /** When a partition heals by itself. */
   readonly untilMs?: number | undefined
 }
 
-/** Something that a timeline marks. */
+/** An event that is marked on the timeline plot. */
 export interface TimelineEvent {
   readonly atMs: number
   readonly text: string
@@ -20,9 +20,11 @@ export interface TimelineEvent {
 /** How a replica caught up after a restart or a partition. */
 export interface CatchUp {
   readonly replica: number
-  /** Time until it had reached the others and voted again. `null` if the measurement ended first. */
+  /**
+   * Time until it had caught up and was voting again. `null` if the measurement ended, or another fault hit it, first.
+   */
   readonly ms: number | null
-  /** The transactions per second that it finalized meanwhile, at each time in ms. */
+  /** Samples of the rate at which it finalized transactions while catching up. */
   readonly rates: readonly (readonly [atMs: number, perSecond: number])[]
 }
 
@@ -31,7 +33,7 @@ export interface FaultReport {
   readonly catchUps: readonly CatchUp[]
 }
 
-/** Writes faults as one cell of results.csv, in the order of time, such as `kill:2@4s partition:0+1@5s-9s`. */
+/** Formats faults as one cell of results.csv, in time order, such as `kill:2@4s partition:0+1@5s-9s`. */
 export function scheduleText(faults: readonly ScheduledFault[]): string {
   const textOf = ({ kind, replicas, atMs, untilMs }: ScheduledFault): string => {
     const whom = replicas.length === 0 ? '' : `:${replicas.join('+')}`
@@ -45,7 +47,7 @@ export function scheduleText(faults: readonly ScheduledFault[]): string {
 
 const FAULT = /^([a-z]+)(?::(\d+(?:[+,]\d+)*))?@([^-\s]+)(?:-([^-\s]+))?$/
 
-/** Returns nothing if the text is no fault. @param msOf reads a time */
+/** Parses a fault, or returns `undefined` if the text is invalid. @param msOf parses a time into ms */
 export function parseFault(text: string, msOf: (time: string) => number): ScheduledFault | undefined {
   const [, name, whom, at = '', until] = FAULT.exec(text.trim()) ?? []
   const kind = FAULT_KINDS.find((it) => it === name)
@@ -55,6 +57,6 @@ export function parseFault(text: string, msOf: (time: string) => number): Schedu
   return { kind, replicas, atMs: msOf(at), untilMs: until === undefined ? undefined : msOf(until) }
 }
 
-/** Reads what `scheduleText` has written. */
+/** Parses the output of `scheduleText`. */
 export const scheduleOf = (text = ''): readonly ScheduledFault[] =>
   text.split(' ').flatMap((it) => parseFault(it, (time) => Math.round(Number.parseFloat(time) * 1_000)) ?? [])

@@ -5,7 +5,7 @@ import { CURVES } from '../../base/crypto/curves.js'
 import { possessionStatement, timedRecordStatement } from '../../metrology/rules/pki/statements.js'
 import { energyReading, ocmfRecord } from '../demo/ocmf.js'
 
-/** Curves of meters in the field, with their names in OpenSSL and in OCMF. */
+/** The curves that real meters use, with their names in OpenSSL and in OCMF. */
 export const FLEET_CURVES = {
   p256: ['prime256v1', 'secp256r1'],
   brainpoolP256r1: ['brainpoolP256r1', 'brainpool256r1'],
@@ -22,7 +22,7 @@ export interface FleetOrder {
   readonly format: (typeof FLEET_FORMATS)[number]
   /** Number of the first meter, if several fleets share a network. */
   readonly first?: number
-  /** Says how far an earlier run got with this fleet. */
+  /** Path of a file that records the fleet's progress, so that a later run can continue. */
   readonly file?: string
 }
 
@@ -35,12 +35,13 @@ interface Listed {
 
 type AnchorArguments = Readonly<Record<string, unknown> & { instrument: string; message: string }>
 
-/** A prime above the size of every fleet. As a step, it visits all meters, in another order than that of their keys. */
+/** A prime larger than any fleet. Stepping by it visits every meter, in a different order from that of their keys. */
 const STRIDE = 61_803_407
 
 /**
- * Meters that send their readings in turn. They all sign with one nonce, which reveals their keys, and makes a signature
- * twenty times cheaper for the clients, who share the cores with the replicas. It costs a verifier the same.
+ * Simulated meters that send their readings in turn. They all sign with the same ECDSA nonce. That reveals their keys,
+ * but makes signing twenty times cheaper for the clients, which share the cores with the replicas. The cost of
+ * verification is unchanged.
  */
 export class Fleet {
   readonly size: number
@@ -82,7 +83,7 @@ export class Fleet {
     if (file !== undefined) writeFileSync(file, JSON.stringify({ ...fleet, sent }))
   }
 
-  /** Returns what the manufacturer's list says about a meter. */
+  /** Returns a meter's entry in the manufacturer's list. */
   listed(meter: number): Listed {
     const publicKey = this.#point(this.#firstKey + BigInt(meter))
     return { instrument: idOf(meter), serial: serialOf(meter), publicKey, curve: this.#order.curve }
@@ -114,14 +115,14 @@ export class Fleet {
     return { instrument, format, message: this.#ocmf(meter, header, timeMs, wattHours) }
   }
 
-  /** Returns the meter that sends a reading, by its position among all. */
+  /** Returns the number of the meter that sends the reading with this index. */
   meterAt(index: number): number {
     return this.first + (((index % this.size) * STRIDE) % this.size)
   }
 
   /**
-   * Returns a household's reading with all usual fields of OCMF. Each counter has a nonce of its own, so the readings of one
-   * meter compress no better than real ones.
+   * Returns a household reading with all the usual OCMF fields. Each counter uses a different nonce, so that one
+   * meter's readings compress no better than real ones.
    */
   householdReading(meter: number, counter: number, timeMs: number): AnchorArguments {
     const usual = 50 + (meter % 400)

@@ -7,13 +7,13 @@ import { EtalonError } from '../../base/errors.js'
 import { Agent } from './agent.js'
 
 /**
- * The link between the command and an agent: lines of JSON on the agent's standard streams, which ssh carries to another
- * machine. An agent cleans up and ends when the link does, however that happens.
+ * The link between the benchmark command and an agent: lines of JSON on the agent's stdin and stdout, carried by ssh if
+ * the agent is remote. When the link ends for any reason, the agent cleans up and exits.
  */
 
-/** A machine of a benchmark. */
+/** A machine that takes part in a benchmark. */
 export interface Place {
-  /** What ssh calls it. Absent for this machine. */
+  /** The ssh destination. Absent for the local machine. */
   readonly destination?: string
   /** The IP address at which the others reach it, if that differs from the one that ssh uses. */
   readonly address?: string
@@ -22,7 +22,7 @@ export interface Place {
 }
 
 export interface SshOptions {
-  /** The program, with its options. */
+  /** The ssh command, with its options. */
   readonly ssh: readonly string[]
   /** The command that runs etalon on the other machines. */
   readonly remoteEtalon: string
@@ -47,12 +47,15 @@ const HEARTBEAT_MS = 1_000
  */
 const SILENT_SECONDS_MAX = 30
 const ERROR_TAIL_CHARACTERS = 1_000
-/** Time that an agent gets to clean up, ms. */
+/** How long an agent may take to clean up before its process is killed. */
 const CLOSE_MS = 15_000
 
-/** Passes on the messages of the other side, and sends it heartbeats. Resolves when it has ended or fallen silent. */
+/**
+ * Passes incoming messages to `onMessage`, and sends heartbeats. Resolves when the other side closes the link or goes
+ * silent.
+ */
 function listen<Message>(input: Readable, output: Writable, onMessage: (message: Message) => void): Promise<void> {
-  // Beats are counted, so that a busy process does not blame the other side.
+  // Count timer ticks instead of elapsed time, so that a stall in this process is not blamed on the other side.
   let silentBeats = 0
   return new Promise((resolve) => {
     const timer = setInterval(() => {
@@ -87,7 +90,7 @@ export async function serveAgent(agent: Agent = new Agent()): Promise<void> {
     }
     process.stdout.write(`${JSON.stringify(reply)}\n`)
   }
-  // The program's own listener would exit at a broken pipe before the replicas are stopped.
+  // The CLI's default listener would exit on a broken pipe, before the replicas are stopped.
   process.stdout.removeAllListeners('error')
   const signalled = new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, resolve)
@@ -96,7 +99,7 @@ export async function serveAgent(agent: Agent = new Agent()): Promise<void> {
   await agent.stop()
 }
 
-/** An agent, as the command sees it. */
+/** The benchmark command's handle on an agent. */
 export class Host {
   readonly name: string
   readonly #child: ChildProcessWithoutNullStreams
@@ -116,7 +119,7 @@ export class Host {
       destination === undefined
         ? [process.execPath, ...agent]
         : [...ssh, '-T', '-o', 'BatchMode=yes', '--', destination, `${remoteEtalon} bench agent`]
-    // In a process group of its own, so that Ctrl-C reaches only the command, which then closes the link.
+    // Use a separate process group, so that Ctrl-C reaches only the command, which then closes the link.
     const child = spawn(program as string, args, { detached: true })
     this.#child = child
     const keep = (text: unknown): void => {
@@ -136,7 +139,7 @@ export class Host {
     this.lost.catch(() => undefined)
   }
 
-  /** Calls a method of the agent. @throws EtalonError what the method throws, or `cluster/host-failed` */
+  /** Calls a method of the agent. @throws EtalonError the method's own error, or `cluster/host-failed` */
   async call<Method extends keyof Agent>(
     method: Method,
     ...[argument]: Parameters<Agent[Method]>

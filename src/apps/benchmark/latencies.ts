@@ -7,11 +7,13 @@ export interface Percentiles {
   readonly max: number
 }
 
-/** Durations in ms, kept to a microsecond or to three digits in an HdrHistogram. */
+/**
+ * A histogram of durations in ms, backed by an HdrHistogram with microsecond resolution and three significant digits.
+ */
 export class Latencies {
   readonly #micros: Histogram = hdr.build({ numberOfSignificantValueDigits: 3 })
 
-  /** Merges what `encode` returned. */
+  /** Merges histograms that were serialized with `encode`. */
   static of(encoded: readonly string[]): Latencies {
     const all = new Latencies()
     for (const it of encoded) all.#micros.add(hdr.decodeFromCompressedBase64(it))
@@ -22,7 +24,7 @@ export class Latencies {
     this.#micros.recordValue(Math.max(0, Math.round(ms * 1_000)))
   }
 
-  /** Returns the histogram of microseconds, in the compressed form that every port of HdrHistogram reads. */
+  /** Serializes the histogram, in microseconds, in the compressed format that every HdrHistogram port can read. */
   encode(): string {
     return hdr.encodeIntoCompressedBase64(this.#micros)
   }

@@ -10,19 +10,20 @@ export const multiaddrOf = ({ address, port, webSocket }: Endpoint): string =>
   `/${address.includes(':') ? 'ip6' : 'ip4'}/${address}/tcp/${port}${webSocket === true ? '/ws' : ''}`
 
 export interface LinksOrder {
-  /** Where each replica of the network listens for the others. */
+  /** The endpoint at which each replica listens for its peers. */
   readonly peers: readonly Endpoint[]
-  /** One-way delays between sites, ms. Replica i is at site i, modulo their number. */
+  /** Matrix of one-way delays between sites, in ms. Replica i is at site i modulo the number of sites. */
   readonly delays: readonly (readonly number[])[]
-  /** The uplink of each voting replica. */
+  /** The uplink bandwidth of each voting replica, in Mbit/s. */
   readonly bandwidthMbit?: number | undefined
   /** The replicas that a partition will cut off. */
   readonly cuttable?: readonly number[]
 }
 
 /**
- * The relays of the replicas on one machine. A replica sends on the connections that it dials, so its own relays carry all
- * that it sends to other voters, and the two directions of a link may have different delays.
+ * Emulates network links for one machine's replicas, using relays. A replica sends on the connections that it dials, so
+ * everything it sends to other voters passes through its own relays, and the two directions of a link can have
+ * different delays.
  */
 export class Links {
   readonly #relays = new Map<string, Promise<LinkRelay>>()

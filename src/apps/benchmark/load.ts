@@ -3,15 +3,15 @@ import { EtalonError } from '../../base/errors.js'
 import type { Channel, EncodedTransaction, EtalonClient, Submitted } from '../../client/index.js'
 import { type LoadResult, Measurement } from './measurement.js'
 
-/** A transaction, and the position of the replica that it goes to. */
+/** A transaction, and the index of the replica to send it to. */
 export interface Next {
   readonly home: number
-  /** Any other replica takes a signed transaction too. A vouched one must wait for its own. */
+  /** A signed transaction can be sent to any other replica too. A vouched one must wait for its own replica. */
   readonly isSigned: boolean
   readonly transaction: EncodedTransaction
 }
 
-/** A query of a contract, and the position of the replica that it goes to. */
+/** A contract query, and the index of the replica to send it to. */
 export interface NextQuery {
   readonly home: number
   readonly contract: string
@@ -21,7 +21,7 @@ export interface NextQuery {
   readonly fresh?: boolean
 }
 
-/** Transactions that must be final before the load, in any order. */
+/** A preparation step: transactions that must be final before the load starts. Their order does not matter. */
 export interface Step {
   /** A step with a name is measured. */
   readonly name?: string
@@ -29,27 +29,30 @@ export interface Step {
   at(index: number): Next
 }
 
-/** What the clients of a benchmark send. */
+/** Generates the requests that a benchmark's clients send. */
 export interface Workload<Sent = Next> {
   readonly preparation?: readonly Step[]
   next(client: number): Sent | Promise<Sent>
-  /** A transaction was refused for good, or its connection closed. In the second case, the load sends it again. */
+  /** Called when a transaction was refused permanently, or when its connection closed, in which case it is resent. */
   failed?(client: number, submitted: Submitted): void
-  /** The load is over. */
+  /** Called when the load has ended. */
   end?(): void
 }
 
 /** A workload that may also send queries. */
 export type MixedWorkload = Workload<Next | NextQuery>
 
-/** Clients of a warm-up and of an open loop. One client alone would need half an hour until V8 has compiled the replica. */
+/**
+ * Number of clients in a warm-up and in an open loop. With a single client, V8 would take half an hour to compile the
+ * replica's code.
+ */
 export const USUAL_CLIENTS = 100
 /**
  * Unanswered transactions per load generator.
  * @limit transactions: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000
-/** How long the load waits for the last answers, ms. */
+/** How long the generator waits for outstanding responses at the end of a measurement. */
 const DRAIN_MS = 5_000
 /**
  * Wait for a warm-up's last responses.
@@ -59,9 +62,9 @@ const DRAIN_MS = 5_000
  */
 const WARM_UP_DRAIN_MS_MAX = 120_000
 const RECONNECT_MS = 200
-/** An open loop that is behind reads answers after so many transactions. */
+/** An open loop that is behind schedule yields after this many transactions, so that responses can be read. */
 const SENT_AT_ONCE = 256
-/** Pending transactions of the preparation. A replica accepts so many at any speed. */
+/** Number of preparation transactions in flight at once. A replica accepts this many regardless of its speed. */
 const PREPARED_AT_ONCE = 1_000
 
 interface Pending {
@@ -72,8 +75,9 @@ interface Pending {
 }
 
 /**
- * The load generator. In a closed loop, each client sends its next transaction when it has verified a receipt. In an open
- * loop, transactions are due at even intervals whatever the replicas do, so a stall shows in the latency of all of them.
+ * The load generator. In a closed loop, each client sends its next transaction once it has verified a receipt. In an
+ * open loop, transactions are due at fixed intervals regardless of the replicas' progress, so a stall shows up in the
+ * latency of every transaction that it delays.
  */
 export class Load {
   readonly #replicas: readonly EtalonClient[]
@@ -81,17 +85,17 @@ export class Load {
   readonly #workload: MixedWorkload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
-  /** Number of this generator's first client in a closed loop. It decides at which replica the clients begin. */
+  /** Number of this generator's first closed-loop client. It determines which replicas the clients use. */
   readonly #firstClient: number
-  /** Clients of the closed loop beyond this count stop after their transaction. */
+  /** The target number of closed-loop clients. Any beyond it stop after their current transaction. */
   #clients = 0
   #open: { readonly stepMs: number; dueMs: number; client: number } | undefined
   #measurement: Measurement | undefined
   #endMs = Number.POSITIVE_INFINITY
   #isClosed = false
-  /** All transactions that were answered so far. */
+  /** Number of transactions and queries that have received a response so far. */
   answered = 0
-  /** Those of them that got a receipt, and the queries that got a result. */
+  /** Number of transactions that got a receipt, plus queries that got a result. */
   finalized = 0
   /** The first error of the workload. */
   #failure: Error | undefined
@@ -109,7 +113,8 @@ export class Load {
   }
 
   /**
-   * @param replicas a client for each replica that takes load
+   * Creates a load generator and connects it to the replicas.
+   * @param replicas a client for each replica that receives load
    * @param freshReaders for each of those replicas, a client that prefers it but can reach a quorum
    * @throws EtalonError `client/unreachable`
    */
@@ -124,7 +129,10 @@ export class Load {
     return load
   }
 
-  /** @throws EtalonError `cluster/load-failed` */
+  /**
+   * Sends all transactions of a preparation step, and waits for their receipts.
+   * @throws EtalonError `cluster/load-failed`
+   */
   async prepare({ count, at }: Step): Promise<void> {
     let index = 0
     const inTurn = async (): Promise<void> => {
@@ -153,9 +161,10 @@ export class Load {
   }
 
   /**
-   * Replaces the closed loop by an open one.
+   * Replaces the closed loop with an open one.
    * @param rate transactions per second
-   * @param turn of this generator among `turns`, so that they do not send at the same moment to the same replica
+   * @param turn this generator's index among `turns` generators. It staggers them, so that they do not all send to the
+   * same replica at the same time
    */
   setRate(rate: number, turn = 0, turns = 1): void {
     const stepMs = 1_000 / rate
@@ -164,19 +173,19 @@ export class Load {
     this.#sendDue()
   }
 
-  /** Begins the measured time. */
+  /** Starts the measurement. */
   begin(): void {
     this.#measurement = new Measurement(this.#backlog())
   }
 
-  /** Returns the number of transactions that are due and have no answer. */
+  /** Returns the number of transactions that are due but have no response yet. */
   #backlog(): number {
     const open = this.#open
     const unsent = open === undefined ? 0 : Math.ceil((performance.now() - open.dueMs) / open.stepMs)
     return this.#pending.size + Math.max(0, unsent)
   }
 
-  /** Ends the measured time and the load, waits for the last answers, and disconnects. */
+  /** Ends the measurement and the load, waits for outstanding responses, and disconnects. */
   async end(): Promise<LoadResult> {
     const measurement = this.#measurement ?? new Measurement(0)
     measurement.end(this.#backlog())
@@ -245,7 +254,7 @@ export class Load {
     this.#later(Math.max(1, open.dueMs - performance.now()), () => this.#sendDue())
   }
 
-  /** The clients of a dead replica leave their share of an open loop to the others. */
+  /** Returns the next open-loop client whose replica is connected, so that the others absorb a dead replica's load. */
   #connectedAfter(client: number): number {
     for (let step = 1; step <= this.#replicas.length; step++) {
       const next = (client + step) % USUAL_CLIENTS
@@ -297,7 +306,7 @@ export class Load {
       if (!isDone(submitted) && !isBusy(submitted)) this.#workload.failed?.(pending.client, submitted)
       if (submitted.kind === 'lost') tryAgain()
       else if (isBusy(submitted) && pending.isOfClosedLoop) {
-        // An open loop must not try again, because that would raise its rate.
+        // Only a closed loop retries. In an open loop, retries would raise the offered rate.
         this.#measurement?.count('retries', performance.now())
         this.#later(retryMsOf(submitted), () => this.#submit(pending, next, 0))
       } else this.#settle(pending, submitted, sentMs)
@@ -322,7 +331,7 @@ export class Load {
 
 const isDone = (it: Submitted): boolean => it.kind === 'final' && it.proven.receipt.status === 'done'
 
-/** Returns when a busy replica wants to get a transaction again, or 0. */
+/** Returns the delay in ms after which a busy replica wants the transaction retried, or 0 if it should not be. */
 const retryMsOf = (it: Submitted): number =>
   it.kind === 'refused' && it.code !== 'identity/over-budget' ? it.retryAfterMs : 0
 

@@ -1,6 +1,6 @@
 import type { Figures } from './results.js'
 
-/** A reason to distrust the figures of a run. Tables say it in words, and plots by its letter. */
+/** A reason to distrust a run's figures. Tables show its text, and plots show its letter. */
 interface Mark {
   readonly letter: string
   readonly text: string
@@ -24,5 +24,5 @@ const MARKS: readonly Mark[] = [
   { letter: 'm', text: 'the ledgers were in memory (tmpfs)', applies: (it) => it.inMemory },
 ]
 
-/** Returns the marks of any of these runs. */
+/** Returns the marks that apply to at least one of these runs. */
 export const marksOf = (all: readonly Figures[]): readonly Mark[] => MARKS.filter(({ applies }) => all.some(applies))

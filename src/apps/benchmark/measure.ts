@@ -18,21 +18,21 @@ async function sampleLags({ observers, settings }: Running): Promise<readonly (n
   return lags
 }
 
-/** Returns the bytes that each of these replicas has sent to its peers, by its number. */
+/** Returns the bytes that each replica has sent to its peers, indexed by replica number. */
 async function bytesSentBy(replicas: readonly RunningReplica[]): Promise<ReadonlyMap<number, number>> {
   const sentBy = async ({ id, host, url }: RunningReplica) =>
     [id, (await host.call('counters', url)).bytesSent] as const
   return new Map(await Promise.all(replicas.map(sentBy)))
 }
 
-/** Runs the measured time of a network under load, with its faults. */
+/** Runs the measurement phase on a network under load, and injects its faults. */
 export async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
   const { generators, settings, variation } = running
   const { forMs, killLeaderAtMs, slowLeaderAtMs, pauseMs = 0 } = settings
   const hosts = hostsOf(running)
   const schedule = scheduleOf(settings.faults)
   let living = correctOf(running)
-  /** Asks a correct replica, if possible one that no fault strikes. */
+  /** Fetches the status of a correct replica, preferably one that no scheduled fault affects. */
   const status = async () => {
     const spared = living.find(({ id }) => !schedule.some(({ replicas }) => replicas.includes(id)))
     const { host, url } = spared ?? (living[0] as RunningReplica)
@@ -65,7 +65,7 @@ export async function measure(running: Running): Promise<Omit<Observed, 'warmUp'
       Promise.all(hosts.map((host) => host.call('endUsage'))),
       bytesSentBy(living.filter(({ id }) => !faults.restarted.has(id))),
     ])
-    // A restart may still be under way, and the last replica standing may be the one.
+    // If every replica has been killed or restarted, wait for the faults to finish, so that one of them can respond.
     if (living.every(({ id }) => faults.restarted.has(id))) await striking
     living = living.toSorted((a, b) => Number(faults.down.has(a.id)) - Number(faults.down.has(b.id)))
     return { costs, usages, sent, after: await status() }

@@ -4,44 +4,50 @@ import { Latencies } from './latencies.js'
 /** Length of an interval of the timeline, ms. */
 export const INTERVAL_MS = 250
 
-/** What a load generator has measured. It passes between processes as JSON. */
+/** A load generator's results. They are passed between processes as JSON. */
 export interface LoadResult {
   readonly seconds: number
-  /** Receipts that arrived within the measured time, and their number in each interval. */
+  /** Number of receipts that arrived during the measurement, in total and per interval. */
   readonly finalized: number
   readonly timeline: readonly number[]
   /** Longest time without a receipt, ms. */
   readonly gapMs: number
-  /** Each transaction that was due within the measured time is done (it has a receipt), refused by a replica, or unanswered. */
+  /**
+   * Each transaction that was due during the measurement is counted as done (it got a receipt), refused by a replica,
+   * or unanswered.
+   */
   readonly done: number
   readonly refused: number
   readonly unanswered: number
   /** Why the first of the refused transactions was refused. */
   readonly refusal?: string | undefined
-  /** Those of the done ones whose receipt says that the contract refused the call, and why it refused the first. */
+  /** How many of the done transactions the contract refused, and its reason for the first one. */
   readonly refusedByContract: number
   readonly contractRefusal?: string | undefined
-  /** Queries that were due within the measured time, and got a result or failed. */
+  /** Number of queries that were due during the measurement and succeeded, and the number that failed. */
   readonly queries: number
   readonly queriesFailed: number
   readonly queryFailure?: string | undefined
   readonly queryLatencies: string
-  /** By how many transactions the number of those that are due and unanswered grew in the measured time. */
+  /** How much the number of due but unanswered transactions grew during the measurement. */
   readonly backlogGrowth: number
-  /** Number of times that a busy replica asked a client of a closed loop to try again. */
+  /** How many times a busy replica asked a closed-loop client to retry. */
   readonly retries: number
-  /** Encoded histograms. From the due time to the receipt, or for an unanswered transaction to the end of the wait. */
+  /**
+   * Encoded histogram of the time from when a transaction was due until its receipt. For an unanswered transaction, the
+   * time ends when the generator stopped waiting.
+   */
   readonly latencies: string
-  /** From the attempt that a replica accepted to the receipt. */
+  /** Encoded histogram of the time from the attempt that a replica accepted until the receipt. */
   readonly accepted: string
-  /** From the due time to the first attempt. */
+  /** Encoded histogram of the time from when a transaction was due until its first attempt. */
   readonly lags: string
   /** Share of the time in which the generator's thread was busy, from 0 to 1. */
   readonly busy: number
   readonly cpuMicros: number
 }
 
-/** Counts the transactions of one stretch of time. All times are those of `performance.now()`. */
+/** Collects the statistics of one measurement period. All times come from `performance.now()`. */
 export class Measurement {
   readonly #beginMs = performance.now()
   #endMs = Number.POSITIVE_INFINITY
@@ -68,12 +74,12 @@ export class Measurement {
 
   #backlogGrowth: number
 
-  /** @param backlog transactions that are due and unanswered */
+  /** @param backlog the number of transactions that are due but unanswered at the start */
   constructor(backlog: number) {
     this.#backlogGrowth = -backlog
   }
 
-  /** Returns whether a transaction with this due time counts. */
+  /** Returns whether a time lies within the measurement period. */
   covers(dueMs: number): boolean {
     return dueMs >= this.#beginMs && dueMs < this.#endMs
   }
@@ -125,7 +131,7 @@ export class Measurement {
     if (what === 'unanswered') this.#latencies.record(performance.now() - dueMs)
   }
 
-  /** Ends the measured time. Transactions that were due in it still count when they are answered. */
+  /** Ends the measurement period. Transactions that were due in it still count when their responses arrive. */
   end(backlog: number): void {
     this.#backlogGrowth += backlog
     this.#endMs = performance.now()

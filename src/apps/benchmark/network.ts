@@ -36,11 +36,11 @@ export interface Network {
   readonly observers: readonly Pick<RunningReplica, 'host' | 'url'>[]
 }
 
-/** What the benchmarks of a clone change in a network. */
+/** Network options that only the benchmarks in a repository checkout use. */
 export interface Founding {
   /** A replica that gets no load, and is not compared with the others. */
   readonly attacker?: number | undefined
-  /** `warn` by default. */
+  /** The replicas' log level, `warn` by default. */
   readonly logLevel?: 'info' | undefined
   /** Connects the peers by WebSocket. */
   readonly webSocket?: boolean
@@ -48,7 +48,7 @@ export interface Founding {
   found?(options: DevelopmentOptions): Promise<string>
 }
 
-/** The manufacturer of the meters is among the first four organizations. */
+/** The network needs at least four organizations, so that it includes the meter manufacturer. */
 const ORGANIZATIONS_MIN = 4
 
 /** Returns the replicas that get no load, and are not compared with the others. */
@@ -60,7 +60,10 @@ export function unloadedOf({ byzantine, replicas }: Settings, { attacker }: Foun
 const urlOf = (address: string, port: number): string =>
   `http://${address.includes(':') ? `[${address}]` : address}:${port}`
 
-/** Founds a throwaway network, and starts its replicas and observers on the machines in turn. The last replicas are dead. */
+/**
+ * Creates a throwaway network, and starts its replicas and observers on the machines in round-robin order. The last
+ * `settings.dead` replicas are not started.
+ */
 export async function startNetwork(
   settings: Settings,
   sites: readonly Site[],
@@ -159,7 +162,10 @@ async function found(
   }
 }
 
-/** The bound on a block's transactions cannot be lower than a full batch of a lane, so the bound on its cost does that. */
+/**
+ * Returns the network parameters for a run. The limit on transactions per block cannot be lower than one full lane
+ * batch, so `batch` is enforced through the cost limit instead.
+ */
 function parametersOf({ window, batch, workload }: Settings): Partial<NetworkParameters> {
   if (batch === null) return { window, endorsements: 0 }
   const anchorCosts = BUILT_IN_CONTRACTS.filter(({ name }) => name === 'pki').map(

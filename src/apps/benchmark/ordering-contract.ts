@@ -2,7 +2,7 @@ import { type Contract, defineMethod } from '../../contracts/engine/contract.js'
 import { object, Type } from '../../contracts/engine/type.js'
 import { LIMITS } from '../../protocol/types/index.js'
 
-/** A contract that does nothing, so that a benchmark measures the ordering. Only the networks of benchmarks load it. */
+/** A contract that does nothing, so that a benchmark measures only the ordering. Only benchmark networks load it. */
 export default {
   name: 'ordering',
   version: '1.0.0',

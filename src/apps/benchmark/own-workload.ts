@@ -5,9 +5,9 @@ import { type Call, type Senders, transactionOf } from './workloads.js'
 
 type Query = Omit<NextQuery, 'home'>
 
-/** The export `workload` of the module of `etalon bench run --module`. docs/how-to/benchmark.md has an example. */
+/** The `workload` export of a module passed to `etalon bench run --module`. docs/how-to/benchmark.md has an example. */
 interface OwnWorkload {
-  /** Returns the calls of an organization that must be final before the load, in any order. */
+  /** Returns an organization's calls that must be final before the load starts. They run in any order. */
   prepare?(sender: { readonly organization: string }): readonly Call[]
   /** Returns the next call or query. No two calls of a run have the same `id`. */
   next(sender: { readonly organization: string; readonly client: number; readonly id: string }): Call | Query
@@ -41,7 +41,7 @@ function checkedQuery(query: Query): Query {
   )
 }
 
-/** @param generator its number. Only the first one prepares. */
+/** Adapts a user's workload. @param generator the load generator's number. Only generator 0 runs the preparation */
 export function ownWorkload(senders: Senders, own: OwnWorkload, generator: number): MixedWorkload {
   const { organizations } = senders
   const callsOf = (organization: string, client: number) =>

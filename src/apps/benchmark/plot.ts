@@ -5,9 +5,9 @@ type Range = readonly [low: number, high: number]
 export interface Line {
   readonly name: string
   readonly points: readonly Point[]
-  /** A second line in the same colour. */
+  /** A second, dashed line in the same colour. */
   readonly dashed?: readonly Point[]
-  /** Further pieces in the same colour. */
+  /** Additional dotted segments in the same colour. */
   readonly dotted?: readonly (readonly Point[])[]
   /** The lowest and highest values behind each point, which are drawn as bars. */
   readonly ranges?: readonly { readonly x: Range; readonly y: Range }[]
@@ -22,7 +22,7 @@ export interface Plot {
   /** Logarithmic y axis. All values must be above 0. */
   readonly logY?: boolean
   readonly lines: readonly Line[]
-  /** Values of x that get a vertical line. */
+  /** The x values at which an unlabelled vertical line is drawn. */
   readonly marks?: readonly number[]
   /** Vertical lines with a label. */
   readonly events?: readonly { readonly x: number; readonly text: string }[]
@@ -30,11 +30,11 @@ export interface Plot {
   readonly notes?: readonly string[]
 }
 
-/** The edges of the area of the lines. The legend is to its right. */
+/** The edges of the plot area. The legend is to its right. */
 const [LEFT, RIGHT, TOP, BOTTOM] = [64, 480, 40, 312]
 const LEGEND_X = RIGHT + 24
 const LEGEND_ROW = 18
-/** Width of a character of the legend, at most. */
+/** Upper bound on the width of a character in the legend, in pixels. */
 export const CHARACTER_WIDTH = 7.5
 export const COLOURS = [
   '#1f6f8b',
@@ -50,11 +50,11 @@ export const COLOURS = [
 ]
 const TICKS = 6
 export const NOTE_ROW = 14
-/** Splits a note into rows that fit below the plot, after a comma if it can. */
+/** Splits a note into rows that fit below the plot, preferably after a comma. */
 export const NOTE_ROWS = /\S.{0,84}(?:,(?=\s)|$)|\S.{0,84}(?=\s)|\S{85}/g
-/** A line with more points has no dots. */
+/** A line with more points than this is drawn without dots. */
 const DOTS_MAX = 24
-/** The labels of successive events take turns in so many rows. */
+/** The labels of successive events are staggered over this many rows. */
 const EVENT_ROWS = 4
 
 const escaped = (text: string): string =>
@@ -85,7 +85,7 @@ function scale(ticks: readonly number[], from: number, to: number, isLog = false
 export const text = (x: number, y: number, content: string, rest = ''): string =>
   `<text x="${x}" y="${y}" ${rest}>${escaped(content)}</text>`
 
-/** Draws lines with points as an SVG image that needs nothing else. */
+/** Draws a line plot as a self-contained SVG image. */
 export function drawPlot({ title, x, y, logY = false, lines, marks = [], events = [], notes = [] }: Plot): string {
   const points = lines.flatMap((line) => [
     ...line.points,
@@ -131,7 +131,7 @@ export function svgOf(width: number, height: number, parts: readonly string[]): 
   return `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${style}>\n${[background, ...parts].join('\n')}\n</svg>\n`
 }
 
-/** Returns the ends of the bars through the points of a line. */
+/** Returns the endpoints of the range bars through a line's points. */
 function barsOf({ points, ranges = [] }: Line): readonly (readonly Point[])[] {
   return ranges.flatMap((range, i) => {
     const [x, y] = points[i] as Point

@@ -4,11 +4,11 @@ import { existsSync, readFileSync } from 'node:fs'
 export interface ProcessUsage {
   /** User and system time of all threads so far, in µs. */
   readonly cpuMicros: number
-  /** The part of the main thread, which runs the JavaScript of the replica. */
+  /** The main thread's share of that time. It runs the replica's JavaScript. */
   readonly mainMicros: number
   /** Resident memory now, in MiB. */
   readonly rssMiB: number
-  /** The part of it that is not a mapped file, in MiB. */
+  /** The resident memory that is not backed by a file, in MiB. */
   readonly privateMiB: number
   /** Bytes sent to the disk so far; `NaN` if the kernel does not count them. */
   readonly writtenBytes: number

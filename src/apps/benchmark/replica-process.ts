@@ -16,7 +16,7 @@ const LAST_WORDS_BYTES = 1_000
  * @limit bytes: Only the end is saved, below a line that says so.
  */
 const KEPT_LOG_BYTES_MAX = 16 * MIB
-/** Types of tmpfs and ramfs, as `statfs` reports them. */
+/** The file system types that `statfs` reports for tmpfs and ramfs. */
 const IN_MEMORY = [0x01021994, 0x858458f6]
 
 type Fork = (configPath: string, log: number) => ChildProcess
@@ -30,7 +30,7 @@ export class ReplicaProcess {
   #child: ChildProcess | undefined
   /** A process that has been told to end, which takes a while after SIGTERM. */
   #ending: ChildProcess | undefined
-  /** CPU time of its earlier processes. */
+  /** CPU time of this replica's previous processes, in µs. */
   #endedMicros = 0
 
   /** @throws EtalonError `cluster/start-failed` */
@@ -51,12 +51,12 @@ export class ReplicaProcess {
     writeFileSync(join(this.#folder, 'log'), '')
   }
 
-  /** Absent after `end`. */
+  /** The current process, or `undefined` before `start` and after `end`. */
   get child(): ChildProcess | undefined {
     return this.#child
   }
 
-  /** Resolves once its API answers. @throws EtalonError `cluster/start-failed` */
+  /** Starts the replica, and resolves once its API is ready. @throws EtalonError `cluster/start-failed` */
   async start(): Promise<void> {
     const log = openSync(join(this.#folder, 'log'), 'a')
     const child = this.#fork(join(this.#folder, 'config.json'), log)
@@ -70,7 +70,7 @@ export class ReplicaProcess {
     if (!hasStarted) throw this.#failure('did not start')
   }
 
-  /** Resolves when its process has exited, if it has one. */
+  /** Sends a signal to the replica's process, if it has one, and resolves when it has exited. */
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     const child = this.#child ?? this.#ending
     if (child === undefined || hasEnded(child)) return
@@ -90,7 +90,10 @@ export class ReplicaProcess {
     return answer
   }
 
-  /** Returns the CPU time of all its processes so far. @throws EtalonError `cluster/start-failed` if it ended by itself */
+  /**
+   * Returns the total CPU time of all this replica's processes so far, in µs.
+   * @throws EtalonError `cluster/start-failed` if the process has exited unexpectedly
+   */
   cpuMicros(): number {
     return this.#endedMicros + (this.#usage()?.cpuMicros ?? 0)
   }
@@ -99,7 +102,7 @@ export class ReplicaProcess {
     return this.#usage()?.rssPeakMiB ?? 0
   }
 
-  /** Returns whether its ledger is on a file system in memory. */
+  /** Returns whether the replica's ledger is on an in-memory file system. */
   isInMemory(): boolean {
     return IN_MEMORY.includes(statfsSync(this.#data).type)
   }

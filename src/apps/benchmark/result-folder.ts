@@ -16,7 +16,7 @@ const FORMAT = 'etalon-benchmark-1'
 const READABLE = 0o644
 const OTHER_FOLDER = 'Choose another folder with --out.'
 
-/** What all runs of a folder have in common. */
+/** The setup that all runs in a result folder must share. */
 type Setup = { readonly etalon: string } & Pick<Placement, 'replicas' | 'load'>
 
 /** The results of a sweep. They are written after each run, so that an interrupted sweep can continue. */
@@ -56,7 +56,7 @@ export class ResultFolder {
     this.write()
   }
 
-  /** Saves the logs of the run that would become the next row of results.csv, in place of those of a failed attempt. */
+  /** Saves the logs of the run that will be the next row in results.csv, replacing those of any failed attempt. */
   keepLogs(logs: Readonly<Record<number, string>>): void {
     const folder = join(this.#path, 'logs', `run-${this.#runs.length + 1}`)
     rmSync(folder, { recursive: true, force: true })
@@ -64,7 +64,7 @@ export class ResultFolder {
     for (const [id, log] of Object.entries(logs)) replaceFile(join(folder, `replica-${Number(id)}.log`), log, READABLE)
   }
 
-  /** Writes the files again from all runs. @returns their paths */
+  /** Rewrites all result files from the runs so far. @returns their paths */
   write(): readonly string[] {
     const runs = this.#runs
     if (runs.length === 0) return []
@@ -87,7 +87,7 @@ function parse(text: string): { readonly format?: unknown; readonly setup?: unkn
   }
 }
 
-/** Later releases append their columns, so that those of earlier ones keep their positions. */
+/** The columns of results.csv. New ones are appended, so that existing columns keep their positions. */
 const COLUMNS =
   `replicas rate clients workload auth payloadBytes meters batch window delayMs dead killLeaderAtMs forMs warmUpMs
   repetition tps p50Ms p90Ms p99Ms maxMs done refused unanswered retries gapMs txPerBlock cpuMicrosPerTxReplica verifyMicros
@@ -98,7 +98,7 @@ const COLUMNS =
   faults catchUpMs queriesPerSecond queryP50Ms queryP99Ms queriesFailed
   servedPercent`.split(/\s+/)
 
-/** No cell has a comma, a quote or a formula, so none needs quotes. */
+/** Serializes the runs as CSV. No cell contains a comma, a quote or a formula, so none needs quoting. */
 function csvOf(runs: readonly Run[]): string {
   const rows = runs.map(rowOf)
   const lines = [COLUMNS, ...rows.map((row) => COLUMNS.map((name) => row[name]))]

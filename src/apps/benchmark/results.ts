@@ -6,7 +6,7 @@ import { Latencies } from './latencies.js'
 import { INTERVAL_MS, type LoadResult } from './measurement.js'
 import type { Senders, WorkloadName } from './workloads.js'
 
-/** What one run measures. docs/how-to/benchmark.md explains the fields, which are columns of results.csv. */
+/** The settings of one run. They are columns of results.csv, and docs/how-to/benchmark.md explains them. */
 export interface Settings {
   readonly replicas: number
   /** An open loop has a rate, and a closed loop has clients. */
@@ -14,10 +14,10 @@ export interface Settings {
   readonly clients: number | null
   readonly workload: WorkloadName
   readonly auth: Senders['auth']
-  /** Readings have meters instead of a payload. */
+  /** The `readings` workload has a number of meters instead of a payload size. */
   readonly payloadBytes: number | null
   readonly meters: number | null
-  /** Most transactions of a block. `null`: the default bounds. */
+  /** Maximum number of transactions per block, or `null` for the default limits. */
   readonly batch: number | null
   readonly window: number
   readonly delayMs: number
@@ -30,13 +30,13 @@ export interface Settings {
   readonly untilSteady?: true | undefined
   /** One-way delays between sites in ms, in place of `delayMs`. Spaces separate the columns, and slashes the rows. */
   readonly delays?: string | undefined
-  /** From then on, the leader is stopped again and again for `pauseMs`. */
+  /** From this time on, the leader is repeatedly suspended for `pauseMs`. */
   readonly slowLeaderAtMs?: number | undefined
   readonly pauseMs?: number | undefined
   /** Name and hash of the file with the user's workload. */
   readonly module?: string | undefined
   readonly observers?: number | undefined
-  /** What the first f leaders do. They get no clients. */
+  /** The attack that the first f leaders perform. They get no clients. */
   readonly byzantine?: Behaviour | typeof CONTROL | undefined
   /** See fault-schedule.ts. */
   readonly faults?: string | undefined
@@ -47,7 +47,7 @@ export interface Settings {
 export const correctCountOf = ({ replicas, dead, byzantine }: Settings): number =>
   replicas - dead - (byzantine === undefined ? 0 : faultyOf(replicas).length)
 
-/** Returns whether something strikes during the measurement, or would if this were not the control run. */
+/** Returns whether a run injects faults during the measurement. The control run of an attack counts too. */
 export const hasFaults = ({ killLeaderAtMs, slowLeaderAtMs, byzantine, faults }: Settings): boolean =>
   (killLeaderAtMs ?? slowLeaderAtMs ?? byzantine ?? faults) !== undefined
 
@@ -74,7 +74,7 @@ export interface Figures {
   readonly generatorLagP99Ms: number
   readonly generatorLimited: boolean
   readonly divergent: number
-  // Results of 0.4.0 lack the rest.
+  // The remaining fields are absent in results from release 0.4.0.
   readonly leaderChanges?: number
   readonly backlog?: 'level' | 'grew' | 'shrank'
   readonly costFalling?: boolean
@@ -82,21 +82,27 @@ export interface Figures {
   readonly inMemory?: boolean
   /** Length of the warm-up, including the wait for its last answers. */
   readonly warmedUpMs?: number
-  /** Only with observers. `null` if they often heard too few voters to know their lag. */
+  /** Present only with observers. `null` if they were too often in contact with too few voters to measure their lag. */
   readonly observerLagP99Ms?: number | null
-  // Results of 0.6.0 lack the rest.
-  /** Share of the done transactions, from 0 to 1. */
+  // The remaining fields are absent in results from release 0.6.0.
+  /** Fraction of the done transactions that the contract refused, from 0 to 1. */
   readonly refusedByContract?: number
-  /** Of the correct replica that leads at the end, and the mean of the other correct ones. */
+  /**
+   * Bytes sent to peers per transaction: by the correct replica that leads at the end, and on average by the other
+   * correct replicas.
+   */
   readonly bytesPerTxLeader?: number | null
   readonly bytesPerTxFollower?: number | null
-  /** Only with `byzantine`. */
+  /** Present only with `byzantine`. */
   readonly faultActions?: number
   readonly faultyCorePercent?: number
   readonly tpsAfter10s?: number | null
-  /** Only if a replica came back: the longest time until one voted again. `null` if one never did. */
+  /**
+   * The longest time that a returning replica took to vote again, or `null` if one never did. Present only if a replica
+   * came back.
+   */
   readonly catchUpMs?: number | null
-  /** Only with queries. */
+  /** Present only if the workload has queries. */
   readonly queriesPerSecond?: number
   readonly queryP50Ms?: number | null
   readonly queryP99Ms?: number | null
@@ -118,16 +124,16 @@ export interface Run extends Partial<FaultReport> {
   readonly machines: Readonly<Record<string, Machine>>
 }
 
-/** What the agents of a run have reported. */
+/** The raw measurements that a run's agents have reported. */
 export interface Observed extends Partial<FaultReport> {
   readonly loads: readonly LoadResult[]
   readonly usages: readonly Usage[]
   readonly blocks: number
   readonly divergent: number
   readonly leaderChanges: number
-  /** What each correct replica sent to its peers, unless it was killed or restarted. */
+  /** Bytes that each correct replica sent to its peers, omitting those that were killed or restarted. */
   readonly bytesSent?: readonly { readonly leads: boolean; readonly bytes: number }[]
-  /** Samples of the observers' lag, ms. `null`: it was unknown. */
+  /** Samples of the observers' lag in ms, with `null` where it was unknown. */
   readonly observerLags?: readonly (number | null)[]
   readonly costs: readonly CostSample[]
   readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[]; readonly isSteady?: boolean }
@@ -135,13 +141,16 @@ export interface Observed extends Partial<FaultReport> {
 
 /** A generator that is busy for this share of the time is the bottleneck. */
 const BUSY_MAX = 0.9
-/** So is one whose own lag is more than half of the latency, unless it is as short as that of any timer, ms. */
+/** A generator is also the bottleneck if its own lag exceeds both half the latency and this normal timer delay. */
 const TIMER_LAG_MS = 10
-/** Fall of the cost within a warm-up or a measured time, above which a run is marked. */
+/** A run is marked if the cost per transaction fell by more than this fraction during its warm-up or measurement. */
 const COST_FALL_MAX = 0.1
-/** Time that a network gets to react to an attack, before `tpsAfter10s` counts, ms. */
+/** Time that a network gets to react to an attack. `tpsAfter10s` covers only the time after it. */
 const REACTION_MS = 10_000
-/** A backlog is level within the larger of these: a count, and a share of all transactions. */
+/**
+ * A backlog counts as level if it changed by no more than this count or this share of all transactions, whichever is
+ * larger.
+ */
 const LEVEL = { count: 10, share: 0.03 }
 
 export const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
@@ -172,7 +181,10 @@ function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figur
   return growth > 0 ? 'grew' : 'shrank'
 }
 
-/** A fault changes the cost too, so then only the warm-up is judged. */
+/**
+ * Returns whether the cost per transaction was still falling. Faults change the cost too, so with faults only the
+ * warm-up is checked.
+ */
 function isCostFalling(settings: Settings, { warmUp, costs }: Observed): boolean {
   const judged = hasFaults(settings) ? [warmUp.costs] : [warmUp.costs, costs]
   return judged.some((samples) => (costFall(samples) ?? 0) > COST_FALL_MAX)

@@ -17,19 +17,23 @@ export interface Placement extends SshOptions {
   readonly modulePath?: string | undefined
 }
 
-/** The last part of a warm-up already has the measured load, ms. */
+/** The last part of a warm-up runs the target load, for this long. */
 const SETTLE_MS = 2_000
-/** The same for a warm-up that has time left, ms. The backlog from the change of load can then drain. */
+/**
+ * The longest that the target load runs if the warm-up has time left, so that the backlog from switching loads can
+ * drain.
+ */
 const LONG_SETTLE_MS = 10_000
 /** Shortest warm-up after which the cost can count as steady, ms. */
 const STEADY_MS_MIN = 20_000
-/** Fall of the cost below which it counts as steady. */
+/** The cost per transaction counts as steady once it falls by less than this fraction. */
 const STEADY_FALL_MAX = 0.03
 
 /**
- * Measures one combination of settings on a network of its own. Leaves no process and no file behind.
- * @param keep gets the log of each replica, by its number, even if the run fails
- * @throws EtalonError `cluster/host-failed`, `cluster/start-failed`, `cluster/load-failed`; the reason of the signal
+ * Measures one combination of settings on a fresh network. Leaves no processes or files behind.
+ * @param keep receives the replicas' logs, indexed by replica number, even if the run fails
+ * @throws EtalonError `cluster/host-failed`, `cluster/start-failed`, `cluster/load-failed`; or the signal's abort
+ * reason
  */
 export async function runOnce(
   settings: Settings,
@@ -81,7 +85,7 @@ export async function observe(
     return await Promise.race([run(), failed])
   } finally {
     done.abort()
-    // A machine that is lost has no logs to give.
+    // Skip the logs of a machine whose connection was lost.
     const logsOf = (host: Host): Promise<object> => host.call('logs').catch(() => ({}))
     const logs = variation.keep === undefined ? [] : await Promise.all(hosts.map(logsOf))
     await Promise.all(hosts.map((host) => host.close()))
@@ -89,13 +93,13 @@ export async function observe(
   }
 }
 
-/** Divides a number among the generators. */
+/** Splits `total` items evenly among the generators, and returns the share of the one at `index`. */
 function partOf({ generators }: Running, total: number | null, index: number): { first: number; count: number } {
   const upTo = (i: number): number => Math.floor(((total ?? 0) * i) / generators.length)
   return { first: upTo(index), count: upTo(index + 1) - upTo(index) }
 }
 
-/** Connects the load generators, and finalizes what their workload needs first. */
+/** Connects the load generators, and runs their workload's preparation steps. */
 export async function prepareLoad(running: Running, modulePath: string | undefined): Promise<void> {
   const { settings, genesis, generators, variation } = running
   const { auth, workload, clients, meters } = settings
@@ -128,8 +132,8 @@ export function settleMs(warmUpMs: number, passedMs: number): number {
 }
 
 /**
- * Saturates the replicas first, so that V8 compiles as much at a low rate as at a high one. Every transaction of that load
- * is answered before the measured load begins, so that none of them counts in it, or delays it.
+ * Warms up the replicas by saturating them, so that V8 has compiled as much for a low-rate run as for a high-rate one.
+ * All those transactions are answered before the target load begins, so they neither count towards it nor delay it.
  */
 async function warmUp(running: Running): Promise<Observed['warmUp']> {
   const { generators, settings, variation } = running

@@ -5,17 +5,17 @@ import type { Step } from './load.js'
 import { type Founding, type Network, type RunningReplica, unloadedOf } from './network.js'
 import { type Settings, sumOf } from './results.js'
 
-/** What the benchmarks of a clone change in a run, and how they take further figures. */
+/** Options and hooks with which the benchmarks in a repository checkout change a run and take extra measurements. */
 export interface Variation extends Founding {
   readonly warmUpClients?: number
-  /** Gets the log of each replica at the end. */
+  /** Receives the replicas' logs at the end of the run. */
   keep?(logs: Readonly<Record<number, string>>): void
-  /** Runs a step of the preparation by calling `run`. */
+  /** Wraps a preparation step. It must call `run` to execute the step. */
   prepare?(step: Omit<Step, 'at'>, run: () => Promise<void>): Promise<void>
   /**
-   * The run waits for this call when the replicas have started, before it kills the leader, and at the beginning, the middle
-   * and the end of the measured time.
-   * @param living returns the correct replicas that still run
+   * Called, and awaited, after the replicas have started, before the leader is killed, and at the beginning, middle and
+   * end of the measurement.
+   * @param living returns the correct replicas that are still running
    */
   watch?(moment: 'started' | 'begin' | 'half' | 'kill' | 'end', living: () => readonly RunningReplica[]): Promise<void>
 }
@@ -38,7 +38,7 @@ export function correctOf({ replicas, settings, variation }: Running): readonly 
   return replicas.filter(({ id }) => !unloaded.includes(id))
 }
 
-/** Samples the cost of a transaction for a time, or until the samples are enough. */
+/** Samples CPU time and finalized transactions for `forMs`, or until `isEnough` returns true. */
 export async function sampleCost(
   running: Running,
   forMs: number,

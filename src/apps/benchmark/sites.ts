@@ -11,16 +11,16 @@ export interface Site {
   readonly machine: Machine
 }
 
-/** Logins that are under way at once. By default, sshd drops some from the eleventh on (`MaxStartups`). */
+/** Number of concurrent ssh logins. By default, sshd starts dropping connections beyond ten (`MaxStartups`). */
 const LOGINS_AT_ONCE = 8
-/** Replicas refuse a block whose time differs too much from their clock. */
+/** Maximum clock difference between machines. Replicas reject a block whose time is too far from their own clock. */
 const CLOCK_APART_MS_MAX = DEFAULT_PARAMETERS.clockDriftMsMax / 2
 
 const isLoopback = (address: string): boolean => /^(127\.|::1$|::ffff:127\.)/.test(address)
 
 /**
- * Starts an agent at each place.
- * @param open creates the link, and takes care that it is closed
+ * Starts an agent on each machine.
+ * @param open creates the link, and is responsible for closing it
  * @throws EtalonError `cluster/host-failed`
  */
 export async function sitesAt(places: readonly Place[], open: (place: Place) => Host): Promise<readonly Site[]> {
@@ -30,7 +30,7 @@ export async function sitesAt(places: readonly Place[], open: (place: Place) => 
     sites.push(...(await Promise.all(some.map((place) => greet(open(place), place)))))
   }
   const far = sites.find(({ address }) => !isLoopback(address))
-  // ssh reaches `localhost` at an address that means another machine to all others.
+  // Remote machines cannot use a loopback address, so replace it with the address on the route towards them.
   const reachable = async (site: Site, i: number): Promise<Site> => {
     if (far === undefined || !isLoopback(site.address) || places[i]?.address !== undefined) return site
     return { ...site, address: await site.host.call('addressTowards', far.address) }

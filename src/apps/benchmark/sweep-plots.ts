@@ -40,7 +40,7 @@ type Name = keyof Settings
 export const varyingIn = (all: readonly Settings[]): readonly Name[] =>
   (Object.keys(LABELS) as Name[]).filter((name) => new Set(all.map((it) => it[name])).size > 1)
 
-/** Returns whether a setting has a value, and no other one takes its place. */
+/** Returns whether a setting has a value and is not superseded by another setting. */
 function isStated(settings: Settings, name: Name): boolean {
   if (name === 'delayMs') return settings.delays === undefined
   if (name === 'warmUpMs') return settings.untilSteady === undefined
@@ -131,7 +131,7 @@ export function commonLabelOf(runs: readonly Run[]): string {
   return labelOf((runs[0] as Run).settings, common)
 }
 
-/** Says what the runs of a plot have in common, and what its bars and letters mean. */
+/** Returns a plot's notes: the settings that its runs share, and the meaning of its bars and letters. */
 function notesOn(runs: readonly Run[], lines: readonly Line[]): readonly string[] {
   if (runs.length === 0) return []
   const shown = lines.flatMap(({ letters = [] }) => letters).join('')
@@ -170,13 +170,13 @@ function timelineTitleOf(runs: readonly Run[]): string {
   return `Throughput while the leader is ${[...faults].join(' or ')}`
 }
 
-/** Runs with the same schedule share their marks, to the second. */
+/** Returns the events of all runs, merging those with the same text in the same second. */
 function eventsOf(runs: readonly Run[]): NonNullable<Plot['events']> {
   const all = runs.flatMap(({ events = [] }) => events).map(({ atMs, text }) => ({ x: atMs / 1_000, text }))
   return [...new Map(all.map((it) => [`${Math.round(it.x)} ${it.text}`, it])).values()].sort((a, b) => a.x - b.x)
 }
 
-/** Returns the plots that have a point, with the names of their files. */
+/** Returns the plots that have any data, with their file names. */
 export function plotsOf(runs: readonly Run[]): readonly (readonly [file: string, plot: Plot])[] {
   const faulty = runs.filter(({ settings }) => hasFaults(settings) && settings.repetition === 1)
   const calm = runs.filter(({ settings }) => !hasFaults(settings))

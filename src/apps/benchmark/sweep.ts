@@ -3,7 +3,7 @@ import type { ResultFolder } from './result-folder.js'
 import type { Run, Settings } from './results.js'
 import { type Placement, runOnce } from './run.js'
 
-/** The values of each setting. One without values is absent from the runs. */
+/** The values to try for each setting. A setting that is `undefined` is omitted from the runs. */
 export type Sweep = { readonly [Name in keyof Settings]: readonly Settings[Name][] | undefined }
 
 export interface Progress {
@@ -12,12 +12,15 @@ export interface Progress {
   ended(run: Run): void
 }
 
-/** Estimated time of a run besides warm-up and measurement, until one has shown it, ms. */
+/** Estimated time per run outside warm-up and measurement. It is used until the first run has finished. */
 const OVERHEAD_MS = 5_000
-/** Estimated length of a steady warm-up, ms. */
+/** Estimated length of a warm-up that runs until the cost is steady. */
 const STEADY_GUESS_MS = 70_000
 
-/** Returns every combination. Repetitions come last, so that a slow minute of the machine does not hit all of one. */
+/**
+ * Returns every combination of settings. Each is run once before any is repeated, so that a slow minute on the machine
+ * does not affect all repetitions of one combination.
+ */
 export function combinationsOf(sweep: Sweep): readonly Settings[] {
   let all: readonly object[] = [{}]
   for (const [name, values] of Object.entries(sweep)) {
@@ -27,16 +30,16 @@ export function combinationsOf(sweep: Sweep): readonly Settings[] {
   return (all as readonly Settings[]).toSorted((a, b) => a.repetition - b.repetition)
 }
 
-/** Returns whether at most f replicas are dead, Byzantine or killed as leader, and there is one to be Byzantine. */
+/** Returns whether at most f replicas are dead, Byzantine or killed as leader. A Byzantine run also needs f >= 1. */
 export function canFinish({ replicas, dead, killLeaderAtMs, byzantine }: Settings): boolean {
   const { f } = quorumOf(replicas)
   return dead + (killLeaderAtMs === null ? 0 : 1) + (byzantine === undefined ? 0 : Math.max(1, f)) <= f
 }
 
 /**
- * Runs the combinations that the folder lacks.
- * @param keepsLogs saves the replicas' logs in the folder
- * @throws what `runOnce` throws
+ * Runs the combinations that have no result in the folder yet.
+ * @param keepsLogs whether to save the replicas' logs in the folder
+ * @throws the errors of `runOnce`
  */
 export async function runSweep(
   combinations: readonly Settings[],

@@ -7,8 +7,8 @@ const PROBE_DOSE = 16
 const SEED = new Uint8Array(32).fill(7)
 
 /**
- * CPU time of one signature verification in µs, sampled in short intervals while the replicas are under load. It is the
- * lower bound of the cost of a signed transaction on this machine under the current load.
+ * Measures the CPU time of one signature verification in µs, sampled at short intervals while the replicas are under
+ * load. This is a lower bound on the cost of a signed transaction on this machine under that load.
  */
 export class VerifyProbe {
   readonly #timer: NodeJS.Timeout

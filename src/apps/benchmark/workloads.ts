@@ -10,14 +10,14 @@ import type { Member } from '../../protocol/types/index.js'
 import { Fleet, type FleetOrder } from './fleet.js'
 import type { Next, Step, Workload } from './load.js'
 
-/** What the clients of a development network send. */
+/** The workloads that a benchmark's clients send to a development network. */
 
 export const WORKLOADS = ['order', 'log', 'readings'] as const
 
-/** One of those, or the user's own. */
+/** A built-in workload, or `module` for the user's own. */
 export type WorkloadName = (typeof WORKLOADS)[number] | 'module'
 
-/** The module of the contract that the workload `order` calls. The path is the same from the bundle. */
+/** Path of the contract module that the `order` workload calls. It is the same when running from the bundle. */
 export const ORDERING_CONTRACT = fileURLToPath(compiledFile('src/apps/benchmark/ordering-contract.js'))
 
 /** Organization of a development network that registers meters. */
@@ -25,7 +25,7 @@ export const FLEET_MAKER = 'maker'
 
 const VALID_FOR_MS = 50_000
 
-/** Who sends the transactions. Client `i` belongs to the organization of replica `i`, modulo their number. */
+/** Describes who sends the transactions. Client `i` belongs to `organizations[i % organizations.length]`. */
 export interface Senders {
   readonly networkId: Uint8Array
   /** The organization of each replica that the clients use. */
@@ -39,7 +39,7 @@ export interface Call {
   readonly args: unknown
 }
 
-/** Returns the transaction of a client. An organization without a replica signs it. */
+/** Encodes a client's transaction. It is always signed if the organization has no replica to vouch for it. */
 export function transactionOf(senders: Senders, organization: string, client: number, call: Call): Next {
   const home = senders.organizations.indexOf(organization)
   const isSigned = senders.auth === 'signed' || home < 0
@@ -70,7 +70,10 @@ export function textWorkload(
   return { next: (client) => fromClient(senders, client, callOf(client)) }
 }
 
-/** A new fleet is registered and sends one round of readings first, so that the state has its lasting size. */
+/**
+ * Returns a workload of meter readings. A new fleet first registers and sends one round of readings, so that the state
+ * has reached its steady size before the measurement.
+ */
 export function fleetWorkload(senders: Senders, order: FleetOrder): Workload {
   const fleet = new Fleet(order)
   const reading = (client: number): Next =>
@@ -86,7 +89,10 @@ export function fleetWorkload(senders: Senders, order: FleetOrder): Workload {
   return { preparation: fleet.isNew ? preparation : [], next: reading, end: () => fleet.save() }
 }
 
-/** Returns the members that a genesis needs, by organization. @param keys the organization and the number of each client */
+/**
+ * Returns the client members to put in the genesis, grouped by organization.
+ * @param keys each client's organization and number
+ */
 export function membersOf(keys: readonly (readonly [string, number])[]): Record<string, Member[]> {
   const members: Record<string, Member[]> = {}
   for (const [organization, client] of new Map(keys.map((key) => [key.join(), key])).values()) {
@@ -97,7 +103,7 @@ export function membersOf(keys: readonly (readonly [string, number])[]): Record<
   return members
 }
 
-/** Deriving a key costs more than the rest of a client's work for a transaction, so each key is derived once. */
+/** Caches signers, because deriving a key costs more than all of a client's other work for a transaction. */
 const signers = new Map<string, Identity>()
 
 function signerOf(organization: string, client: number): Identity {
@@ -111,7 +117,10 @@ function signerOf(organization: string, client: number): Identity {
   return identity
 }
 
-/** A call for random bytes would cost a tenth of a client's CPU time, so payloads are cut from a longer text. */
+/**
+ * Payloads are cut from this random string, because a `randomBytes` call for each would cost a tenth of a client's CPU
+ * time.
+ */
 let supply = ''
 
 /** Returns a text that LevelDB cannot compress. */
@@ -122,7 +131,10 @@ export function randomText(length: number): string {
   return text
 }
 
-/** Seed of the key of a benchmark client. It is not secret, so that genesis and load can derive it without a file. */
+/**
+ * Returns the key seed of a benchmark client. It is not secret, so that both the genesis and the load generator can
+ * derive it without a key file.
+ */
 export const clientSeed = (index: number, organization = ''): Uint8Array =>
   createHash('sha256').update(`etalon bench client ${index} ${organization}`).digest()
 

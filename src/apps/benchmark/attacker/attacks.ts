@@ -16,9 +16,12 @@ export interface TimedAttack extends Attack {
   actions(): number
 }
 
-/** Correct in every network, and the first to get clients. */
+/** The replica that attacks target. It is correct in every network, and is the first to get clients. */
 const VICTIM: ReplicaId = 0
-/** Interval between the transactions of an author that withholds them, ms. Nearly every block then names one. */
+/**
+ * Interval at which a withholding attacker submits its own transactions, so that nearly every block includes one of its
+ * batches.
+ */
 const OWN_TRANSACTION_MS = 20
 
 function acting(makeActor: MakeActor, { transport, context, signer, members }: Insider): TimedAttack {
@@ -38,7 +41,10 @@ function acting(makeActor: MakeActor, { transport, context, signer, members }: I
   return { transport: adversary.wrap(transport, systemClock), begin, actions: () => actions }
 }
 
-/** Sends its batches to one replica, so that all others must fetch them: to the leader, or as leader to the victim. */
+/**
+ * Sends its batches to only one replica, so that all others must fetch them. That replica is the leader, or the victim
+ * if the attacker itself leads.
+ */
 function withholding(insider: Insider): TimedAttack {
   const { networkId, organization, self } = insider.context
   const { next } = textWorkload({ networkId, organizations: [organization], auth: 'vouched' }, 'order', () => '')

@@ -7,8 +7,9 @@ import { ATTACKS } from './attacks.js'
 import { runAttacker } from './run.js'
 
 /**
- * The faulty replica of `etalon bench run --byzantine`. It is a program of its own, so that `etalon start` contains no
- * attack. Its parent sends `begin`, and any other message asks for the number of its actions.
+ * The faulty replica of `etalon bench run --byzantine`. It is a separate program, so that `etalon start` contains no
+ * attack code. The parent process sends `begin` to start the attack, and any other message requests the number of
+ * actions so far.
  */
 const [name, configPath] = process.argv.slice(2)
 const behaviour = BEHAVIOURS.find((it) => it === name)
@@ -16,7 +17,7 @@ if (behaviour === undefined || configPath === undefined || !process.connected) {
   process.stderr.write('only `etalon bench run --byzantine` starts this program\n')
   process.exit(2)
 }
-// As in `etalon start`, so that it takes no more from shared cores than its attack does.
+// Use the same V8 settings as `etalon start`, so that only the attack itself takes extra time from shared cores.
 for (const flag of V8_FLAGS) setFlagsFromString(flag)
 limitYoungGeneration()
 await runAttacker(configPath, (insider) => {

@@ -6,7 +6,7 @@ import type { Signer, Transport } from '../../../protocol/ports.js'
 import type { ReplicaId } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../../replica/index.js'
 
-/** What an attack may use of its replica. */
+/** The parts of its own replica that an attack may use. */
 export interface Insider {
   readonly transport: Transport
   readonly context: ReplicaContext
@@ -21,7 +21,7 @@ export interface Attack {
   started?(node: NodeParts): void
 }
 
-/** Runs a Byzantine replica as a child process, until its parent stops it or ends. */
+/** Runs a Byzantine replica in this child process, until the parent stops it or exits. */
 export async function runAttacker(configPath: string, attackOf: (insider: Insider) => Attack): Promise<void> {
   const config = readConfig(configPath)
   let attack: Attack | undefined
