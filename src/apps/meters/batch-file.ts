@@ -34,7 +34,10 @@ function parseRecord(line: string): BareRecord | undefined {
   }
 }
 
-/** The contract sees only the root of a batch, so the signatures are verified here. @throws `records/bad-signature` */
+/**
+ * Verifies the signatures of a batch's records, because the contract sees only the batch's root.
+ * @throws EtalonError `records/invalid`, `records/bad-signature`
+ */
 export function demandSigned(
   instrument: InstrumentRecord,
   records: readonly BareRecord[],

@@ -5,7 +5,7 @@ import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
 import { formatOf } from '../verify/signatures.js'
 
-/** Records that contain their signature, as the commands that use a network take them. */
+/** Reads records that contain their own signature, for the commands that submit them to a network. */
 
 export interface FieldRecord {
   readonly format: RecordFormat
@@ -13,7 +13,7 @@ export interface FieldRecord {
 }
 
 /**
- * Returns the records in a text in the order of their counters, each one once.
+ * Returns the distinct records in a text, sorted by counter.
  * @returns `undefined` if the text is neither a record nor a container
  * @throws EtalonError `records/invalid` if a container is empty, or has a record that cannot be read
  */

@@ -1,11 +1,11 @@
 import { jsonSpan } from '../../metrology/formats/containers/json-span.js'
 
-/** Splits an OCPP backend's log into messages, and tells which station and connector each one concerns. */
+/** Splits an OCPP backend's log into messages, and determines the station and connector of each one. */
 
 export interface LogEntry {
   readonly line: number
   readonly text: string
-  /** Without the quoting of JSON inside a JSON string or a CSV cell. */
+  /** The text with the escaping removed that JSON gets inside a JSON string or a CSV cell. */
   readonly plain: string
   readonly station: string | undefined
   readonly connector: string | undefined
@@ -16,13 +16,13 @@ export interface LogEntry {
  * @limit characters: Its parts are read separately, without their station.
  */
 const INDENTED_LENGTH_MAX = 262_144
-/** Opening brackets in a line that are tried as the start of an indented message. */
+/** Maximum number of opening brackets per line that are tried as the start of an indented message. */
 const OPENINGS_MAX = 8
 
 const FRAME = /\[\s*([234])\s*,\s*"([^"\n]*)"\s*,/
 const NAMED_STATION =
   /\b(?:charge_?(?:box|point)|(?:charging_?)?station|cp)(?:_?id(?:entity)?)?"?\s*[=:]\s*"?([\w*.:-]+)/i
-/** As in `[CP1] <-` or `CP1: receive message`. */
+/** Matches a station name before a message, as in `[CP1] <-` or `CP1: receive message`. */
 const LEADING_STATION = /(?<![\w*.-])([\w*.-]+)\]?:?\s+(?:receiv|recv|sen[dt]|<-|->|<<|>>)|\[([\w*.-]+)\]:?\s*$/i
 const NO_STATION = /^(?:trace|debug|info|warn|warning|error|message|main|-|[\d.]{1,6}Z?)$/i
 const CONNECTOR = [/"evse"\s*:\s*\{[^{}]*?"id"\s*:\s*([1-9]\d*)/, /"(?:evseId|connectorId)"\s*:\s*"?([1-9]\d*)/]
@@ -40,7 +40,7 @@ function stationIn(plain: string): string | undefined {
 
 export function* entriesOf(file: string): Generator<LogEntry> {
   const log = file.replaceAll(/\r+\n?/g, '\n')
-  // Only the first message of a transaction names its connector. In OCPP 1.6, the answer to it has the transaction's id.
+  // Only a transaction's first message names its connector. In OCPP 1.6, the transaction id comes in the response.
   const [byMessage, byTransaction] = [new Map<string, string>(), new Map<string, string>()]
   let line = 1
   for (let start = 0; start < log.length; ) {

@@ -5,13 +5,13 @@ import { parseKey } from '../verify/loose-keys.js'
 import { type Checked, check, checkAll, isContainer } from '../verify/signatures.js'
 import { connectorIn, entriesOf, type LogEntry } from './log-entries.js'
 
-/** Finds the keys of meters in the log of an OCPP backend. Nothing in a log proves that a key is that of a meter. */
+/** Extracts meters' public keys from an OCPP backend's log. A log cannot prove that a key really belongs to a meter. */
 
 export interface LogKeys {
   /** A list for `etalon meter import`, in CSV. */
   readonly list: string
   readonly count: number
-  /** What the list leaves out. */
+  /** Notes on the keys and meters that are missing from the list. */
   readonly notes: readonly string[]
 }
 
@@ -19,13 +19,13 @@ interface Found {
   readonly key: Pick<PublicKey, 'curve' | 'key'>
   /** The serial number with which the station announced the key. */
   announced?: string | undefined
-  /** The serial numbers that all of its records have. */
+  /** The serial numbers common to all records signed with this key. */
   signed?: readonly string[]
-  /** The connectors that it signs for, by their stations. */
+  /** The connectors that the key signs for, grouped by station. */
   readonly stations: Map<string, Set<string>>
 }
 
-/** A call of OCPP, or a member that only its messages have. */
+/** Matches an OCPP call, or a JSON property that only OCPP messages have. */
 const OCPP = /\[\s*2\s*,\s*\\?"|setMeterConfiguration|"MeterPublicKey\[?\d|"(?:sampledValue|signedMeterData)\\?"/
 const SIGNED = /signed|OCMF\||\bAP;/i
 
@@ -80,7 +80,10 @@ function rowOf({ key, announced, signed = [], stations }: Found): string[] {
   return [name, key.key, key.curve, serial, connectors.join('|')]
 }
 
-/** Returns a function that finds the key of a record. Only a signature shows whose key an unnamed one is. */
+/**
+ * Returns a function that finds the key that signed a record. A key that was announced without a serial number can be
+ * matched to a meter only by trying the signature.
+ */
 function signerFinder(announced: readonly Found[]): (checked: Checked, site: Site) => Found['key'] | undefined {
   const bySerial = new Map(announced.map((it) => [it.announced, it.key]))
   const unnamed = announced.filter((it) => it.announced === undefined)
@@ -109,7 +112,7 @@ function signerFinder(announced: readonly Found[]): (checked: Checked, site: Sit
 
 type Announcement = Site & { readonly line: number; readonly serial?: string; readonly stated: string }
 
-/** Yields each meter in a message `setMeterConfiguration`, and each configuration key `MeterPublicKeyN`. */
+/** Yields the keys announced in `setMeterConfiguration` messages and in `MeterPublicKeyN` configuration entries. */
 function* announcements(text: string): Generator<Announcement> {
   for (const { line, plain, station } of entriesOf(text)) {
     for (const [object] of /meterSerial|MeterPublicKey/.test(plain) ? plain.matchAll(/\{[^{}]*\}/g) : []) {

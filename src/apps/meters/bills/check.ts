@@ -14,7 +14,7 @@ import { fitByDays } from './days.js'
 import { judge, rivalOf } from './judge.js'
 import { type Cause, type Checker, hasLosses, type Others, verdictAround, whyNoCharge } from './nearby.js'
 
-/** Gives one row of a billing run its result, and says why. */
+/** Checks one row of a billing run, and explains the result. */
 
 export const BILL_RESULTS = ['matches', 'differs', 'undecided', 'invalid', 'unchecked'] as const
 export type BillResult = (typeof BILL_RESULTS)[number]
@@ -22,15 +22,15 @@ export type BillResult = (typeof BILL_RESULTS)[number]
 export interface CheckedBill {
   readonly result: BillResult
   readonly signedKWh: string
-  /** The verdict in a sentence, or why there is none. */
+  /** A sentence that states the verdict, or why there is none. */
   readonly sentence: string
   /** Codes of the findings. */
   readonly findings: readonly string[]
-  /** The text of each series, by its instrument. */
+  /** The content of each series file, indexed by instrument. */
   readonly series: ReadonlyMap<string, string>
 }
 
-/** These concern one bill. Any other error would repeat for all, so it ends the run. */
+/** Error codes that affect only one bill. Any other error would recur for every bill, so it ends the run. */
 const OF_ONE_BILL =
   /^(?:gateway\/(?:not-closed|not-found|invalid-request)|proof\/(?:too-large|not-proven)|verify\/bad-option)$/
 
@@ -57,14 +57,14 @@ const billedTwice = (line: number): Cause => ({
   finding: 'billed-twice',
 })
 
-/** @throws EtalonError if the gateway does not answer, or serves another network */
+/** Checks one bill. @throws EtalonError if the gateway does not respond, or serves another network */
 export async function checkBill({ bill, line }: BillRow, checker: Checker): Promise<CheckedBill> {
   if (isProblem(bill)) return unchecked(bill.problem)
   const others = [...(checker.shared.get(bill.instrument) ?? [])].filter(([otherLine]) => otherLine !== line)
   try {
     const check = checker.isOfCharges && bill.isOfDays ? checkByDays : checkByTimes
     if (bill.padded === undefined) return await check(bill, others, checker)
-    // The leading zero marks the point as a decimal mark.
+    // The leading zero forces the point to be read as a decimal mark, not as a thousands separator.
     const padded = await check({ ...bill, billed: `0${bill.padded} kWh` }, others, checker)
     if (padded.result === 'matches') return padded
     const written = await check(bill, others, checker)
@@ -86,7 +86,7 @@ async function checkByTimes(bill: Bill, others: Others, checker: Checker): Promi
   const charges = around.energy?.charges ?? []
   if (bill.user !== undefined && charges.length > 0 && charges.every(({ user }) => user === null)) {
     const sentence = 'The meter signs no card, so nothing proves who charged.'
-    // The times still identify one session, but not one customer's share of a period.
+    // Without a card, the times can still identify a single session, but not one customer's share of a period.
     if (!checker.isOfCharges) return undecided(checked, { sentence })
     return withNote(await checkByTimes({ ...bill, user: undefined }, others, checker), sentence)
   }
@@ -119,7 +119,8 @@ async function checkByDays(bill: Bill, others: Others, checker: Checker): Promis
   )
   if (rival !== undefined) return undecided(checked, billedTwice(rival))
   if (checked.result !== 'differs') return checked
-  // An amount never selects a charge, but it can withhold an accusation that rests on the other rows.
+  // The amount is never used to select a charge. But if it may match another charge on those dates, the result is
+  // `undecided` instead of `differs`, because the selection was only inferred from the other rows.
   if (touching.some((it) => it !== fitting[0] && mayHaveAmount(it, bill))) {
     return undecided(checked, {
       sentence: 'The row has only dates, and its amount may be that of another session on them. Add the times of day.',

@@ -5,16 +5,17 @@ import type { Bill } from '../../readers/lists/bills.js'
 import { type Checker, type Others, otherParty, verdictAround } from './nearby.js'
 
 /**
- * Finds the charges that a row with only dates may mean. A list gives the day on which each charge began, the day on which
- * it ended, or both. The meter's other rows show which, and the amounts play no part.
+ * Finds the charges that a row with dates but no times may refer to. A table may date each charge by the day on which
+ * it began, the day on which it ended, or both. The convention is inferred from the meter's other rows, never from the
+ * amounts.
  */
 
-/** Days on either side of a row whose other rows are considered. */
+/** How far before and after a row other rows are considered. */
 const DAYS_AROUND_MS = 7 * DAY_MS
 
 type Dating = (row: Bill, charge: SeriesCharge) => boolean
 
-/** A charge whose start or end is lost is taken to last up to a day. */
+/** Whether a charge began within a row's dates. A charge with a missing start or end is assumed to last up to a day. */
 const begins: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
   (beginMs ?? endMs ?? 0) >= fromMs && (beginMs ?? (endMs ?? 0) - DAY_MS) < toMs
 const ends: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
@@ -31,14 +32,14 @@ export interface DayFit {
   readonly around: SeriesVerdict
   /** The charges that began or ended on the row's days. */
   readonly touching: readonly SeriesCharge[]
-  /** Those that remain, given how the list is dated. */
+  /** The subset of those charges that fit the table's dating convention. */
   readonly fitting: readonly SeriesCharge[]
   /** The line of another row that fits only the same charge. */
   readonly rival: number | undefined
 }
 
 export async function fitByDays(bill: Bill, others: Others, checker: Checker): Promise<DayFit> {
-  // One more day shows the other end of the outermost charges.
+  // Fetch one extra day, to see both ends of the outermost charges.
   const fitWithin = async (marginMs: number): Promise<DayFit> => {
     const near = others.filter(
       ([, it]) => it.isOfDays && it.toMs > bill.fromMs - marginMs && it.fromMs < bill.toMs + marginMs,
@@ -46,7 +47,8 @@ export async function fitByDays(bill: Bill, others: Others, checker: Checker): P
     return fitAmong(bill, near, await verdictAround(bill, marginMs + DAY_MS, checker))
   }
   const narrow = await fitWithin(0)
-  // The dating matters only for a charge across midnight, and verifying two weeks of records is slow.
+  // Widen the search only if needed: the convention matters only for a charge that spans midnight, and verifying two
+  // weeks of records is slow.
   const isInside = narrow.touching.every((it) => begins(bill, it) && ends(bill, it))
   return others.length === 0 || (isInside && isOneDay(bill)) ? narrow : fitWithin(DAYS_AROUND_MS)
 }
@@ -56,7 +58,7 @@ function fitAmong(bill: Bill, near: Others, around: SeriesVerdict): DayFit {
   const touchingOf = (row: Bill): SeriesCharge[] =>
     charges.filter((it) => (begins(row, it) || ends(row, it)) && otherParty(row, it, charges) === undefined)
   const rows = [bill, ...near.map(([, it]) => it)].map((row) => ({ row, touching: touchingOf(row) }))
-  // A row without any charge says nothing about the dating.
+  // A row without any charge is no evidence for or against a convention.
   const explains = (dating: Dating): boolean =>
     rows.every(({ row, touching }) => touching.length === 0 || touching.some((it) => dating(row, it)))
   const hasBothDates = rows.some(({ row }) => !isOneDay(row)) && explains(spans)
@@ -70,7 +72,7 @@ function fitAmong(bill: Bill, near: Others, around: SeriesVerdict): DayFit {
   return { around, touching: touchingOf(bill), fitting, rival: rival?.[0] }
 }
 
-/** One charge may have a row for its import, and another for its export. */
+/** Returns whether two rows bill the same register. One charge may have separate rows for import and export. */
 function isSameQuantity(a: Bill, b: Bill): boolean {
   const [first, second] = [a, b].map(({ register = '1.8.0' }) =>
     register.replace(/^.*:|\*.*$/g, '').replace(/^17[6-9]\./, '1.'),

@@ -17,7 +17,7 @@ import { replaceFile } from '../../../platform/replace-file.js'
 import type { BillRow, BillTable } from '../../readers/lists/bills.js'
 import type { BillResult, CheckedBill } from './check.js'
 
-/** The folder of a billing run: its series, its two tables, and how far it has come. */
+/** The output folder of a billing run: the series files, the two result tables, and the run's progress. */
 
 export const RESULTS_FILE = 'results.csv'
 export const MISMATCHES_FILE = 'mismatches.csv'
@@ -27,10 +27,10 @@ const TITLES = ['check result', 'check signed energy', 'check explanation', 'che
 interface Progress {
   /** Identifies the table and the options. */
   readonly run: string
-  /** The last line of the table that is done. */
+  /** The last line of the input table that has been checked. */
   line: number
   readonly counts: Record<BillResult, number>
-  /** Bytes of the two tables at that line. */
+  /** Sizes of the two result tables at that line, in bytes. */
   sizes: readonly number[]
 }
 
@@ -38,7 +38,7 @@ export class BillFolder {
   readonly #path: string
   readonly #table: BillTable
   readonly #progress: Progress
-  /** The tables of all results and of the mismatches. */
+  /** File descriptors of the two result tables: all results, and mismatches only. */
   readonly #descriptors: readonly number[]
 
   /** Begins a run, or continues the same one from its last checkpoint. @throws EtalonError `cli/usage` */
@@ -51,7 +51,7 @@ export class BillFolder {
       const size = this.#progress.sizes[index] ?? 0
       if (statSync(join(path, name)).size < size) throw usage(`${join(path, name)} was changed`, ANOTHER_FOLDER)
       ftruncateSync(descriptor, size)
-      // With the byte order mark, Excel reads UTF-8.
+      // The byte order mark makes Excel read the file as UTF-8.
       if (size === 0) writeFileSync(descriptor, `\uFEFF${this.#line(TITLES, table.titles)}`)
       return descriptor
     })
@@ -90,7 +90,10 @@ export class BillFolder {
     for (const descriptor of this.#descriptors) closeSync(descriptor)
   }
 
-  /** Leaves out the first columns of an earlier run, so that a corrected table of mismatches can be checked again. */
+  /**
+   * Formats a CSV line. Result columns from an earlier run are dropped, so that a corrected mismatch table can be used
+   * as input again.
+   */
   #line(own: readonly string[], cells: readonly string[]): string {
     const { titles, separator } = this.#table
     return csvLine([...own, ...cells.filter((_, i) => !TITLES.includes(titles[i] ?? ''))], separator)

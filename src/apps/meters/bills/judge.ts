@@ -34,8 +34,8 @@ function questionOf(bill: Bill, { isOfCharges, wording }: Checker): SeriesOption
 }
 
 /**
- * Returns another line of the table that selects a charge of this one. It asks the same series, so neither the order of
- * the lines nor a restart of the run matters.
+ * Returns the line of another row that bills one of this row's charges, or `undefined` if there is none. It evaluates
+ * the other rows against the same series, so the result depends neither on row order nor on restarts.
  */
 export async function rivalOf(
   bill: Bill,
@@ -57,7 +57,7 @@ export async function rivalOf(
     const ofOther = await readSeries(checker.light, nativeSuite, series.get(bill.instrument) ?? '', {
       ...question,
       billed: undefined,
-      // The verdict on the own line has found all signatures good.
+      // The signatures were already verified for this row's own verdict.
       checkSignatures: async (checks) => checks.map(() => 'good'),
     })
     if (keysOf(ofOther).some((key) => own.has(key))) return otherLine
@@ -65,7 +65,10 @@ export async function rivalOf(
   return undefined
 }
 
-/** @param series receives the series of the meter, and those of the meters that served in its place during the period */
+/**
+ * Fetches and verifies the series for a bill.
+ * @param series receives the meter's series, and those of any meters that served in its place during the period
+ */
 export async function judge(
   bill: Bill,
   series: Map<string, string>,

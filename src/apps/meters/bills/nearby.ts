@@ -9,14 +9,17 @@ import { isSameUser } from '../../../metrology/formats/user.js'
 import type { Bill, BillTable } from '../../readers/lists/bills.js'
 import type { Wording } from '../../verify/bill/wording.js'
 
-/** Looks at all charges around a row, which its customer's file hides, to find its charge or say why it has none. */
+/**
+ * Examines all charges around a row, including those that the customer's series hides, to find the row's charge or
+ * explain why it has none.
+ */
 
 export interface Checker {
-  /** Returns the text of a series. With a card, it hides the records of all others. */
+  /** Fetches a series file. If `user` (a card id) is given, other users' records are hidden. */
   seriesOf(instrument: string, period: Period, user?: string): Promise<string>
   readonly light: LightClient
   readonly wording: Wording
-  /** Each row is one charge, with its begin and its end. */
+  /** Whether each row of the table is a single charge, with its start and end. */
   readonly isOfCharges: boolean
   readonly shared: BillTable['shared']
 }
@@ -29,7 +32,7 @@ export interface Cause {
   readonly finding?: 'no-signed-charge' | 'billed-twice'
 }
 
-/** No time zone is further off. */
+/** The largest offset of any time zone from UTC. */
 const ZONE_MS_MAX = 14 * HOUR_MS
 
 export async function verdictAround(bill: Bill, marginMs: number, checker: Checker): Promise<SeriesVerdict> {
@@ -40,7 +43,10 @@ export async function verdictAround(bill: Bill, marginMs: number, checker: Check
   return readSeries(light, nativeSuite, text, { ...period, register: bill.register, offsetAt })
 }
 
-/** Returns what a charge has that the row does not. Whatever no charge names excludes none, as in a verdict. */
+/**
+ * Describes how a charge's card, outlet or meter differs from the row's, or returns `undefined` if they match. As in a
+ * verdict, a field that no charge specifies is ignored.
+ */
 export function otherParty(bill: Bill, charge: SeriesCharge, all: readonly SeriesCharge[]): string | undefined {
   const differs = (field: 'user' | 'outlet', fits: typeof fitsName): boolean =>
     bill[field] !== undefined && all.some((it) => it[field] !== null) && !fits(charge[field] ?? '', bill[field])
@@ -60,7 +66,7 @@ function isAtTime({ fromMs, toMs, isOfDays }: Bill, { beginMs, endMs }: SeriesCh
   return (beginMs ?? endMs) !== null && apartMs <= SESSION_APART_MS
 }
 
-/** Explains a row that selects no charge. */
+/** Explains why a row matches no charge. */
 export function whyNoCharge(bill: Bill, around: SeriesVerdict, { shared, wording }: Checker): Cause {
   const all = around.energy?.charges ?? []
   const parties = all.filter((it) => isAtTime(bill, it)).map((it) => otherParty(bill, it, all))

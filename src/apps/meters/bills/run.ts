@@ -3,12 +3,12 @@ import { type CheckedBill, checkBill } from './check.js'
 import type { BillFolder } from './folder.js'
 import type { Checker } from './nearby.js'
 
-/** The gateway writes the next series while one is verified. */
+/** Two at a time, so that the gateway can write the next series while the current one is verified. */
 const BILLS_AT_ONCE = 2
 const CHECKPOINT_MS = 1_000
 
 /**
- * Checks the bills that the folder lacks, and adds them in the order of the table.
+ * Checks the bills that have no result in the folder yet, and adds the results in table order.
  * @param onProgress called at each checkpoint, with the number of bills that this call has added
  */
 export async function runBills(
@@ -32,7 +32,7 @@ export async function runBills(
   for await (const row of table.rows()) {
     if (row.line <= folder.line) continue
     const checked = checkBill(row, checker)
-    // Its failure is met when its turn comes.
+    // A failure surfaces later, when `addOldest` awaits this promise.
     checked.catch(() => undefined)
     running.push([row, checked])
     if (running.length === BILLS_AT_ONCE) await addOldest()

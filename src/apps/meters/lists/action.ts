@@ -3,7 +3,7 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.j
 import type { Cells } from '../../readers/lists/cells.js'
 import type { Field, Fields } from '../../readers/lists/list-file.js'
 
-/** What a command does with each row of its list. */
+/** Types for the action that a command applies to each row of a list. */
 
 export type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
 export type LifeMethod = 'setVerification' | 'transfer' | 'exchange' | 'correctSerial' | 'correctEndorsement'
@@ -14,14 +14,14 @@ export interface Refusal {
   readonly reason: string
 }
 
-/** What a row asks for. */
+/** The change that a row requests. */
 export interface Request<Args = object> {
   readonly args: Args & { readonly instrument: string }
   /** The public key in the row. */
   readonly key: CurveKey | undefined
 }
 
-/** What to do about a row: nothing because the network is already so, refuse it, or send these arguments. */
+/** How to handle a row: skip it because the network is `already` in that state, refuse it, or send these arguments. */
 export type Plan = 'already' | Refusal | { readonly send: object }
 
 export interface Action<Args = object> {
@@ -29,11 +29,11 @@ export interface Action<Args = object> {
   /** Past participle for messages. */
   readonly done: string
   readonly fields: Fields
-  /** Fields that need a column or an option. */
+  /** Required fields, which must come from a column or a command-line option. */
   readonly needs: readonly Field[]
   /** @throws BadRow */
   read(cells: Cells): Request<Args>
-  /** @param organization that of the submitter */
+  /** @param organization the submitter's organization */
   plan(request: Request<Args>, record: InstrumentRecord | null, organization: string): Plan
 }
 

@@ -16,25 +16,25 @@ import type { Genesis } from '../../../protocol/types/index.js'
 import { DRY_RUN_KEYS_MAX } from '../../readers/lists/list-file.js'
 import type { Registry } from './registry.js'
 
-/** Rows that read the state at the same time. */
+/** Number of rows that fetch their state concurrently. */
 const LANES = 16
-/** No refusal depends on this index, so it is not worth a request for each row. */
+/** Key prefix of the serial number index. No refusal depends on it, so it is not worth a request per row. */
 const SERIALS = 'pki/serials/'
 
 type Value = Uint8Array | undefined
 type Execute = (args: object, state: StateReader) => Execution
 
 interface Attempt extends Execution {
-  /** The values that the call has read. A key that was not fetched yet is taken to have none. */
+  /** The state values that the call read. A key that has not been fetched yet is treated as absent. */
   readonly read: ReadonlyMap<string, Value>
 }
 
-/** Executes the calls of a dry run with the contract itself, on the state of the network, and sends nothing. */
+/** Executes a dry run's calls locally with the real contract, against the network's state. It submits nothing. */
 export class DryRun {
   readonly #execute: Execute
   readonly #registry: Registry
   #state = new Map<string, Value>()
-  /** The calls of the latest rows. */
+  /** The calls for the most recent rows, at most `LANES` of them. */
   readonly #latest: Promise<unknown>[] = []
 
   private constructor(execute: Execute, registry: Registry) {
@@ -42,9 +42,9 @@ export class DryRun {
     this.#registry = registry
   }
 
-  /** @param client that of the submitter */
+  /** Creates a dry run. @param client the submitter's client */
   static async of(client: EtalonClient, genesis: Genesis, method: string, registry: Registry): Promise<DryRun> {
-    // Without a period of validity, the transaction ends at the present time of the network.
+    // With a validity period of 0, the transaction's expiry is the current network time.
     const { bytes, validUntilMs: timeMs } = await client.encode('pki', method, {}, 0)
     const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)
     if (isRefused(call)) throw new EtalonError(call.refused, call.detail)
@@ -61,7 +61,7 @@ export class DryRun {
     return new DryRun(execute, registry)
   }
 
-  /** Returns what the network would answer after the calls before this one. */
+  /** Returns the result that the network would give for this call, after all earlier calls of the dry run. */
   deliver(args: object, instrument: string, record: InstrumentRecord | null): Promise<Delivery> {
     const previous = this.#latest.at(-1)
     let lane: Promise<unknown> | undefined
@@ -81,7 +81,7 @@ export class DryRun {
     return delivery
   }
 
-  /** Fetches what a call has read, and repeats the call until it has read the true values. */
+  /** Fetches the state that an attempt read, and repeats the call until everything it reads is up to date. */
   async #settled(args: object, attempt: Attempt): Promise<Attempt> {
     for (const [key, value] of attempt.read) {
       if (!this.#state.has(key) && !key.startsWith(SERIALS)) this.#learn(key, await this.#registry.value(key))

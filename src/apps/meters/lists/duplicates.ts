@@ -4,14 +4,17 @@ import { LIST_ROWS_MAX } from '../../readers/lists/list-file.js'
 import type { Refusal, Request } from './action.js'
 
 /**
- * Finds rows of a list that name the same instrument or the same public key. Nobody can tell which of them is right, so
- * all are refused. A row that only repeats an earlier one is harmless.
+ * Finds the rows of a list that name the same instrument or the same public key. There is no way to tell which of them
+ * is right, so all are refused. An exact repeat of an earlier row is harmless.
  */
 export class Duplicates {
   readonly #subjects = new FirstLines()
   readonly #keys = new FirstLines()
   readonly #contents = new FirstLines()
-  /** By line: the other line of a contradiction, negative if it is about the key, and 0 for a repetition. */
+  /**
+   * Maps a line to the line that it conflicts with. The value is negated if the conflict is over the public key, and is
+   * 0 for an exact repeat.
+   */
   readonly #found = new Map<number, number>()
 
   add(line: number, { args, key }: Request): void {
@@ -24,7 +27,10 @@ export class Duplicates {
     if (key !== undefined) this.#note(line, this.#keys.of(`${key.curve}\n${key.compressed}`, line), -1)
   }
 
-  /** Adds a row of which only the id is known. It may be the right one of two. */
+  /**
+   * Adds an invalid row of which only the instrument id is known. It still conflicts with other rows for that
+   * instrument, because it may be the correct one.
+   */
   addUnreadable(line: number, instrument: string): void {
     this.#note(line, this.#subjects.of(`${instrument}\n`, line), 1)
   }
@@ -44,19 +50,19 @@ export class Duplicates {
   }
 }
 
-/** At most half of them are used. */
+/** Size of the hash table, which stays at most half full. */
 const SLOTS = 2 * LIST_ROWS_MAX
 
 /**
- * The line on which each text first occurs. A slot has the line and 64 bits of the hash, and 21 more bits choose the
- * slot. That takes 24 MiB at most, a fraction of what a `Map` takes.
+ * A compact hash table that maps each string to the line on which it first occurs. A slot holds the line and 64 bits of
+ * the hash, and 21 more bits choose the slot. This takes at most 24 MiB, a fraction of what a `Map` would.
  */
 class FirstLines {
   readonly #slots = new Uint32Array(3 * SLOTS)
-  /** Keeps the author of a list from choosing texts that collide. */
+  /** Prevents a list's author from crafting strings whose hashes collide. */
   readonly #salt = randomUUID()
 
-  /** @param line from 1; it is remembered if the text is new */
+  /** Returns the line on which `text` first occurred. @param line starts at 1, and is stored if the text is new */
   of(text: string, line: number): number {
     const { buffer, byteOffset } = nativeSuite.sha256(Buffer.from(this.#salt + text))
     const hash = new DataView(buffer, byteOffset)

@@ -14,8 +14,8 @@ import { conversionOf } from '../../readers/lists/damage.js'
 import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
 
 /**
- * The events of instruments that a list can cause. Each plan names the key by its number, so that a transaction which is
- * signed again cannot affect another key.
+ * List actions for an instrument's keys. Each plan identifies the key by its number, so that a transaction that is
+ * signed again later cannot affect a different key.
  */
 
 export interface EventArgs {
@@ -30,11 +30,11 @@ export interface EventArgs {
   readonly serial?: string
 }
 
-/** A row with the record of its instrument. */
+/** A row, together with its instrument's state on the ledger. */
 interface Target {
   readonly args: Request<EventArgs>['args']
   readonly record: InstrumentRecord
-  /** Number of the key that the row names, by that number or by the public key. */
+  /** Number of the key that the row refers to, either by number or by public key. */
   readonly named: number | undefined
   readonly organization: string
 }
@@ -72,7 +72,10 @@ export function event(
 
 export const refusal = (code: string, reason: string): Refusal => ({ code, reason })
 
-/** An endorsement is the statement of the authority, so the list of a manufacturer cannot attest or date it unasked. */
+/**
+ * An endorsement is the authority's own statement, so `attest` and `since` are read only from columns that `--column`
+ * maps. A manufacturer's list cannot set them by itself.
+ */
 const endorse = event(
   { method: 'endorse', done: 'endorsed', fields: { found: KEY_FIELDS, named: ['attest', 'since'] }, needs: [] },
   (cells) => ({ attested: cells.text('attest'), sinceMs: cells.time('since') }),
@@ -93,7 +96,9 @@ const endorse = event(
   },
 )
 
-/** A public key only confirms the instrument here. Without the number of a key, the whole instrument is suspended. */
+/**
+ * Here a public key only confirms the instrument's identity. Without a key number, the whole instrument is suspended.
+ */
 const suspend = event(
   { method: 'suspend', done: 'suspended', fields: { found: [...KEY_FIELDS, 'reason', 'since'] }, needs: ['reason'] },
   (cells) => ({ reason: cells.required('reason'), sinceMs: cells.time('since') }),
@@ -118,7 +123,7 @@ const resume = event(
   ({ args, record: { history, instrument, keys } }) => {
     const { key = null } = args
     if (isSuspended(history, key)) return { send: args }
-    // The row is not done while a suspension of the other kind holds.
+    // The row does not count as done while a different suspension, of a key or of the whole instrument, still applies.
     const other = (key === null ? keys.map(({ number }) => number) : [null]).find((it) => isSuspended(history, it))
     if (other === undefined) return 'already'
     const what = other === null ? `${instrument} as a whole` : `key ${other} of ${instrument}`

@@ -3,7 +3,7 @@ import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/
 import type { Refusal } from './action.js'
 import { event, KEY_FIELDS, refusal } from './events.js'
 
-/** The events of the legal life that a list can cause. A public key in a row confirms the instrument. */
+/** List actions for an instrument's legal life cycle. A public key in a row only confirms the instrument's identity. */
 
 const FIELDS = ['instrument', 'public-key', 'curve', 'reason'] as const
 
@@ -12,7 +12,10 @@ const ownProposal = (record: InstrumentRecord, organization: string): Refusal | 
     ? refusal('pki/own-proposal', `${organization} registered ${record.instrument}`)
     : undefined
 
-/** The times are the statement of the authority, so the list of a manufacturer cannot set them unasked. */
+/**
+ * The verification period is the authority's own statement, so `since` and `until` are read only from columns that
+ * `--column` maps. A manufacturer's list cannot set them by itself.
+ */
 const setVerification = event(
   {
     method: 'setVerification',
@@ -33,7 +36,7 @@ const setVerification = event(
   },
 )
 
-/** The column is not `operator`, which has the present one in a list of meters. */
+/** The column is called `to`, because in a meter list `operator` holds the current operator. */
 const transfer = event(
   { method: 'transfer', done: 'transferred', fields: { found: [...FIELDS, 'to'] }, needs: ['to'] },
   (cells) => ({ operator: cells.required('to'), reason: cells.text('reason') }),

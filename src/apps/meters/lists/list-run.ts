@@ -9,20 +9,26 @@ import { DryRun } from './dry-run.js'
 import type { Registry } from './registry.js'
 import { type Outcome, type Tally, UNKNOWN } from './tally.js'
 
-/** Compares the rows of a list with the network, and sends those that it lacks. No local file records the progress. */
+/**
+ * Compares a list's rows with the network's state, and submits those that are not applied yet. It needs no local
+ * progress file.
+ */
 
-/** Rows that are looked up together. Their records usually fit into one answer. */
+/** Number of rows that are looked up together. Their instruments usually fit in one response. */
 const GROUP_ROWS = 64
-/** Groups in progress: enough to fill the window of the sender while the next ones are looked up. */
+/** Maximum number of groups in progress: enough to fill the sender's window while the next ones are looked up. */
 const GROUPS_MAX = (1.5 * IN_FLIGHT_MAX) / GROUP_ROWS
 
 /** Refusals that concern the submitter, so every further row would get them too. */
 const OF_SUBMITTER =
   /^(?:identity\/|api\/unauthorized$|runtime\/(?:signature-required|unknown-method)$|transaction\/(?:bad-signature|over-cost))/
-/** Refusals of a row that was done after its look-up: by another run, or by a transaction whose answer was lost. */
+/**
+ * Refusals that can mean that a row was applied after its lookup, either by another run or by a transaction whose
+ * response was lost.
+ */
 const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
 
-/** Causes that the contract leaves to the code of its refusal. */
+/** Explanations to prepend for refusals whose cause the contract conveys only through the code. */
 const CAUSES: Readonly<Record<string, string>> = {
   'pki/bad-validity': 'valid-until has passed; ',
   'pki/invalid-since-in-future': 'the time is in the future; ',

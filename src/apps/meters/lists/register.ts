@@ -44,7 +44,10 @@ function recordOf(cells: Cells): BareRecord | undefined {
   }
 }
 
-/** Compares what a row states with the first key, because the key may have been replaced since. */
+/**
+ * Describes how an instrument's registration differs from a row, or returns `undefined` if it matches. It compares the
+ * first key, because that key may have been replaced since.
+ */
 function differenceOf(
   { args, key }: Request<Registration>,
   record: InstrumentRecord,

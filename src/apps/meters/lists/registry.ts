@@ -6,10 +6,13 @@ import type { Height, Role } from '../../../protocol/types/index.js'
 import type { Refusal } from './action.js'
 
 const RETRY_MS = 250
-/** Operators and type approvals whose existence is remembered. The network checks any further ones. */
+/**
+ * Maximum number of operators and type approvals whose existence is cached. Any others are left for the network to
+ * check.
+ */
 const REMEMBERED_MAX = 1_024
 
-/** Reads what the network knows about the rows of a list. */
+/** Reads the ledger state that a list's rows refer to. */
 export class Registry {
   readonly #client: EtalonClient
   readonly #height: Height
@@ -19,8 +22,8 @@ export class Registry {
   #hasLookUp = true
 
   /**
-   * @param height no read is older, so that a replica that is behind cannot make a row seem done
-   * @param signal ends the retries
+   * @param height minimum height of every read, so that a lagging replica cannot make a row appear done
+   * @param signal stops the retries
    */
   constructor(client: EtalonClient, height: Height, signal: AbortSignal) {
     this.#client = client
@@ -37,7 +40,7 @@ export class Registry {
     return records
   }
 
-  /** Returns the records of the first ids, at least one. */
+  /** Fetches the records for a prefix of `ids`, which covers at least the first one. */
   async #some(ids: readonly string[], minHeight: Height): Promise<readonly (InstrumentRecord | null)[]> {
     try {
       const found = this.#hasLookUp
@@ -52,7 +55,10 @@ export class Registry {
     return [(value ?? null) as InstrumentRecord | null]
   }
 
-  /** Finds a wrong operator or type approval, which would otherwise leave a refused transaction for every row. */
+  /**
+   * Returns a refusal if the operator or type approval does not exist. Checking this first avoids leaving a refused
+   * transaction on the ledger for every row.
+   */
   async missing({ operator, approval }: { operator?: string; approval?: string }): Promise<Refusal | undefined> {
     if (operator !== undefined && !(await this.#has(`identity/organizations/${operator}`))) {
       return {
@@ -64,7 +70,7 @@ export class Registry {
     return { code: 'pki/unknown-approval', reason: `there is no type approval ${approval}` }
   }
 
-  /** Returns the proven value of a key of the state. */
+  /** Returns the proven value of a state key. */
   async value(key: string): Promise<unknown> {
     return (await this.#retrying(() => this.#client.state(key, { minHeight: this.#height }))).value
   }

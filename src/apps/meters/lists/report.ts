@@ -7,7 +7,7 @@ import type { Refusal } from './action.js'
 /** Titles of the columns that a report puts before those of its list. */
 export const REPORT_TITLES = ['refused line', 'refused code', 'refused because']
 
-/** The refused rows of a list, as a list that the same command reads again. */
+/** Writes a list's refused rows to a file that the same command accepts as input. */
 export class Report {
   readonly #path: string
   readonly #list: ListFile
@@ -19,7 +19,7 @@ export class Report {
     this.#path = path
     this.#list = list
     this.#descriptor = openSync(path, 'wx')
-    // With the byte order mark, Excel reads UTF-8.
+    // The byte order mark makes Excel read the file as UTF-8.
     writeFileSync(this.#descriptor, `\uFEFF${this.#line(REPORT_TITLES, list.titles)}`)
   }
 
@@ -30,7 +30,7 @@ export class Report {
     writeFileSync(this.#descriptor, lines.join(''))
   }
 
-  /** Returns the path. A report without rows is removed, and has none. */
+  /** Closes the report and returns its path. If it has no rows, it is deleted and the result is `undefined`. */
   close(): string | undefined {
     closeSync(this.#descriptor)
     if (!this.#isEmpty) return this.#path
@@ -38,7 +38,7 @@ export class Report {
     return undefined
   }
 
-  /** Leaves out the first columns of an earlier report. */
+  /** Formats a CSV line, dropping the report columns if the input was itself a report. */
   #line(own: readonly string[], cells: readonly string[]): string {
     const { titles, separator } = this.#list
     return csvLine([...own, ...cells.filter((_, i) => !REPORT_TITLES.includes(titles[i] ?? ''))], separator)

@@ -2,13 +2,13 @@ import type { DroppedLines } from '../../readers/table/dropped.js'
 import type { Dropped } from '../../readers/table/table.js'
 import type { Refusal } from './action.js'
 
-/** The numbers of a run. */
+/** Counts the outcomes of a list run. */
 
-/** What became of a row. `unsent`: the run stopped before it. */
+/** The outcome of a row. `unsent` means that the run stopped before the row was applied. */
 export type Outcome = 'done' | 'already' | 'unsent' | Refusal
 
 export const UNKNOWN = 'transaction/outcome-unknown'
-/** Refused rows, and dropped lines of each kind, that the result lists. */
+/** Maximum number of refused rows, and of dropped lines per reason, that the result lists. */
 const LISTED_MAX = 10
 
 export class Tally {
