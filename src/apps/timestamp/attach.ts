@@ -8,9 +8,9 @@ import type { StampFolder } from './folder.js'
 import { recordsOf } from './rounds.js'
 
 /**
- * Returns the files that prove the age of some headers, by their names. Each authority's record has its own copy of the
- * stamped file, so that an expert can take any pair by itself.
- * @param onDamage receives the error of each file that cannot be used
+ * Returns the files that prove the age of the given headers, indexed by file name. Each authority's evidence record
+ * comes with its own copy of the stamped file, so that an expert can check any pair independently.
+ * @param onDamage receives the error for each file that cannot be used
  * @throws EtalonError `timestamp/not-stamped`
  */
 export function attachments(
@@ -58,7 +58,7 @@ export function attachments(
   )
 }
 
-/** Returns the paths. @throws EtalonError `cli/usage` if one exists with other content */
+/** Writes the files and returns their paths. @throws EtalonError `cli/usage` if one exists with different content */
 export function writeAttachments(out: string, files: Readonly<Record<string, Uint8Array>>): readonly string[] {
   const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
   const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []

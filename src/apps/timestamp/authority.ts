@@ -12,9 +12,9 @@ import { download } from './download.js'
 import type { Embedder } from './embed.js'
 import type { StoredStamp } from './folder.js'
 
-/** A time stamping authority that speaks RFC 3161 over HTTP. */
+/** A client for an RFC 3161 time stamping authority over HTTP. */
 export class Authority {
-  /** Its address without the password and the query, which may be secret. */
+  /** The authority's URL without the credentials and the query, which may be secret. */
   readonly name: string
   readonly #url: string
   readonly #headers: Record<string, string> = { 'content-type': 'application/timestamp-query' }
@@ -36,7 +36,10 @@ export class Authority {
     if (login !== ':') this.#headers.authorization = `Basic ${Buffer.from(login, 'latin1').toString('base64')}`
   }
 
-  /** Has a hash stamped, checks the answer, and embeds what validates it. @throws EtalonError `timestamp/no-stamp` */
+  /**
+   * Requests a time stamp for a hash, checks the response, and embeds the data needed to validate it later.
+   * @throws EtalonError `timestamp/no-stamp`
+   */
   async stamp(hash: HashName, root: Buffer, embedder: Embedder): Promise<StoredStamp> {
     try {
       const { token, timeMs } = await this.#ask(hash, root)
@@ -50,7 +53,7 @@ export class Authority {
   }
 
   async #ask(hash: HashName, root: Buffer): Promise<{ readonly token: Buffer; readonly timeMs: number }> {
-    // The first byte makes the integer positive, and its encoding the shortest.
+    // A first byte of 1 makes the DER integer positive and its encoding minimal.
     const nonce = Uint8Array.of(1, ...randomBytes(7))
     const hashAlgorithm = new AlgorithmIdentifier({ algorithm: HASH_IDS[hash] })
     const messageImprint = new MessageImprint({ hashAlgorithm, hashedMessage: new OctetString(root) })

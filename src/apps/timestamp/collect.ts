@@ -6,7 +6,10 @@ import type { Height, ViewId } from '../../protocol/types/index.js'
 import { type FinalHeader, finalHeader, readFinal } from '../verify/age/stamped-file.js'
 import type { StampFolder } from './folder.js'
 
-/** Keeps the header and the certificate of each final block. Replicas hold different certificates, and prune them. */
+/**
+ * Collects the header and certificate of each final block. They must be kept locally, because replicas hold different
+ * certificates for the same block, and may prune them.
+ */
 
 interface BlockRange {
   readonly oldest: Height
@@ -17,20 +20,20 @@ interface BlockRange {
   readonly stale?: EtalonError | undefined
 }
 
-/** Verified blocks. */
+/** A source of verified blocks. */
 export interface Network {
   range(): Promise<BlockRange>
   blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
-  /** Returns the links from one view to a later one that a returned block belongs to. */
+  /** Returns the view links after view `after`, up to view `to`, which must be the view of a block already read. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
 }
 
 const SEGMENT_BLOCKS = 2_048
 
 /**
- * Adds the blocks that are final now. What it has read before an error is kept.
+ * Adds the headers of all new final blocks to the folder. Those read before an error are kept.
  * @param stamped number of the last segment that must not change
- * @throws EtalonError those of the network, `timestamp/forked`, and `read/behind` if there may be newer blocks
+ * @throws EtalonError the network's errors, `timestamp/forked`, and `read/behind` if there may be newer blocks
  */
 export async function collect(folder: StampFolder, network: Network, stamped: number, logger: Logger): Promise<void> {
   const range = await network.range()
@@ -46,7 +49,7 @@ async function keepHeaders(
   logger: Logger,
 ): Promise<void> {
   let number = Math.max(folder.segments.last(), stamped)
-  // The blocks of a damaged segment at the end are read again, into a new one.
+  // If the last segment is damaged, its blocks are read again into a new segment.
   const [readable, open] = folder.segments.newest(number)
   const last = open?.blocks.at(-1)
   if (finalized === 0) return
@@ -70,7 +73,7 @@ async function keepHeaders(
   try {
     for await (const block of network.blocks(from, finalized)) {
       const [sealed, finality] = readFinal(block.proof)
-      // A recovery has happened meanwhile. The next call finds its base.
+      // A recovery has happened in the meantime. Stop here, and let the next call resume from its base.
       if (finality.certificate.view > links.length) break
       if (previous !== undefined && sealed.header.previous !== previous) {
         throw new EtalonError(
@@ -91,7 +94,7 @@ async function keepHeaders(
   }
 }
 
-/** Returns the links to the view of a block. */
+/** Returns the view links from the genesis to the view of the block at this height. */
 async function linksUpTo(network: Network, height: Height): Promise<readonly ViewLinkDocument[]> {
   for await (const { proof } of network.blocks(height, height)) {
     return network.links(0, proof.certificate.view)
@@ -99,7 +102,10 @@ async function linksUpTo(network: Network, height: Height): Promise<readonly Vie
   return []
 }
 
-/** A recovery gives the heights above its base to new blocks. Those that it left behind stay in the folder. */
+/**
+ * Returns the next height to collect. A recovery reuses the heights above its base, so collection restarts there. The
+ * discarded blocks stay in the folder.
+ */
 function nextHeight(last: FinalHeader | undefined, links: readonly ViewLinkDocument[], logger: Logger): Height {
   if (last === undefined) return 1
   const recoveries = links.slice(last.certificate.view).filter(({ recovery }) => recovery !== undefined)

@@ -6,7 +6,7 @@ const TIMEOUT_MS = 30_000
 /**
  * Size of such a response.
  *
- * Every evidence record contains the lists.
+ * Every evidence record includes a copy of the revocation lists.
  * @limit bytes: It is not used.
  */
 const ANSWER_BYTES_MAX = 1_048_576
@@ -19,16 +19,16 @@ const REDIRECTS_MAX = 20
 const SEE_OTHER = 303
 const REDIRECTS = [301, 302, SEE_OTHER, 307, 308]
 
-/** What a POST request sends. */
+/** The headers and body of a POST request. */
 export interface Post {
   readonly headers: Readonly<Record<string, string>>
   readonly body: ArrayBuffer
 }
 
 /**
- * Returns the body of a successful answer. It follows redirects itself, because `fetch` drops the body of a request after
- * the status 301 or 302.
- * @throws Error that names the address to which it was redirected, without the query, which may be secret
+ * Fetches a URL, and returns the body of a successful response. It follows redirects itself, because `fetch` drops the
+ * request body after a 301 or 302.
+ * @throws Error after a redirect, its message names the target URL without the query, which may be secret
  */
 export async function download(address: string, post?: Post): Promise<Buffer> {
   const signal = AbortSignal.timeout(TIMEOUT_MS)

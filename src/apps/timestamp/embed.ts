@@ -11,29 +11,35 @@ import { readCertificates, readRevocationLists, type TrustStore } from '../verif
 import { extensionOf, type Profile, profileOf } from '../verify/x509/x509.js'
 import { download } from './download.js'
 
-/** Puts into a token what a validator needs after the authority has gone: its chain and the revocation lists. */
+/**
+ * Embeds the certificate chain and revocation lists in a token, so that it can still be validated after the authority
+ * has ceased to exist.
+ */
 
 export interface Completed {
   readonly bytes: Buffer
-  /** The first certificate of the chain expires then. */
+  /** The earliest expiry time of any certificate in the chain. */
   readonly expiresMs: number
-  /** Why a validator would not trust the token now. */
+  /** The reason why a validator would not trust the token now, if any. */
   readonly distrust: string | undefined
-  /** Whether a list is missing that a later download may bring. */
+  /** Whether a revocation list is missing that a later download may provide. */
   readonly awaitsList: boolean
 }
 
-/** Addresses that are tried for the issuer of a certificate, and for its list. */
+/** Maximum number of URLs tried for a certificate's issuer, and for its revocation list. */
 const ADDRESSES_MAX = 3
 
-/** Serves one pass over the folder, in which each address is asked once. */
+/**
+ * Embeds chains and revocation lists in tokens. An instance downloads each URL only once, so it is used for just one
+ * task.
+ */
 export class Embedder {
-  /** Why the tokens so far do not show that their chains are not revoked. */
+  /** The reasons why tokens completed so far cannot prove that their chains are not revoked. */
   readonly lacks = new Set<string>()
   readonly #given: TrustStore
   readonly #downloads = new Map<string, Promise<unknown>>()
 
-  /** @param given without anchors, any chain is accepted */
+  /** @param given the operator's trust store. If it has no anchors, any chain is accepted */
   constructor(given: TrustStore) {
     this.#given = given
   }
@@ -82,7 +88,7 @@ export class Embedder {
     }
   }
 
-  /** Downloads the issuers of the last certificate for as long as that makes the chain longer. */
+  /** Builds a token's certificate chain, downloading missing issuers for as long as that extends it. */
   async #chainOf(token: Token, failures: string[]): Promise<Chain> {
     const { anchors } = this.#given
     const certificates = [...token.certificates]
@@ -97,7 +103,7 @@ export class Embedder {
     return chain
   }
 
-  /** Returns the first answer that can be read. */
+  /** Tries the URLs in order, and returns the first response that can be parsed. Errors are appended to `failures`. */
   async #first<T>(urls: readonly string[], read: (answer: Buffer) => T, failures: string[]): Promise<T | undefined> {
     for (const url of urls) {
       if (!this.#downloads.has(url)) this.#downloads.set(url, download(url).then(read))
@@ -111,7 +117,10 @@ export class Embedder {
   }
 }
 
-/** Returns why a stored token does not show by itself that its chain was not revoked at a time. */
+/**
+ * Returns the reason why a stored token cannot prove on its own that its chain was unrevoked at `atMs`, or `undefined`
+ * if it can.
+ */
 export function storedLackOf(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
   const token = readToken(bytes)
   const times = { atMs, nowMs: Math.max(Date.now(), atMs), stampedMs: token.latestMs }
@@ -134,8 +143,8 @@ function lackOf(
 const isOpen = (chain: Chain): boolean => chain.length < CHAIN_MAX && chain.at(-1)?.subject !== chain.at(-1)?.issuer
 
 /**
- * Follows the issuers of the signer as far as they are known. A .p7c file may have several certificates for the key of a
- * CA. One that was valid at the time of the stamp comes first, and among those one that leads to an anchor.
+ * Builds the signer's chain as far as the issuers are known. A .p7c file may contain several certificates for one CA
+ * key. Those that were valid at the time of the stamp are preferred, and among them one that leads to an anchor.
  */
 function chainIn({ signer, certificates, timeMs }: Token, anchors: readonly X509Certificate[]): Chain {
   const chain = [signer]
@@ -152,7 +161,7 @@ function chainIn({ signer, certificates, timeMs }: Token, anchors: readonly X509
   return chain
 }
 
-/** A list that the verifier refuses would spoil the token. */
+/** Returns whether a list is well-formed. Embedding one that the verifier rejects would make the token unusable. */
 function isIntact({ der }: RevocationList): boolean {
   try {
     return isWellFormed(parse(der))

@@ -11,32 +11,33 @@ import type { HashName } from '../verify/age/hash-tree.js'
 import type { FinalHeader } from '../verify/age/stamped-file.js'
 
 /**
- * The folder of `etalon timestamp`. Each file is replaced atomically and is right by itself, so a kill loses no more than
- * one step, and others can read the folder while it is written. The checksum of gzip shows damage.
+ * The data folder of `etalon timestamp`. Each file is replaced atomically and is valid on its own, so a kill loses at
+ * most one step, and other processes can read the folder while it is being written. The gzip checksum reveals
+ * corruption.
  */
 
 /** Consecutive blocks. The newest segment grows until it is full or stamped, and no other one ever changes. */
 export interface Segment {
   readonly links: readonly ViewLinkDocument[]
   readonly blocks: readonly FinalHeader[]
-  /** Blocks before these that the replicas had pruned before they were read. */
+  /** Total number of earlier blocks that the replicas pruned before they could be read. */
   readonly skipped: number
 }
 
-/** A token, and the path from what it covers of one round to the hash in it. Bytes are in base64. */
+/** A time stamp token, with the Merkle path from this round's data to the hash in the token. Bytes are in base64. */
 export interface StoredStamp {
   readonly authority: string
   readonly timeMs: number
-  /** The first certificate of its chain expires then. */
+  /** The earliest expiry time of any certificate in its chain. */
   readonly expiresMs: number
   readonly path: readonly string[]
   readonly token: string
 }
 
-/** The segments that one authority stamped at once, with all renewals. */
+/** A set of segments that one authority stamped in a single request, along with all later renewals. */
 export interface Round {
   readonly segments: readonly { readonly number: number; readonly from: Height; readonly to: Height }[]
-  /** `roots` has the root of each segment. */
+  /** The chains of time stamps, oldest first. A rehash starts a new one. `roots` holds each segment's root. */
   readonly chains: readonly {
     readonly hash: HashName
     readonly roots: readonly string[]
@@ -49,7 +50,7 @@ const MANIFEST = 'timestamps.json'
 
 export const damaged = (what: string): EtalonError => new EtalonError('timestamp/damaged', what)
 
-/** Files that are numbered from 1. */
+/** A folder of gzipped JSON files, numbered from 1. */
 class NumberedFiles<Content> {
   readonly path: string
 
@@ -89,7 +90,10 @@ class NumberedFiles<Content> {
     }
   }
 
-  /** Yields each file with its number. One that is damaged must not keep the others from being renewed or used. */
+  /**
+   * Yields each file with its number. Damaged files are reported and skipped, so that the others can still be renewed
+   * and used.
+   */
   *all(onDamage: (error: EtalonError) => void): Generator<readonly [number, Content]> {
     for (let number = 1, last = this.last(); number <= last; number++) {
       const content = this.tryRead(number, onDamage)
@@ -97,7 +101,7 @@ class NumberedFiles<Content> {
     }
   }
 
-  /** Returns the newest file up to a number that can be read, with its own number, or 0. */
+  /** Returns the number and content of the newest readable file up to `upTo`, or `[0]` if there is none. */
   newest(upTo: number): readonly [number, Content?] {
     for (let number = upTo; number > 0; number--) {
       const content = this.tryRead(number, () => undefined)
@@ -118,7 +122,8 @@ export class StampFolder {
   readonly rounds: NumberedFiles<Round>
 
   /**
-   * @param genesis creates the folder if it is missing or empty
+   * Opens the folder.
+   * @param genesis if given, a missing or empty folder is initialized for this network
    * @throws EtalonError `timestamp/other-folder`, `timestamp/damaged`, `release/newer`
    */
   constructor(path: string, genesis?: Genesis) {
@@ -142,7 +147,8 @@ export class StampFolder {
   }
 
   /**
-   * Makes this process the only writer. An empty LevelDB holds the lock, because the system releases it after a kill.
+   * Makes this process the only writer. An empty LevelDB serves as the lock, because the operating system releases its
+   * lock even after a kill.
    * @throws EtalonError `timestamp/locked`
    */
   async lock(): Promise<{ close(): Promise<void> }> {

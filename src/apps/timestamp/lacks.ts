@@ -3,7 +3,10 @@ import { storedLackOf } from './embed.js'
 import type { StampFolder, StoredStamp } from './folder.js'
 import { decoded, stampsOf } from './rounds.js'
 
-/** One renewal may ask several authorities, each with its own clock. Their stamps lie this close together, ms. */
+/**
+ * Stamps within this time of each other count as one renewal, which may involve several authorities with different
+ * clocks.
+ */
 const RENEWAL_SPAN_MS = 3_600_000
 
 /** The last stamp of a round, and the one that it renews. */
@@ -13,8 +16,8 @@ interface Renewed {
 }
 
 /**
- * Reads from the tokens in a folder why they lack a chain or a revocation list.
- * @returns the reasons for the last stamp of each named authority, and under `renewal` those for the last renewal
+ * Checks the stored tokens for missing certificate chains and revocation lists.
+ * @returns the problems with each named authority's last stamp, and under the key `renewal` those with the last renewal
  */
 export function storedLacks(
   folder: StampFolder,
@@ -29,7 +32,7 @@ export function storedLacks(
     if (names.includes(first.authority)) lasts.set(first.authority, first)
     if (stamps.length === 1) continue
     const [old, stamp] = stamps.slice(-2) as [StoredStamp, StoredStamp]
-    // A renewal gives the same lists to all tokens of one chain, so one of them stands for the others.
+    // A renewal embeds the same lists in all tokens with the same chain, so checking one of them is enough.
     renewals.set(`${old.authority} ${old.expiresMs} ${stamp.authority} ${stamp.timeMs}`, { old, stamp })
   }
   const lacksOf = (stamps: readonly StoredStamp[], atMs: number): string[] =>

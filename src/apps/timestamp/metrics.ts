@@ -54,7 +54,7 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
   },
 ]
 
-/** Returns the answer to `GET /health`. */
+/** Returns the response body for `GET /health`. */
 export function healthOf({ failures, lacks, kept }: Stamper): {
   readonly healthy: boolean
   readonly failures: readonly string[]

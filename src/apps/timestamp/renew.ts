@@ -12,36 +12,44 @@ import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './
 
 /** Renews the stamps of many rounds with one request (RFC 4998, section 5.2). */
 
-/** `due` renews what expires soon, `all` everything, and `rehash` hashes all files again with SHA-512. */
+/**
+ * The kind of renewal. `due` renews the stamps that expire soon, `all` renews every stamp, and `rehash` hashes all
+ * files again with SHA-512.
+ */
 export type Renewal = 'due' | 'all' | 'rehash'
 
-/** Until this time before the expiry, a renewal waits for a revocation list that cannot be downloaded, ms. */
+/**
+ * A renewal waits for a revocation list that cannot be downloaded, but only until this long before the stamp expires.
+ */
 const LAST_CALL_MS = 7 * DAY_MS
 
-/** No renewal is due before this time: an authority whose certificates are short-lived has no newer one right after a stamp. */
+/**
+ * Returns the midpoint of a stamp's lifetime. No renewal is due before then, because an authority with short-lived
+ * certificates would have no newer one soon after stamping.
+ */
 export const halfLifeMs = ({ timeMs, expiresMs }: Prepared['old']): number => (timeMs + expiresMs) / 2
 
 export interface RenewalModules {
   readonly folder: StampFolder
-  /** In the order in which they are asked. */
+  /** The authorities, in the order in which they are tried. */
   readonly authorities: readonly Authority[]
   readonly embedder: Embedder
   readonly logger: Logger
-  /** Receives the error of each round that is left out. */
+  /** Receives the error for each round that is not renewed. */
   readonly onFailure: (error: unknown) => void
 }
 
 interface Prepared {
   readonly number: number
   readonly leaf: Buffer
-  /** The roots of the segments, if a new chain begins. */
+  /** The segments' new roots, if this renewal starts a new chain. */
   readonly roots: readonly string[] | undefined
   readonly old: Pick<StoredStamp, 'timeMs' | 'expiresMs'>
 }
 
 /**
- * After a kill, each round has the new stamp or is still due.
- * @param hash that of the newest chain of these rounds, or of the new one
+ * Renews the rounds with these numbers. If the process is killed, each round either has the new stamp or is still due.
+ * @param hash the hash algorithm of the rounds' newest chain, or of the new chain for a rehash
  * @returns the number of renewed rounds
  * @throws EtalonError `timestamp/no-stamp`
  */
@@ -87,7 +95,10 @@ const withStamps = (round: Round, change: (stamps: readonly StoredStamp[]) => re
   chains: round.chains.map((it) => (it === round.chains.at(-1) ? { ...it, stamps: change(it.stamps) } : it)),
 })
 
-/** Embeds current revocation lists in the newest token, which the renewal then freezes. */
+/**
+ * Prepares a round for renewal. Current revocation lists are embedded in its newest token first, because the token
+ * cannot change once the renewal covers it.
+ */
 async function prepare(
   number: number,
   hash: HashName,

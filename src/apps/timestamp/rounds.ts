@@ -4,8 +4,8 @@ import { stampedFile } from '../verify/age/stamped-file.js'
 import { damaged, type Round, type Segment, type StoredStamp } from './folder.js'
 
 /**
- * The trees of a round. Blocks lead to the root of their segment, and segments to the root of the round. Only the roots of
- * segments are stored, so the evidence record of a block is computed from one segment when it is needed.
+ * The Merkle trees of a round. Blocks hash to their segment's root, and segments to the round's root. Only the segment
+ * roots are stored, so a block's evidence record is computed on demand from its segment.
  */
 
 export const decoded = (text: string): Buffer => Buffer.from(text, 'base64')
@@ -24,7 +24,7 @@ export interface Stamped {
 export const unstamped = ({ blocks, links }: Segment): readonly Stamped[] =>
   blocks.map((it) => ({ file: stampedFile(it, links), chains: [] }))
 
-/** Returns the tree with which the next chain of a segment begins. */
+/** Builds the Merkle tree over a segment's files and their existing chains, from which its next chain starts. */
 export const treeOver = (hash: HashName, all: readonly Stamped[]): HashTree =>
   new HashTree(
     hash,
@@ -32,8 +32,8 @@ export const treeOver = (hash: HashName, all: readonly Stamped[]): HashTree =>
   )
 
 /**
- * Returns the evidence records of the blocks of a segment.
- * @param index place of the segment in the round
+ * Returns the evidence records of a segment's blocks.
+ * @param index the segment's position in the round
  * @throws EtalonError `timestamp/damaged`
  */
 export function recordsOf(round: Round, index: number, segment: Segment): readonly Stamped[] {

@@ -17,11 +17,11 @@ import { renewalDueMs, type Summary, summarize } from './summary.js'
 
 export interface StamperOptions {
   readonly authorities: readonly Authority[]
-  /** Returns the trust anchors and revocation lists that the operator gives. Their files may change. */
+  /** Returns the operator's trust anchors and revocation lists. It is a function because their files may change. */
   readonly trust: () => TrustStore
   /** Time between two stamps of an authority, ms. */
   readonly everyMs: number
-  /** Time before the expiry of a stamp at which it is renewed, ms. */
+  /** How long before its expiry a stamp is renewed, in ms. */
   readonly renewBeforeMs: number
 }
 
@@ -30,20 +30,25 @@ export interface StamperOptions {
  * @limit segments: A longer history takes several requests.
  */
 const ROUND_SEGMENTS_MAX = 2_048
-/** The pause after a failed request. It doubles up to `everyMs`, because authorities charge for their answers. */
+/** Initial delay after a failed request. It doubles up to `everyMs`, because authorities charge per response. */
 const RETRY_MS = 60_000
-/** With a longer pause, a renewal could miss the last days of a stamp. */
+/** Caps the retry delay, so that a renewal cannot miss the last days before a stamp expires. */
 const RETRY_MS_MAX = DAY_MS
-/** Time between two looks at the network, ms. Replicas that prune must keep their blocks for longer. */
+/**
+ * Interval at which the network is polled for new blocks. Replicas that prune must keep blocks for longer than this.
+ */
 const FOLLOW_MS = 60_000
 
 export class Stamper {
   readonly options: StamperOptions
-  /** The last error of each task that fails: `network`, `renewal`, `folder`, or the name of an authority. */
+  /** The last error of each failing task: `network`, `renewal`, `folder`, or the name of an authority. */
   readonly failures = new Map<string, Error>()
-  /** Why the newest stamp of an authority, or the last renewal, lacks a chain or a revocation list. */
+  /**
+   * For each authority's newest stamp, and for the last `renewal`, the reasons why it lacks a certificate chain or
+   * revocation list.
+   */
   readonly lacks: Map<string, readonly string[]>
-  /** Time since which each authority has blocks to stamp. */
+  /** For each authority, the time since which blocks have been waiting for its stamp. */
   readonly #waitingSinceMs = new Map<string, number>()
   readonly #retries = new Map<string, { readonly atMs: number; readonly pauseMs: number }>()
   /** Segments that could not be read. Each pass tries them again. */
@@ -68,7 +73,10 @@ export class Stamper {
     for (;;) await Promise.all([this.pass(network, false), pause(Math.min(FOLLOW_MS, this.options.everyMs))])
   }
 
-  /** Keeps the new blocks, and does what is due. @param now stamps them whatever the time of the last stamp */
+  /**
+   * Collects the new blocks, then stamps and renews whatever is due.
+   * @param now whether to stamp immediately, regardless of the time of the last stamp
+   */
   async pass(network: Network, now: boolean): Promise<void> {
     await this.#attempt('network', async () => {
       this.#lookAtSegments()
@@ -100,8 +108,9 @@ export class Stamper {
   }
 
   /**
-   * Each authority renews the rounds that it began if it can, so that their records stay independent.
-   * @param early also asks an authority whose stamps are all in the first half of their life
+   * Renews stamps. Where possible, each round is renewed by the authority that first stamped it, so that the
+   * authorities' evidence records stay independent.
+   * @param early whether to also renew with an authority whose stamps are all in the first half of their lifetime
    */
   renew(kind: Renewal, early = true): Promise<void> {
     return this.#request('renewal', async (embedder) => {
@@ -173,14 +182,14 @@ export class Stamper {
     this.#waitingSinceMs.delete(authority.name)
   }
 
-  /** Runs a task that asks authorities and changes rounds. */
+  /** Runs a task that contacts authorities and writes rounds. If it fails, a retry is scheduled with backoff. */
   async #request(task: string, run: (embedder: Embedder) => Promise<void>): Promise<void> {
     await this.#attempt(task, async () => {
       const embedder = new Embedder(this.options.trust())
       const written = (): number => this.counts.stamped + this.counts.renewed
       const before = written()
       await run(embedder).finally(() => {
-        // Without a new stamp, the last one still lacks what it lacked.
+        // If nothing new was stamped or found, the previous stamp's problems still apply.
         if (written() > before || embedder.lacks.size > 0) this.lacks.set(task, [...embedder.lacks])
         for (const why of embedder.lacks) this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')
       })

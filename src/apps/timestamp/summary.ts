@@ -4,15 +4,15 @@ import type { Round, StampFolder, StoredStamp } from './folder.js'
 import { halfLifeMs } from './renew.js'
 import { newestStamp, stampsOf } from './rounds.js'
 
-/** What the rounds in a folder add up to. */
+/** A summary of all rounds in a folder. */
 export interface Summary {
-  /** By the authority that began the rounds. */
+  /** The stamping progress, indexed by the authority that first stamped the rounds. */
   readonly stamped: Map<string, Progress>
   /** The last segment that must not change. */
   sealed: number
   /** New rounds use SHA-512 once any round does. */
   hash: HashName
-  /** The earliest of all rounds, or infinity. */
+  /** The earliest expiry and the earliest renewal time of any round, or infinity if there are no rounds. */
   expiresMs: number
   renewalDueMs: number
 }
