@@ -4,9 +4,9 @@ import { passwordOf, tlsOf } from './credentials.js'
 import { isPermanent, Refused } from './permanent-errors.js'
 import type { Host, Settings } from './settings.js'
 
-/** Silence after which TCP begins to test a connection, ms. */
+/** Idle time after which TCP starts sending keep-alive probes. */
 const KEEP_ALIVE_MS = 10_000
-/** node-postgres gives this error no code. */
+/** This error is recognized by its message, because node-postgres gives it no code. */
 const NO_TLS = 'The server does not support SSL connections'
 
 const CONDITIONS = {
@@ -18,18 +18,18 @@ const CONDITIONS = {
 
 type Session = keyof typeof CONDITIONS | 'any'
 
-/** Ends a connection without waiting for the server. It cancels no statement. */
+/** Closes a connection without waiting for the server. It does not cancel a running statement. */
 export function destroy(client: pg.Client): void {
   void client.end()
   client.connection.stream.destroy()
 }
 
-/** Opens connections as libpq does: host by host, with and without TLS. */
+/** Opens connections the way libpq does: it tries each host in turn, with or without TLS depending on `sslmode`. */
 export class Connector {
   readonly #settings: Settings
   readonly #name: string
   readonly #open = new Set<pg.Client>()
-  /** The one that last worked is first, so that a dead machine delays only one connection. */
+  /** The hosts to try. The last one that worked comes first, so that a dead machine delays only one connection. */
   #hosts: readonly Host[]
   #isClosed = false
 
@@ -41,7 +41,10 @@ export class Connector {
       process.emitWarning(`the connection to PostgreSQL ignores ${settings.ignored.join(', ')}`)
   }
 
-  /** @throws an error with the problem of each host, which is permanent if one of them is */
+  /**
+   * Connects to the first suitable host.
+   * @throws an error that lists each host's problem. It is a `Refused` if any of them is permanent
+   */
   async connect(): Promise<pg.Client> {
     const { session } = this.#settings
     const errors = new Map<Host, NodeJS.ErrnoException>()
@@ -95,7 +98,7 @@ export class Connector {
       scram.isDone = true
     })
     this.#open.add(client)
-    // A lost connection also fails the next query, which reports it.
+    // Ignore the error event: a lost connection also fails the next query, which reports it.
     client.on('error', () => undefined).once('end', () => this.#open.delete(client))
     const expire = (): unknown => connection.stream.destroy(new Error(`no connection within ${connectMs / 1_000} s`))
     const timer = connectMs === 0 ? undefined : setTimeout(expire, connectMs).unref()
@@ -138,7 +141,7 @@ export class Connector {
     }
   }
 
-  /** Ends all connections, also those that are being opened. */
+  /** Closes all connections, including those that are still being opened. */
   close(): void {
     this.#isClosed = true
     for (const client of this.#open) destroy(client)

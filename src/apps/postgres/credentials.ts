@@ -7,7 +7,10 @@ import { remedyIfShared } from '../../platform/private-files.js'
 import { Refused } from './permanent-errors.js'
 import { type Host, type Settings, SOCKET_FOLDER } from './settings.js'
 
-/** Passwords and certificates. Each connection reads their files again, so they can be renewed without a restart. */
+/**
+ * Loads passwords and certificates. Their files are reread for each connection, so they can be rotated without a
+ * restart.
+ */
 
 function read(path: string): string {
   try {
@@ -18,7 +21,10 @@ function read(path: string): string {
   }
 }
 
-/** Returns the path of a file in the home folder, if both exist. The user of a container may have no home. */
+/**
+ * Returns the path of a file in the home directory, or `undefined` if it does not exist. A container's user may have no
+ * home directory at all.
+ */
 function atHome(name: string): string | undefined {
   try {
     return [join(homedir(), name)].find(existsSync)
@@ -27,7 +33,7 @@ function atHome(name: string): string | undefined {
   }
 }
 
-/** @throws Refused if there is none */
+/** Returns the password from the parameters or the password file. @throws Refused if there is none */
 export function passwordOf({ parameters, database, user }: Settings, { name, port }: Host): string {
   const { password, passfile = atHome('.pgpass') } = parameters
   if (password !== undefined) return password
@@ -44,16 +50,19 @@ export function passwordOf({ parameters, database, user }: Settings, { name, por
   return plain(found[4])
 }
 
-/** Returns what TLS leaves unchecked of the server's certificate. */
+/** Returns which check of the server's certificate these settings skip, or `undefined` if it is fully verified. */
 function uncheckedOf({ parameters, sslMode }: Settings): 'certificate' | 'name' | undefined {
   if (sslMode === 'no-verify') return 'certificate'
-  // Anyone can get a certificate from a public authority, so it means nothing without its name.
+  // Anyone can get a certificate from a public CA, so with the system's roots the host name is always checked.
   if (sslMode === 'verify-full' || parameters.sslrootcert === 'system') return undefined
   if ((parameters.sslrootcert ?? atHome('.postgresql/root.crt')) !== undefined) return 'name'
   return sslMode === 'verify-ca' ? undefined : 'certificate'
 }
 
-/** Returns a warning if another server could pose as the right one, unless TLS is switched off or does not apply. */
+/**
+ * Returns a warning if another server could impersonate the right one, unless TLS is disabled or only Unix sockets are
+ * used.
+ */
 export function tlsWarningOf(settings: Settings): string | undefined {
   const { sslMode, hosts } = settings
   const unchecked = uncheckedOf(settings)
@@ -64,13 +73,13 @@ export function tlsWarningOf(settings: Settings): string | undefined {
   return `the connection to PostgreSQL does not check ${what}${plain}; write sslmode=verify-full in its URL`
 }
 
-/** @throws Refused if a file that is named cannot be read */
+/** Returns the TLS options for a host. @throws Refused if a certificate or key file is unreadable or empty */
 export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
   const { parameters } = settings
   const file = (named: string | undefined, usual: string): string | undefined => {
     const path = named ?? atHome(`.postgresql/${usual}`)
     const text = path && read(path)
-    // Node would take an empty list of authorities for its own one.
+    // Given an empty CA list, Node would fall back to its built-in one.
     if (text === '') throw new Refused(`${path} is empty`)
     return text
   }
@@ -90,7 +99,10 @@ export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
   }
 }
 
-/** Unlike Node, libpq accepts an IP address as the common name if no alternative name is an address. */
+/**
+ * Checks the host name as libpq does. Unlike Node, it accepts an IP address as the common name, provided that no
+ * subject alternative name is an IP address.
+ */
 function nameProblem(name: string, certificate: PeerCertificate): Error | undefined {
   const { subject, subjectaltname = '' } = certificate
   const isCommonName = isIP(name) !== 0 && subject?.CN === name && !subjectaltname.includes('IP Address:')

@@ -7,9 +7,9 @@ export { isPermanent } from './permanent-errors.js'
 interface PoolOptions {
   /** See docs/reference/postgres.md. */
   readonly url: string
-  /** The `application_name`, unless the URL or the environment has one. */
+  /** The `application_name`, unless the URL or the environment sets one. */
   readonly name: string
-  /** Greatest number of connections. */
+  /** Maximum number of connections. */
   readonly size: number
 }
 
@@ -23,16 +23,17 @@ interface Loan {
 const CLOSED = 'the connections to PostgreSQL are closed'
 
 /**
- * Lends connections, which it opens on demand. It sets no state of a session, so it works behind PgBouncer.
+ * A connection pool that connects on demand. It sets no session state, so it works behind PgBouncer.
  *
  * It never cancels a statement, because a cancelled COMMIT stops waiting for its synchronous standby and becomes
- * visible. A backend that waits for a lock outlives its connection, so a task bounds that with `SET LOCAL lock_timeout`.
+ * visible. A backend that is waiting for a lock outlives its connection, so tasks should limit that wait with
+ * `SET LOCAL lock_timeout`.
  */
 export class Pool {
   readonly #options: PoolOptions
   readonly #idle = new Set<pg.Client>()
   readonly #dead = new WeakSet<pg.Client>()
-  /** In order of arrival. */
+  /** The tasks that are waiting for a connection, in arrival order. */
   readonly #waiting = new Set<Loan>()
   readonly #running = new Set<Loan>()
   #connecting = 0
@@ -44,9 +45,9 @@ export class Pool {
   }
 
   /**
-   * Runs a task with a connection of its own. If it fails or is late, the connection ends, which rolls back an open
-   * transaction. A COMMIT that was sent may still take effect.
-   * @param timeoutMs includes the time in the queue and the time to connect. The task can lift it
+   * Runs a task with exclusive use of a connection. If the task fails or times out, the connection is closed, which
+   * rolls back any open transaction. A COMMIT that was already sent may still take effect.
+   * @param timeoutMs includes the time spent queueing and connecting. The task can disable it with `liftTimeout`
    */
   async use<T>(task: (client: pg.Client, liftTimeout: () => void) => Promise<T>, timeoutMs: number): Promise<T> {
     if (this.#isClosed) throw new Error(CLOSED)
@@ -62,7 +63,7 @@ export class Pool {
       }
       const loan: Loan = { run, reject }
       timer = setTimeout(() => {
-        // A machine that is gone closes nothing, and each idle connection to it would cost another timeout.
+        // Drop the idle connections too. A vanished machine does not close them, and each would cost another timeout.
         for (const client of this.#idle) this.#drop(client)
         this.#fail(loan, new Error(`no answer from PostgreSQL within ${timeoutMs / 1_000} s`))
       }, timeoutMs)
@@ -85,7 +86,10 @@ export class Pool {
     while (this.#connecting < Math.min(this.#waiting.size, this.#options.size - this.#running.size)) void this.#grow()
   }
 
-  /** Continues if the task that caused it is late, so that tasks with short timeouts also get past a silent host. */
+  /**
+   * Opens a new connection. The attempt continues even if the task that triggered it times out, so that tasks with
+   * short timeouts can still get past an unresponsive host.
+   */
   async #grow(): Promise<void> {
     this.#connecting += 1
     try {
@@ -113,7 +117,7 @@ export class Pool {
     destroy(client)
   }
 
-  /** Ends all connections at once, and rejects all tasks that run or wait. */
+  /** Closes all connections immediately, and rejects all running and waiting tasks. */
   close(): void {
     this.#isClosed = true
     for (const loan of [...this.#waiting, ...this.#running]) this.#fail(loan, new Error(CLOSED))

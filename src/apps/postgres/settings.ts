@@ -8,7 +8,7 @@ import { Refused } from './permanent-errors.js'
  */
 const CONNECT_SECONDS = 10
 
-/** The parameters of a URL, each with the variable that fills in for it. */
+/** Maps each URL parameter to the environment variable that provides its default, if there is one. */
 const VARIABLES = {
   host: 'PGHOST',
   hostaddr: 'PGHOSTADDR',
@@ -30,7 +30,7 @@ const VARIABLES = {
   sslkey: 'PGSSLKEY',
   sslpassword: '',
   fallback_application_name: '',
-  // Release 0.2.0 took these from node-postgres.
+  // These node-postgres parameters are supported for compatibility with release 0.2.0.
   ssl: '',
   uselibpqcompat: '',
   statement_timeout: '',
@@ -45,13 +45,13 @@ const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify
 const SESSIONS = ['any', 'read-write', 'read-only', 'primary', 'standby', 'prefer-standby'] as const
 const MODE_OF_SSL: Readonly<Record<string, string>> = { true: 'verify-full', 1: 'verify-full', 0: 'disable' }
 
-/** Where the `psql` of Linux distributions looks for a socket. */
+/** The folder in which Linux distributions' `psql` looks for the Unix socket. */
 export const SOCKET_FOLDER = '/var/run/postgresql'
 
 export interface Host {
-  /** What the certificate and the password file name. */
+  /** The host name to match against the certificate and the password file. */
   readonly name: string
-  /** What is dialled: a name, an IP address, or the folder of a Unix socket. */
+  /** The address to connect to: a host name, an IP address, or the folder of a Unix socket. */
   readonly address: string
   readonly port: number
 }
@@ -64,14 +64,17 @@ export interface Settings {
   readonly negotiation: 'postgres' | 'direct'
   readonly binding: 'disable' | 'prefer' | 'require'
   readonly session: (typeof SESSIONS)[number]
-  /** 0 means no limit. */
+  /** The connection timeout per host in ms, or 0 for none. */
   readonly connectMs: number
   readonly parameters: Parameters
   /** Parameters and variables that have no effect. */
   readonly ignored: readonly string[]
 }
 
-/** Reads a URL and the variables as libpq does. @throws Refused, without any value: it may be part of a password */
+/**
+ * Parses a connection URL and the environment variables as libpq does.
+ * @throws Refused its message never quotes a value, which could be part of a password
+ */
 export function settingsOf(url: string, env: NodeJS.ProcessEnv = process.env): Settings {
   const given = parametersOf(url)
   const inherited = Object.entries(VARIABLES).flatMap(([name, it]) => (env[it] ? [[name, env[it]]] : []))
@@ -95,19 +98,19 @@ export function settingsOf(url: string, env: NodeJS.ProcessEnv = process.env): S
     connectMs: Math.max(0, Number(seconds)) * 1_000,
     parameters,
     ignored: [
-      // An `&` that is not encoded turns the rest of a password into a name.
+      // An unencoded `&` turns the rest of a password into a parameter name, so such names must not be shown.
       ...unknown.map((name) => (url.includes('password=') ? 'an unknown parameter' : name)),
       ...['PGSERVICE', 'PGREQUIREAUTH', 'PGREQUIREPEER', 'PGREQUIRESSL'].filter((name) => env[name]),
     ],
   }
 }
 
-/** The class `URL` refuses several ports, and a user without a host. */
+/** Parses a connection URL by hand, because the `URL` class rejects multiple ports, and a user without a host. */
 function parametersOf(url: string): Parameters {
   const parts = /^postgres(?:ql)?:\/\/(?:([^:/?#]*)(?::([^/?#]*))?@)?([^/?#]*)\/?([^?#]*)(?:\?([^#]*))?(?:#[^@]*)?$/
   const [all, user = '', password = '', list = '', dbname = '', query = ''] = parts.exec(url) ?? []
   const hosts = list.split(',').map((it) => /^(?:\[(.+)\]|([^:[\]]*))(?::(\d*))?$/.exec(it))
-  // A `/` or `?` that is not encoded would turn parts of a password into names, which errors repeat.
+  // An unencoded `/` or `?` would turn parts of a password into names, which error messages would then reveal.
   const isCutInPassword =
     (user === '' && list.includes(':') ? /@/ : /@.*[/:]/).test(dbname) ||
     query.split('&').some((it) => dbname === '' && it.includes('@') && !Object.hasOwn(VARIABLES, it.replace(/=.*/, '')))
@@ -132,7 +135,8 @@ function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
 
 function sslModeOf(given: Parameters, all: Parameters): string {
   const mode = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode ?? usualSslMode(given, all)
-  // libpq would answer a certificate that fails the check against this root by going on in plain text.
+  // Upgrade the mode, because libpq would fall back to plain text if the certificate failed the check against this
+  // root.
   return all.sslrootcert !== undefined && (mode === 'allow' || mode === 'prefer') ? 'require' : mode
 }
 

@@ -1,20 +1,20 @@
 import type pg from 'pg'
 
 /**
- * The timeouts of a role or a database do not apply to etalon, because work that they end would be no faster the next
- * time. The deadlines of the pool bound it instead.
+ * Overrides the timeouts configured for the role or database, because work that they abort would be no faster on a
+ * retry. The pool's deadlines limit the work instead.
  */
 
 export interface Waits {
-  /** Time for which a statement may wait for a lock. */
+  /** How long a statement may wait for a lock, in ms. */
   readonly lockMs: number
-  /** Time for which the client may be silent within a transaction. 0 means no limit. */
+  /** How long the client may be idle within a transaction, in ms. 0 means no limit. */
   readonly idleMs: number
 }
 
 const limitsByClient = new WeakMap<pg.Client, readonly string[]>()
 
-/** Returns the settings by which this server limits the time of work. `transaction_timeout` exists since PostgreSQL 17. */
+/** Returns the names of this server's execution timeouts. `transaction_timeout` exists only from PostgreSQL 17 on. */
 async function limitsOf(client: pg.Client): Promise<readonly string[]> {
   const known = limitsByClient.get(client)
   if (known !== undefined) return known
@@ -24,7 +24,9 @@ async function limitsOf(client: pg.Client): Promise<readonly string[]> {
   return limits
 }
 
-/** Returns the SQL that replaces all timeouts until a transaction ends. It takes no snapshot, so a LOCK may follow it. */
+/**
+ * Returns SQL that overrides all timeouts for the current transaction. It takes no snapshot, so a LOCK may follow it.
+ */
 export async function ownTimeouts(client: pg.Client, { lockMs, idleMs }: Waits): Promise<string> {
   const lifted = (await limitsOf(client)).map((name) => `${name} = 0`)
   const settings = [...lifted, `lock_timeout = ${lockMs}`, `idle_in_transaction_session_timeout = ${idleMs}`]
@@ -32,8 +34,9 @@ export async function ownTimeouts(client: pg.Client, { lockMs, idleMs }: Waits):
 }
 
 /**
- * Runs a statement that cannot be in a transaction, such as VACUUM. Only the settings of the session reach it. Behind a
- * pooler, other clients would inherit those, so the timeouts stay in force there. After a failure, end the connection.
+ * Runs a statement that cannot run in a transaction, such as VACUUM, with the session's timeouts disabled. Behind a
+ * pooler the timeouts are left alone, because other clients would inherit the change. After a failure, the caller must
+ * close the connection.
  */
 export async function queryWithoutTimeouts(client: pg.Client, statement: string): Promise<void> {
   const lifted = (await hasOwnSession(client)) ? await limitsOf(client) : []
@@ -42,7 +45,7 @@ export async function queryWithoutTimeouts(client: pg.Client, statement: string)
   for (const name of lifted) await client.query(`RESET ${name}`)
 }
 
-/** Returns whether no pooler stands between. A pooler gives its client a process id that differs from that of the backend. */
+/** Returns whether the connection is direct. A pooler reports a process id that differs from the backend's. */
 async function hasOwnSession(client: pg.Client): Promise<boolean> {
   const { processID } = client as pg.Client & { readonly processID: number }
   return (await client.query('SELECT WHERE pg_backend_pid() = $1', [processID])).rowCount === 1
