@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import type { Random } from '../../base/random.js'
 import { type InventedStation, normal, popularStation, positionOf, uniform } from './statements.js'
 
-/** Invented private drivers, and the files that they hand in: a Fuelio export and a Torque log. */
+/** Simulates private drivers and the files that they submit: a Fuelio export and a Torque log. */
 
 export interface InventedDriver {
   readonly product: 'gasoline' | 'diesel'
-  /** Spread over the time from `fromMs` to `untilMs`. */
+  /** Number of refuels, spread between `fromMs` and `untilMs`. */
   readonly refuels: number
   readonly fromMs: number
   readonly untilMs: number
@@ -15,21 +15,23 @@ export interface InventedDriver {
   readonly loggedShare: number
   /** Returns the share of a billed volume that does not reach the tank. */
   readonly shortage: (station: InventedStation) => number
-  /** Returns how much further a litre lasts on the routes to a station. */
+  /** Returns the relative gain in distance per litre on the routes to a station, as a natural logarithm. */
   readonly route: (station: InventedStation) => number
-  /** Replaces the noise of both methods, and the driver's habits. */
+  /** If set, it overrides the noise of both measuring methods, and disables the driver's per-station bias. */
   readonly scatter?: number
-  /** By default, one to three at random. */
+  /** The driver's usual stations. By default, one to three are chosen at random. */
   readonly usual?: readonly InventedStation[]
 }
 
 const USUAL_SHARE = 0.85
 const LOCATED_SHARE = 0.85
 const PARTIAL_SHARE = 0.06
-/** Standard deviations of one refuel, and of a driver's constant error at one station. */
+/**
+ * Standard deviations of the error of one refuel (`noise`), and of a driver's constant error at a station (`habit`).
+ */
 const ODOMETER = { noise: 0.069, habit: 0.02 } as const
 const LEVEL = { noise: 0.05, habit: 0.004 } as const
-/** About 10 m. */
+/** Standard deviation of a GPS position, about 10 m. */
 const GPS_DEGREES = 0.000_1
 const TANK_LITRES = 60
 const SAMPLES_OF_SIDE = 5

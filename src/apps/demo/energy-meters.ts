@@ -15,8 +15,8 @@ const METERS = 4
 const LOST_EVERY = 10
 
 /**
- * Enrolls the meters. Each continues after its last anchored reading.
- * @param series part of their ids, so that users can register `meter-1` themselves
+ * Enrolls the meters. Each continues from its last anchored reading.
+ * @param series included in their ids, so that `meter-1` stays free for users to register
  */
 export async function energyMeters(stage: Stage, series: string): Promise<readonly EnergyMeter[]> {
   const meters: EnergyMeter[] = []
@@ -35,7 +35,7 @@ async function lastReading(stage: Stage, { id }: Meter): Promise<Pick<EnergyMete
   return { counter: 0, wattHours: 0 }
 }
 
-/** Lets a meter count on, and returns the arguments of `pki.anchor`. */
+/** Advances a meter by `wattHours`, and returns the arguments of `pki.anchor` for its next reading. */
 export function nextReading(meter: EnergyMeter, wattHours: number) {
   meter.counter += meter.losesReadings && meter.counter % LOST_EVERY === 1 ? 2 : 1
   meter.wattHours += wattHours

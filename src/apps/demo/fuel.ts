@@ -8,7 +8,7 @@ import { commitArguments, commitReading, type MemberKey, revealArguments } from 
 import { createSigner } from '../../node/keys/signer.js'
 import type { Scene, Stage } from './stage.js'
 
-/** Stations of the region that is analysed, and of one where an inspection found a short measure. */
+/** The stations of the analysed region, and those of a second region where an inspection found under-delivery. */
 const STATIONS = ['airport', 'bridge', 'harbour', 'market']
 const INSPECTED_STATIONS = ['valley']
 const DISPENSERS_PER_STATION = 2
@@ -20,7 +20,10 @@ const VEHICLES_PER_ENROLLER = 6
 const PAUSE_MS = 1_000
 const YEAR_MS = 365 * 24 * 3_600_000
 
-/** Part of the declared volume that the cheating dispenser keeps, and deviations of the sensors of vehicles. */
+/**
+ * The fraction of the declared volume that the cheating dispenser withholds, followed by the standard deviations of the
+ * sensor error per vehicle and per refuel.
+ */
 const SHORTAGE = 0.08
 const VEHICLE_DEVIATION = 0.03
 const REFUEL_DEVIATION = 0.04
@@ -38,7 +41,7 @@ interface Vehicle {
   readonly bias: number
 }
 
-/** A region where one of eight dispensers delivers less than it declares. The vehicles find it. */
+/** A region where one of eight dispensers delivers less than it declares, which the vehicles' readings reveal. */
 export const fuelScene: Scene = {
   name: 'fuel',
   mark: 'fuel/regions/south',
@@ -120,13 +123,13 @@ async function refuel(stage: Stage, vehicle: Vehicle, dispenser: string, sequenc
   })
 }
 
-/** As `Promise.all`, but also after an error no step is still running. */
+/** Like `Promise.all`, but waits for all steps to settle before it rejects. */
 async function allFinished<T>(steps: readonly Promise<T>[]): Promise<readonly T[]> {
   await Promise.allSettled(steps)
   return Promise.all(steps)
 }
 
-/** Returns a value that is close to the standard normal distribution: a sum of twelve uniform ones. */
+/** Returns an approximately standard normal value, computed from the sum of twelve uniform ones. */
 function normal(random: Random): number {
   const steps = 1_000_000
   const sum = Array.from({ length: 12 }, () => random.below(steps)).reduce((total, value) => total + value, 0)

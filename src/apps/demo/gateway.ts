@@ -10,10 +10,10 @@ import { type Gateway, startGateway } from '../gateway/gateway.js'
 import { HOUSEHOLD_OPERATOR as organization } from './households.js'
 import { adminIdentity } from './world.js'
 
-/** Beside the default port of `etalon gateway`, which stays free for that of the user. */
+/** Next to the default port of `etalon gateway`, which is left free for the user's own gateway. */
 const PORT = 8_099
 
-/** Starts the gateway of `etalon up` in this process. @param hasUsualPort whether to try the port that the docs name */
+/** Starts the gateway for `etalon up` in this process. @param hasUsualPort whether to try the documented port */
 export async function startDemoGateway(cluster: LocalCluster, hasUsualPort: boolean): Promise<Gateway> {
   const urls = cluster.running().map(({ url }) => url)
   const identity = adminIdentity(cluster, organization)

@@ -6,11 +6,11 @@ const WEEK_MS = 7 * 24 * 3_600_000
 const ANALYSIS_MS = 5_000
 
 /**
- * The organizations decide on roles and settings that the other scenes need. A third proposal stays open.
+ * The organizations approve two proposals with the roles and settings that the other scenes need. A third stays open.
  */
 export const governanceScene: Scene = {
   name: 'governance',
-  // Any proposal would not do, because `up` deploys code by one.
+  // The mere existence of a proposal is not a usable marker, because `etalon up` also deploys code by proposal.
   mark: 'governance/parameters/fuel',
   async play(stage) {
     const voters = await votersOf(stage)
@@ -25,7 +25,7 @@ export const governanceScene: Scene = {
     const open = await propose(stage, 'The notified body may watch the market', [
       { kind: 'roles', organization: 'notified', roles: ['notified-body', 'laboratory', 'enroller', 'surveillance'] },
     ])
-    // With fewer voters, these votes would decide.
+    // With fewer than four voters, these two votes would decide the proposal, which should stay open.
     const [first, second, ...others] = voters
     if (first === undefined || second === undefined || others.length < 2) return
     await stage.submit(first, 'governance', 'vote', { proposal: open, approve: true })

@@ -9,7 +9,10 @@ import type { Stage } from './stage.js'
 
 /** Households whose meters send a reading every 15 minutes to a gateway. The manufacturer operates them. */
 
-/** Not the utility, whose one archive is left to the gateway that a user starts. */
+/**
+ * The operator is not the utility, because an organization has only one archive, and the utility's is reserved for a
+ * gateway that the user starts.
+ */
 export const HOUSEHOLD_OPERATOR = 'maker'
 export const SERIES_FILE = 'series.json'
 const READING_MS = 900_000
@@ -22,13 +25,13 @@ const PROFILE = [120, 110, 420, 260, 340, 480, 760, 380]
 interface Household {
   readonly meter: Meter
   readonly serial: string
-  /** Time of the reading with the counter 0, and the counter that was sent last. */
+  /** Time of the reading with counter 0. `counter` is that of the most recent reading. */
   readonly startMs: number
   counter: number
   wattHours: number
 }
 
-/** Enrolls the meters, whose keys were in use before the week that the demo shows. */
+/** Enrolls the household meters. Their endorsements are backdated to before the week that the demo shows. */
 export async function households(stage: Stage, series: string): Promise<readonly Household[]> {
   const startMs = await stage.step('start', () => (Math.floor(Date.now() / DAY_MS) - DAYS - 2) * DAY_MS)
   const all: Household[] = []
@@ -43,7 +46,10 @@ export async function households(stage: Stage, series: string): Promise<readonly
   return all
 }
 
-/** Delivers the readings that are due. A later run computes the same ones, and leaves out those before the last days. */
+/**
+ * Delivers the readings that are due. A later run recomputes the same readings, but sends only those from the last
+ * `DAYS + 2` days.
+ */
 export async function deliver(gateway: string, all: readonly Household[]): Promise<void> {
   const nowMs = Date.now()
   for (const [index, it] of all.entries()) {
@@ -67,8 +73,8 @@ function recordOf({ meter, serial, counter, wattHours }: Household, timeMs: numb
 }
 
 /**
- * Closes the archive, and saves the series of the first household for the last seven days of this machine's calendar.
- * @returns whether the network takes closings
+ * Closes the archive, and saves the first household's series for the last seven days in the local time zone.
+ * @returns false if the gateway could not make a closing, for example because the network does not support them
  */
 export async function saveSeries(gateway: string, [first]: readonly Household[], folder: string): Promise<boolean> {
   const midnight = (daysAgo: number): number => {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { replaceFile } from '../../platform/replace-file.js'
 
-/** The finished steps of the demo with their results, in a file. With it, a later run continues the same demo. */
+/** Records the demo's finished steps and their results in a file, so that a later run can resume the same demo. */
 export class Journal {
   readonly #path: string
   readonly #results: Map<string, unknown>
@@ -21,7 +21,7 @@ export class Journal {
     if (this.#results.has(step)) return this.#results.get(step) as T
     const result = await run()
     this.#results.set(step, result)
-    // Results include private keys.
+    // Results include private keys, so the file keeps the default owner-only mode.
     replaceFile(this.#path, JSON.stringify([...this.#results]))
     return result
   }

@@ -23,7 +23,7 @@ const ENTRIES: readonly (readonly [organization: string, entry: Entry])[] = [
   ],
 ]
 
-/** The life of two scales, and the calibration certificate of one. */
+/** Logs the history of two scales, and registers a calibration certificate for one of them. */
 export const logbookScene: Scene = {
   name: 'logbook',
   mark: 'logbook/subjects/scale-1',

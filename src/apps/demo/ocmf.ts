@@ -2,18 +2,19 @@
 
 type Fields = Readonly<Record<string, string | number | boolean>>
 
-/** Returns a time of a synchronized clock. */
+/** Formats a time for OCMF, flagged as coming from a synchronized clock. */
 export const ocmfTime = (timeMs: number): string =>
   `${new Date(timeMs).toISOString().slice(0, -1).replace('.', ',')}+0000 S`
 
-/** Returns a reading of the register 1.8.0 in JSON. Its value keeps trailing zeros, as that of a meter does. */
+/** Returns a JSON reading of register 1.8.0. The value keeps its trailing zeros, as a real meter's does. */
 export function energyReading(timeMs: number, wattHours: number, more: Fields = {}): string {
   const rest = JSON.stringify({ RI: '1-b:1.8.0', RU: 'kWh', ...more, ST: 'G' })
   return `{"TM":"${ocmfTime(timeMs)}","RV":${(wattHours / 1_000).toFixed(3)},${rest.slice(1)}`
 }
 
 /**
- * @param readings in JSON
+ * Builds a signed OCMF record.
+ * @param readings each as a JSON string
  * @param seal returns the signature section for the payload
  */
 export function ocmfRecord(header: Fields, readings: readonly string[], seal: (payload: string) => Fields): string {

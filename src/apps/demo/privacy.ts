@@ -10,7 +10,7 @@ const COHORT_MIN = 5
 /** Largest reading of a household. */
 const READING_WATT_HOUR_MAX = 10_000
 
-/** The sum of a street is published without the reading of any house. A second cohort is still open. */
+/** Publishes a street's total consumption without revealing any house's reading. A second cohort stays open. */
 export const privacyScene: Scene = {
   name: 'privacy',
   mark: 'privacy/keys/street-sums',

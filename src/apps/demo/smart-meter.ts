@@ -6,13 +6,19 @@ import { replaceFile } from '../../platform/replace-file.js'
 import { type Meter, makeMeter } from './meter.js'
 import type { Stage } from './stage.js'
 
-/** A household that downloads a day from its German smart meter gateway. Only the gateway's key is on the ledger. */
+/**
+ * A household downloads one day of readings from its German smart meter gateway. Only the gateway's key is on the
+ * ledger.
+ */
 
 export const SMART_METER_FILE = 'smart-meter.xml'
 const PROOF_FILE = 'smart-meter.proof.json'
 const READINGS_PER_DAY = 96
 
-/** The OBIS code, the first reading and the rise per quarter hour, in tenths of a Wh: 9.6 kWh drawn, 2.4 kWh fed in. */
+/**
+ * For each register: its OBIS code, first reading and increase per quarter hour, in tenths of a Wh. This adds up to 9.6
+ * kWh imported and 2.4 kWh exported per day.
+ */
 const REGISTERS = [
   ['0100010800ff', 41_230_000, 1_000],
   ['0100020800ff', 9_870_000, 250],

@@ -13,8 +13,8 @@ export type Submit = <const C extends string, const M extends string>(
 ) => Promise<MethodResult<C, M>>
 
 /**
- * What a scene uses. An interrupted scene is played again from its start, and its finished steps only return their
- * results. So a scene must take the same steps each time.
+ * The environment in which a scene runs. An interrupted scene is replayed from the start, and its finished steps just
+ * return their recorded results. A scene must therefore take the same steps each time.
  */
 export interface Stage {
   readonly random: Random
@@ -23,18 +23,18 @@ export interface Stage {
   /** Returns the client of an organization's administrator. */
   clientOf(organization: string): EtalonClient
   /**
-   * Runs a step, which the end of the demo does not interrupt. Its result must be JSON.
+   * Runs a step and records its result, which must be JSON. Stopping the demo does not interrupt a running step.
    * @throws Error if the demo has ended
    */
   step<T>(name: string, run: (submit: Submit) => T | Promise<T>): Promise<T>
-  /** A step of one call. */
+  /** Submits a single call as a step. */
   readonly submit: Submit
 }
 
 /** A part of the demo that shows one contract. */
 export interface Scene {
   readonly name: string
-  /** Start of a state key that the scene writes. The scene does not begin in a network that has such a key. */
+  /** Prefix of a state key that the scene writes. The scene does not start if the network already has such a key. */
   readonly mark: string
   play(stage: Stage): Promise<void>
 }

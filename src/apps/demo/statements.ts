@@ -1,22 +1,24 @@
 import type { Random } from '../../base/random.js'
 import type { SurveyMethod } from '../../contracts/index.js'
 
-/** Invented fuel stations, and the statements of fleets that refuel there. Relative errors are shares, such as 0.04. */
+/**
+ * Simulates fuel stations, and the statements of fleets that refuel there. Relative errors are fractions, such as 0.04.
+ */
 
 export interface InventedStation {
   readonly id: string
   readonly name: string
   readonly address: string
   readonly city: string
-  /** What all vehicles get wrong at this station. */
+  /** The relative measurement error that all vehicles share at this station. */
   readonly bias: number
 }
 
 export interface InventedFleet {
-  /** Beginning of its number plates. */
+  /** Prefix of the fleet's number plates. */
   readonly name: string
   readonly vehicles: number
-  /** Refuels of each vehicle, which are spread over the time from `fromMs` to `untilMs`. */
+  /** Number of refuels per vehicle, spread between `fromMs` and `untilMs`. */
   readonly refuels: number
   readonly fromMs: number
   readonly untilMs: number
@@ -26,7 +28,7 @@ export interface InventedFleet {
   readonly habit: number
   /** Returns the share of a billed volume that does not reach the tank. */
   readonly shortage: (station: InventedStation, timeMs: number, vehicle: number) => number
-  /** Level sensors stop rising at about 90 %, and at some stations most drivers fill up. */
+  /** If set, level sensors saturate at about 90 %, and most drivers fill the tank at some stations. */
   readonly saturates?: boolean
 }
 
@@ -43,7 +45,7 @@ export const heavyTailed = (random: Random): number =>
 const STREETS = ['Harbour', 'Market', 'Bridge', 'Airport', 'Valley', 'Mill', 'Church', 'Canal', 'Forest', 'Castle']
 const BRANDS = ['Comet', 'Falcon', 'Orbit']
 
-/** The first stations are the most popular. @param bias standard deviation of their biases */
+/** Creates stations, the most popular first. @param bias the standard deviation of their biases */
 export function inventStations(random: Random, count: number, bias: number): InventedStation[] {
   return Array.from({ length: count }, (_, i) => {
     const street = STREETS[i % STREETS.length]
@@ -80,7 +82,7 @@ const MEASURED_TITLES = { level: 'Level before,Level after', counter: 'Total fue
 const STATIONS_OF_VEHICLE = 13
 /** Share of a vehicle's refuels at its usual station. */
 const USUAL_SHARE = 0.4
-/** Popularity falls with the rank to this power. */
+/** A station's popularity is inversely proportional to its rank raised to this power. */
 const POPULARITY_POWER = 0.7
 const TANK_LITRES = 80
 const KM_PER_LITRE = 9

@@ -7,13 +7,15 @@ import { makeMeter, newKey, proposal } from './meter.js'
 import { ocmfRecord, ocmfTime } from './ocmf.js'
 import type { Stage } from './stage.js'
 
-/** A charging station that signs each session in one record of OCMF, as many stations on the German market do. */
+/** A charging station that signs each session as a single OCMF record, as many stations in Germany do. */
 
 export const SESSION_FILE = 'session.json'
 
 const DRIVER = '04A2B3C4D5E680'
 
-/** The sessions of the day before the network was founded. The last one is that of the driver whose bill the demo shows. */
+/**
+ * The sessions on the day before the network was founded. The last one belongs to the driver whose bill the demo shows.
+ */
 const SESSIONS = [
   { card: '04117F2A6B3C81', beginHour: 7.2, endHour: 8.9, wattHours: 11_075 },
   { card: '0455E0129A7D80', beginHour: 11.5, endHour: 14.1, wattHours: 27_610 },
@@ -25,7 +27,9 @@ export interface Station {
   readonly dayMs: number
 }
 
-/** Enrolls the station, and delivers its sessions. The gateway recognizes them if an earlier run has delivered them. */
+/**
+ * Enrolls the station and delivers its sessions. If an earlier run delivered them, the gateway drops the duplicates.
+ */
 export async function chargeAtStation(stage: Stage, series: string, gateway: string): Promise<Station> {
   const dayMs = await stage.step('day', () => (Math.floor(Date.now() / DAY_MS) - 1) * DAY_MS)
   const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
@@ -58,7 +62,7 @@ export async function chargeAtStation(stage: Stage, series: string, gateway: str
   return { id: meter.id, dayMs }
 }
 
-/** Saves the series of the driver, which hides the sessions of the others. The archive must be closed. */
+/** Saves the driver's series, which hides the other drivers' sessions. The archive must have been closed first. */
 export async function saveSession(gateway: string, { id, dayMs }: Station, folder: string): Promise<void> {
   const query = `from=${dayMs}&to=${dayMs + DAY_MS}&user=${DRIVER}`
   replaceFile(

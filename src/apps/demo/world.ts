@@ -26,10 +26,10 @@ const JOURNAL_FILE = 'demo.json'
 const SCENES: readonly Scene[] = [fuelScene, measuringScene, logbookScene, privacyScene]
 
 /**
- * Submits demo transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations take
- * turns to anchor signed readings. Meanwhile, households send to a gateway, and the scenes show the other
- * contracts. Every receipt is verified before it
- * is counted. A later run in the same folder continues where this one stops.
+ * Submits the demo's transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations
+ * take turns anchoring signed readings. Meanwhile, households send readings to a gateway, and the scenes demonstrate
+ * the other contracts. Every receipt is verified before it is counted. A later run in the same folder resumes where
+ * this one stopped.
  */
 export class DemoWorld {
   readonly #cluster: LocalCluster
@@ -44,7 +44,7 @@ export class DemoWorld {
   /** Receipt of the newest reading. */
   lastReceipt: VerifiedReceipt | undefined
 
-  /** @param added scenes that need the layers above this one */
+  /** @param added extra scenes, passed in because they depend on higher layers that this one may not import */
   constructor(cluster: LocalCluster, say: (problem: string) => void, added: readonly Scene[] = []) {
     // The first scene grants roles that the others need.
     this.#scenes = [governanceScene, ...added, ...SCENES]
@@ -59,7 +59,7 @@ export class DemoWorld {
     this.#done = Promise.all(tasks.map((task) => task.catch((error) => this.#report(error))))
   }
 
-  /** Part of the ids of the meters, which differs between networks. */
+  /** A string in the meters' ids that differs between networks. */
   get #series(): string {
     return createHash('sha256').update(this.#cluster.genesis.network).digest('hex').slice(0, 6)
   }
@@ -141,7 +141,8 @@ export class DemoWorld {
       })
     }
     return {
-      // Scenes and meters run at the same time. With one source, the verdicts would depend on the speed of the machine.
+      // Each stage has its own generator. Scenes and meters run concurrently, so with a shared one the verdicts would
+      // depend on the machine's speed.
       random: new Random(SEED),
       folder: this.#cluster.folder,
       clientOf: (organization) => this.#clientOf(organization),
@@ -151,7 +152,7 @@ export class DemoWorld {
     }
   }
 
-  /** @throws Error if the transaction was refused */
+  /** Counts a successful transaction. @throws Error if the transaction was refused */
   #counted(receipt: VerifiedReceipt): VerifiedReceipt {
     if (receipt.status === 'refused') throw new Error(`refused with ${receipt.code}: ${receipt.detail}`)
     this.transactions += 1
