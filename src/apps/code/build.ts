@@ -13,12 +13,12 @@ import { type Bundle, bundle, guest, NotBundled } from './bundle.js'
 import type { CodeFile } from './proven-code.js'
 import { rewrite } from './rewrite.js'
 
-/** Builds a code file from a source. The source runs only in the sandbox, also here. */
+/** Builds a code file from a source file. Even during the build, the source runs only in the sandbox. */
 
 /** A code file, with the fuel that loading it takes. */
 export interface BuiltCode extends CodeFile {
   readonly loadFuel: number
-  /** Its sources are absolute paths. */
+  /** The source map, with absolute paths in `sources`. */
   readonly sourceMap: SourceMap
 }
 
@@ -28,7 +28,8 @@ const SERVERS: Readonly<Record<Declaration['kind'], readonly [module: string, se
 }
 
 /**
- * Builds a TypeScript or JavaScript file with all that it imports. The same sources and packages give the same file.
+ * Builds a TypeScript or JavaScript file together with its imports. The same sources and packages always produce the
+ * same file.
  * @throws EtalonError `code/invalid`
  */
 export async function buildCode(source: string): Promise<BuiltCode> {
@@ -56,10 +57,13 @@ export const checkLoads = (path: string, text: string): number => inSandbox(path
 const invalid = (source: string, problem: string): EtalonError =>
   new EtalonError('code/invalid', `${source} ${problem}`)
 
-/** Returns the mappings of a text that comes before the mapped code: a semicolon for each line. */
+/** Returns the source map mappings for unmapped text that precedes the code: one semicolon per line. */
 const linesAbove = (text: string): string => text.replace(/[^\n]/g, '').replaceAll('\n', ';')
 
-/** Loads a script, and uses it. A fault quotes its line, because the author does not have the script. */
+/**
+ * Loads a script in the sandbox and passes it to `use`. An error message quotes the failing line, because the author
+ * never sees the bundled script.
+ */
 function inSandbox<T>(source: string, script: string, use: (program: Program) => T): T {
   try {
     return use(new Programs(0).get({ hash: '', text: () => script }))
@@ -74,8 +78,8 @@ function inSandbox<T>(source: string, script: string, use: (program: Program) =>
 }
 
 /**
- * Bundles a source with a module of the guest, behind the replacements of built-ins that the two need.
- * @param exported returns the expression of the function `etalon`, from a call of the guest's function
+ * Bundles a source file with one of the sandbox's guest modules, and prepends the built-in replacements they need.
+ * @param exported given the call to the guest module's function, returns the expression to export as `etalon`
  */
 async function scriptOf(
   source: string,

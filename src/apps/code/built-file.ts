@@ -9,24 +9,30 @@ import { replaceFile } from '../../platform/replace-file.js'
 import { checkLoads } from './build.js'
 import type { CodeFile } from './proven-code.js'
 
-/** Undoes what git or an editor adds to a built file: a byte order mark, carriage returns, and another end. */
+/**
+ * Reads a built file, undoing what git or an editor may have changed: a byte order mark, line endings and trailing
+ * whitespace.
+ */
 function builtText(path: string): string {
   const text = readTextFile(path, FILE_BYTES_MAX.record).replace(/\r\n?/g, '\n')
   return `${text.trimEnd()}\n`
 }
 
-/** Reads a file that was saved from the ledger. Its uploader may have given it an end that no build has. */
+/**
+ * Reads a code file that was saved from the ledger. It is left as is if it matches the hash, because the uploaded file
+ * may end differently from a normal build.
+ */
 export function readSavedCode(path: string, hash: string): string {
   const text = readTextFile(path, FILE_BYTES_MAX.record)
   return hashText(nativeSuite, text) === hash ? text : builtText(path)
 }
 
-/** Returns whether a path names a file of `etalon code build`. */
+/** Returns whether a path is a file produced by `etalon code build`. */
 export const isBuiltFile = (path: string): boolean =>
   existsSync(path) && statSync(path).isFile() && isCodeFile(builtText(path))
 
 /**
- * Reads a file of `etalon code build`, and checks that it loads in the sandbox.
+ * Reads a file produced by `etalon code build`, and checks that it loads in the sandbox.
  * @throws EtalonError `cli/unreadable`, `code/invalid`
  */
 export function readBuiltFile<K extends Declaration['kind']>(path: string, kind?: K): CodeFile<K> {
@@ -41,7 +47,10 @@ export function readBuiltFile<K extends Declaration['kind']>(path: string, kind?
   return { text, hash: hashText(nativeSuite, text), declaration } as CodeFile<K>
 }
 
-/** Replaces only an earlier build, so that a wrong path cannot destroy a source. @throws EtalonError `cli/exists` */
+/**
+ * Writes a code file. It overwrites only an earlier build, so that a wrong path cannot destroy a source file.
+ * @throws EtalonError `cli/exists`
+ */
 export function writeBuiltFile(path: string, text: string): void {
   if (isBuiltFile(path)) replaceFile(path, text, 0o666)
   else writeNewFile(path, text)

@@ -1,13 +1,14 @@
 /**
- * Where the engine's built-ins differ from Node's. Loading costs fuel, so a code file bundles a replacement only if its
- * source mentions the built-in. Otherwise the original is removed, so that code which computes its name throws.
+ * Replacements for the built-ins that differ between the sandbox engine and Node. Loading costs fuel, so a code file
+ * includes a replacement only if its source mentions the built-in. Otherwise the original is removed, so that code
+ * which reaches it through a computed name throws.
  */
 
 interface Replacement {
   /** A module of src/contracts/sandbox/guest/builtins. */
   readonly module: string
   readonly neededBy: RegExp
-  /** What it replaces, if the engine has it. */
+  /** The built-ins that it replaces, if the engine has them. */
   readonly originals: readonly string[]
 }
 
@@ -48,7 +49,7 @@ export const REPLACEMENTS: readonly Replacement[] = [
   replacement('comparisons', /etalon\$(less|atMost|greater|atLeast)\(/),
 ]
 
-/** These have no replacement. The engine does not clear the bytes that it adds to a shared buffer. */
+/** These are removed without a replacement. The engine does not zero the bytes that it adds to a shared buffer. */
 const ALWAYS_REMOVED = ['SharedArrayBuffer.prototype.grow']
 
 export interface Builtins {
@@ -57,7 +58,7 @@ export interface Builtins {
   readonly removals: string
 }
 
-/** Returns what must run before a bundled script. */
+/** Returns the replacement modules and removals that must run before a bundled script. */
 export function builtinsFor(script: string): Builtins {
   const needed = REPLACEMENTS.filter(({ neededBy }) => neededBy.test(script))
   const unused = REPLACEMENTS.filter((it) => !needed.includes(it))

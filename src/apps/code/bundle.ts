@@ -8,7 +8,7 @@ import { portablePath } from '../../platform/files.js'
 
 /** Bundles modules into one script for the sandbox. The script is the same in any folder and on any machine. */
 
-/** The sources cannot be bundled. The message is one line, and names the place. */
+/** Thrown if the sources cannot be bundled. The message is one line, and includes the source location if known. */
 export class NotBundled extends Error {}
 
 /** A script, and the fields of its source map. */
@@ -21,7 +21,10 @@ export interface Bundle {
 }
 
 const ENTRY = 'entry.js'
-/** The bundler names the variables of an index file after its folder. Under this name, the folder is not in the hash. */
+/**
+ * The bundler names an index file's variables after its folder. Renaming the file to this alias keeps the folder's name
+ * out of the hash.
+ */
 const INDEX_ALIAS = 'index__.'
 
 /** Returns the path of a compiled module of src/contracts/sandbox/guest. */
@@ -30,7 +33,8 @@ export const guest = (name: string): string => createRequire(import.meta.url).re
 const isOwnModule = (path: string): boolean => path.startsWith(resolve(guest('library'), '../../../..'))
 
 /**
- * @param entry text of the first module. If it has a default export, that becomes the global `etalon`
+ * Bundles an entry module and its imports.
+ * @param entry the entry module's source text. Its default export, if any, becomes the global `etalon`
  * @throws NotBundled
  */
 export async function bundle(entry: string): Promise<Bundle> {
@@ -52,11 +56,11 @@ export async function bundle(entry: string): Promise<Bundle> {
     const { output } = await build.generate({
       format: 'iife',
       name: 'etalon',
-      // The directive goes inside, because a strict script would keep the name `etalon` to itself.
+      // Put the directive inside the wrapper, because a strict script would not expose `etalon` as a global.
       strict: false,
       intro: "'use strict';",
       codeSplitting: false,
-      // A class or function keeps its `name` if another module has one of the same name.
+      // Preserve the `name` of a class or function even if another module declares the same name.
       keepNames: true,
       comments: { legal: true, annotation: false, jsdoc: false },
       dir: '.',
@@ -80,7 +84,7 @@ function sourcePath(source: string | null): string | null {
 
 const nameOf = (module = ENTRY): string => portablePath('.', module)
 
-/** Returns an error of the bundler in one line, with its place. */
+/** Formats a bundler error as one line, with its source location. */
 function problemOf({ code, message }: RolldownLog): string {
   const text = stripVTControlCharacters(message).replaceAll(INDEX_ALIAS, 'index.')
   const place = /─\[ (.+?) \]/.exec(text)?.[1]
@@ -91,7 +95,7 @@ function problemOf({ code, message }: RolldownLog): string {
   return place === undefined || place.startsWith(ENTRY) ? said : `${said}, at ${place}`
 }
 
-/** Returns a source as git and every editor would agree on it. */
+/** Reads a source file with normalized encoding and line endings, so that git or an editor cannot change the hash. */
 function sourceText(path: string): string {
   const bytes = readFileSync(path)
   try {
@@ -107,7 +111,7 @@ function pluginOf(entry: string): Plugin {
     async resolveId(name, importer, { kind }) {
       if (name === ENTRY) return name
       if (name === 'etalon/contracts') return guest('library')
-      // The `browser` field of a package may replace a module of Node, or leave it out.
+      // A package's `browser` field may replace or omit a Node module, so try to resolve the import first.
       const found = /^etalon($|\/)/.test(name) ? undefined : await this.resolve(name, importer, { kind })
       if (found === undefined || (isBuiltin(name) && (found === null || found.external !== false))) {
         const rule = 'The sandbox supports only etalon/contracts and plain JavaScript packages'
@@ -121,7 +125,7 @@ function pluginOf(entry: string): Plugin {
       const path = id.replace(INDEX_ALIAS, 'index.')
       return /\.([cm]?[jt]s|json)$/.test(path) && existsSync(path) ? sourceText(path) : null
     },
-    // What the contract does not use of etalon is left out. The replacements of built-ins work by their side effects.
+    // Let the bundler drop unused etalon modules, except the built-in replacements, which work through side effects.
     transform: (_code, id) =>
       isOwnModule(id) && !id.startsWith(resolve(guest('library'), '../builtins')) ? { moduleSideEffects: false } : null,
   }

@@ -8,7 +8,10 @@ import type { CodeFile } from './proven-code.js'
 
 /** Tries the `genesis` of a contract before replicas run it. */
 
-/** Returns a warning if the contract cannot start on a sample network. Its real network may differ, so this is no error. */
+/**
+ * Returns a warning if the contract cannot start on a sample network. It is not an error, because the real network may
+ * differ.
+ */
 export function sampleGenesisWarnings({ text, declaration }: CodeFile): readonly string[] {
   if (declaration.kind !== 'contract' || !declaration.genesis) return []
   try {
@@ -21,7 +24,8 @@ export function sampleGenesisWarnings({ text, declaration }: CodeFile): readonly
 }
 
 /**
- * Runs the `genesis` of a contract with the genesis of the client's network, unless replicas would skip it. Returns warnings.
+ * Runs a contract's `genesis` function against the genesis file of the client's network, unless the replicas would skip
+ * it. Returns warnings.
  * @throws EtalonError `code/invalid` if the contract would start without its initial state
  */
 export async function checkInitialState(client: EtalonClient, file: CodeFile): Promise<readonly string[]> {

@@ -8,7 +8,7 @@ import type { Digest } from '../../protocol/types/index.js'
 
 /** Reads code from the state with proofs. The dashboard uses this module too. */
 
-/** A file of code, with its SHA-256 and what it declares. */
+/** A code file, with its SHA-256 hash and its declaration. */
 export interface CodeFile<K = Declaration['kind']> {
   readonly text: string
   readonly hash: Digest

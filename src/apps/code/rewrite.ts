@@ -2,7 +2,7 @@ import type { ESTree } from 'rolldown/utils'
 import { assert } from '../../base/assert.js'
 import { NotBundled } from './bundle.js'
 
-/** Rewrites the parts of a bundled script that would compute something else in the sandbox. No line moves. */
+/** Rewrites the parts of a bundled script that would behave differently in the sandbox. Line numbers are preserved. */
 
 interface Edit {
   readonly start: number
@@ -10,7 +10,7 @@ interface Edit {
   readonly text: string
 }
 
-/** A code file has a `\u` escape in place of each such character. */
+/** Matches the characters that a code file stores as `\u` escapes. */
 const ESCAPED = /[^\t\n -~]/u
 const COMPARISONS: Readonly<Record<string, string>> = { '<': 'less', '<=': 'atMost', '>': 'greater', '>=': 'atLeast' }
 
@@ -44,19 +44,20 @@ function nodesOf(program: ESTree.Program): readonly ESTree.Node[] {
   return values.filter((value): value is ESTree.Node => 'type' in value)
 }
 
-/** Makes a literal mean the same once its characters are escaped. */
+/** Returns the edits that preserve a literal's meaning when its characters are escaped. */
 function escapeEdits(node: ESTree.Node, script: string): readonly Edit[] {
   if (node.type === 'TaggedTemplateExpression') refuseEscapesInTag(node)
   if (node.type !== 'Literal' && node.type !== 'TemplateElement') return []
   const { start, end } = node
   const raw = script.slice(start, end)
   if (!ESCAPED.test(raw)) return []
-  // In a pattern, an escape would show in `source`, and could combine with a backslash before it.
+  // In a regular expression, an escape would be visible in `source`, and could combine with a preceding backslash.
   if ('regex' in node) {
     const { pattern, flags } = node.regex
     return [{ start, end, text: `etalon$regExp(${JSON.stringify(pattern)}, "${flags}")` }]
   }
-  // A backslash before such a character means nothing, except before a line separator, which it removes.
+  // Remove a backslash before such a character, where it has no effect. Before a line separator it is a line
+  // continuation, so both are removed.
   const needless = [...raw.matchAll(/\\(.)/gsu)].filter(([, character = '']) => ESCAPED.test(character))
   return needless.map(({ index, 1: character = '' }) => ({
     start: start + index,
@@ -65,14 +66,20 @@ function escapeEdits(node: ESTree.Node, script: string): readonly Edit[] {
   }))
 }
 
-/** A tag such as `String.raw` would see the escapes. */
+/**
+ * Rejects tagged templates with characters that need escaping, because a tag such as `String.raw` would see the
+ * escapes.
+ */
 function refuseEscapesInTag({ quasi }: ESTree.TaggedTemplateExpression): void {
   const [character] = ESCAPED.exec(quasi.quasis.map((part) => part.value.raw).join('')) ?? []
   if (character !== undefined)
     throw new NotBundled(`it has ${JSON.stringify(character)} in a tagged template. Insert it there as a value`)
 }
 
-/** The engine's error needs two negative operands (guest/builtins/comparisons.ts), and a literal has no sign. */
+/**
+ * Replaces a comparison with a call that works around an engine bug (guest/builtins/comparisons.ts). The bug needs two
+ * negative operands and a literal is never negative, so comparisons with a literal are left alone.
+ */
 function comparisonEdits(node: ESTree.BinaryExpression, script: string): readonly Edit[] {
   const { left, right, operator } = node
   const name = COMPARISONS[operator]

@@ -19,7 +19,10 @@ function readMap(path: string): SourceMap | undefined {
 const withSources = (map: SourceMap, change: (source: string) => string): string =>
   JSON.stringify({ ...map, sources: map.sources.map((source) => (typeof source === 'string' ? change(source) : null)) })
 
-/** Replaces only the map of an earlier build. Returns warnings. */
+/**
+ * Writes a code file's source map, and returns warnings. An existing file is overwritten only if it is a source map
+ * from an earlier build.
+ */
 export function writeSourceMap(codeFile: string, map: SourceMap): readonly string[] {
   const path = mapPath(codeFile)
   if (existsSync(path) && readMap(path) === undefined)
@@ -28,7 +31,10 @@ export function writeSourceMap(codeFile: string, map: SourceMap): readonly strin
   return []
 }
 
-/** Returns the text of a file's source map, with paths from the working directory, unless it is from another build. */
+/**
+ * Returns a code file's source map as JSON, with paths relative to the working directory. Returns `undefined` if it is
+ * missing or belongs to another build.
+ */
 export function readSourceMap(codeFile: string, hash: Digest): string | undefined {
   const map = readMap(mapPath(codeFile))
   if (map?.x_etalon_code !== hash) return undefined

@@ -11,13 +11,15 @@ import type { CodeFile } from './proven-code.js'
 
 /** Runs a code file offline, as a replica would. */
 
-/** A call of a contract: a method by a caller, or a query. */
+/** A contract call: either a method with its caller, or a query. */
 export type TrialCall = { readonly args?: unknown } & (
   | { readonly method: string; readonly caller?: TestCaller }
   | { readonly query: string }
 )
 
-/** The outcome of a call, with the fuel, the logs and the stack of its run. A call that is rejected has no run. */
+/**
+ * The outcome of a call, with the fuel, logs and stack of its run. These are absent if it was rejected without running.
+ */
 export type TrialOutcome = Partial<Pick<CodeRun, 'fuel' | 'logs' | 'stack'>> &
   Pick<CodeRun, 'kind' | 'name'> &
   ({ readonly result: Json; readonly events?: TestReceipt['events'] } | { readonly error: EtalonError })
