@@ -4,10 +4,10 @@ import type { Say } from '../progress.js'
 import type { Certificate } from '../verify/dcc/certificate.js'
 import type { SignatureReport } from '../verify/x509/report.js'
 
-/** Maximum number of characters for the items in a transaction. The other arguments need some space too. */
+/** Maximum total length of a transaction's items as JSON, in characters. This leaves room for the other arguments. */
 const ITEMS_LENGTH_MAX = 40_000
 
-/** Returns the items that fit into a transaction. The hash covers all of them. */
+/** Returns the leading items that fit in a transaction. The certificate's hash still covers all items. */
 export function fitting(items: Certificate['items'], say: Say): Certificate['items'] {
   let length = 0
   const kept = items.slice(0, DCC_ITEMS_MAX).filter((item) => {
@@ -18,7 +18,10 @@ export function fitting(items: Certificate['items'], say: Say): Certificate['ite
   return kept
 }
 
-/** Returns why a certificate is not valid. With trust anchors, only a trusted signature will do. */
+/**
+ * Returns the reason why a certificate is not valid, or `undefined` if it is. With `needsTrust`, which applies if trust
+ * anchors were given, it must have a trusted signature.
+ */
 export function flawOf(status: DccStatus, signature: SignatureReport, needsTrust: boolean): string | undefined {
   if (status !== 'valid') return status
   if (signature.state === 'invalid') return 'NOT VALID, because its signature does not match'
@@ -35,8 +38,8 @@ interface Found {
 }
 
 /**
- * Finds the record of a file. Several organizations may have registered the identifier. A replica names them, and each
- * record is proven, so a false answer can only hide a record.
+ * Finds the ledger record of a certificate file. Several organizations may have registered its identifier. One replica
+ * lists them, but each record is verified by a proof, so a lying replica can only hide a record.
  */
 export async function findRecord(
   client: EtalonClient,
@@ -52,7 +55,8 @@ export async function findRecord(
     const record = value as DccRecord | undefined
     const found = { status: dccStatus(record, hash), record, height }
     if (found.status !== 'altered') return found
-    // Laboratories may use the same identifiers. Only the file of the same laboratory is an altered one.
+    // Laboratories may use the same identifiers, so a mismatch counts as an alteration only within one laboratory, or
+    // if the issuer was specified.
     if (record?.laboratory === laboratory || issuer !== undefined) other ??= found
   }
   if (other !== undefined) return other
