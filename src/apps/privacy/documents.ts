@@ -13,14 +13,14 @@ import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
 
 const FORMAT = 'etalon-recipient-1'
 
-/** Writes the key of a recipient to a new file, and returns its public part. */
+/** Generates a recipient key, writes it to a new file, and returns the public key. */
 export function createSecret(path: string): string {
   const { secretKey, publicKey } = generateRecipientKey()
   writeSecretFile(path, { format: FORMAT, secretKey, publicKey })
   return publicKey
 }
 
-/** @param names each as `organization/member` */
+/** Looks up the recipients' registered keys. @param names each as `organization/member` */
 export async function recipientsOf(client: EtalonClient, names: readonly string[]): Promise<readonly Recipient[]> {
   const recipients: Recipient[] = []
   for (const name of names) {

@@ -33,7 +33,7 @@ export async function readCohort(
   return { cohort, key, height }
 }
 
-/** A meter that has contributed to a cohort, as the ledger has it now. */
+/** A meter that has contributed to a cohort, with its current details from the ledger. */
 export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
 
 /**
@@ -45,7 +45,8 @@ export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'opera
 export const MEMBERS_NAMED_MAX = 10_000
 
 /**
- * Returns the members of a closed cohort. One replica lists them, but each is proven, and so is their number.
+ * Returns the members of a closed cohort. One replica lists them, but each member and the total count are verified by
+ * proofs.
  * @throws EtalonError `client/unproven`
  */
 export async function membersOf(
