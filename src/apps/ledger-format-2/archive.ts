@@ -13,8 +13,9 @@ import { StateRoot } from './state-root.js'
 import { decodeTransaction, type Format2Transaction } from './wire.js'
 
 /**
- * The lines of an export from a ledger of format 2. No replica can serve that ledger any more, so they also hold the
- * transactions and the state. Readable fields repeat the encoded ones; a reader formats a line again and compares.
+ * The line formats for exporting a format-2 ledger. No current replica can serve such a ledger, so the export also
+ * includes the transactions and the state. The human-readable fields duplicate the encoded ones, and a reader verifies
+ * them by formatting the line again and comparing.
  */
 
 const { sha256 } = nativeSuite
@@ -22,7 +23,7 @@ const { sha256 } = nativeSuite
 const BLOCK_FORMAT = 'etalon-archived-block-1'
 const STATE_FORMAT = 'etalon-archived-state-1'
 
-/** A block that was not final when its replica stopped, or a key of the state after it. Nothing proves such a line. */
+/** A line without a proof: a block that was not final when its replica stopped, or a state entry after such a block. */
 export interface UnprovenLine {
   readonly format: 'etalon-unproven-1'
 }
@@ -32,7 +33,7 @@ export interface BlockLine extends Omit<ProvenBlockDocument, 'format' | 'proof'>
   readonly proof: ProvenBlockDocument['proof'] & { readonly transactions: readonly string[] }
 }
 
-/** One key of the state after the block before it. */
+/** One entry of the state as of the preceding block line. */
 export interface StateLine {
   readonly format: typeof STATE_FORMAT
   readonly key: string
@@ -40,7 +41,7 @@ export interface StateLine {
   readonly bytes: string
 }
 
-/** Returns JSON as a value. Other bytes, and JSON that parsing would change, are returned in base64. */
+/** Parses bytes as JSON. Returns them in base64 instead if they are not JSON, or if parsing would alter the value. */
 function readable(json: Uint8Array): unknown {
   try {
     return parseExactJson(fromUtf8(json) ?? '')
@@ -71,7 +72,7 @@ export function blockLine(
   }
 }
 
-/** Returns the readable fields of a block without a certificate. */
+/** Returns the line for a block that has no certificate. It contains only the human-readable fields. */
 export function unprovenBlockLine(
   networkId: Uint8Array,
   { sealed, receipts }: Omit<ProvenBlock, 'finality'>,
@@ -91,7 +92,10 @@ export const stateLine = (key: string, value: Uint8Array): StateLine => ({
 
 const bytesOf = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array()
 
-/** Returns `undefined` unless the line is exactly what `blockLine` returns. Nothing is verified yet. */
+/**
+ * Decodes a block line without verifying its proof. Returns `undefined` unless it is exactly what `blockLine` would
+ * produce.
+ */
 function readBlockLine(
   networkId: Uint8Array,
   line: unknown,
@@ -105,12 +109,12 @@ function readBlockLine(
     const executed = proof.transactions.map((text) => decodeTransaction(sha256, networkId, bytesOf(text)))
     return isSameJson(blockLine(networkId, block, executed), line) ? { ...block, executed } : undefined
   } catch {
-    // The cast is unchecked. Any other content fails in one of these steps.
+    // The cast above is unchecked, so malformed content shows up as an exception in one of these steps.
     return undefined
   }
 }
 
-/** Verifies the lines of blocks and state in their order. Each method explains a problem, or returns nothing. */
+/** Verifies block and state lines in order. Each method returns a description of the problem, or `undefined`. */
 export class ArchiveCheck {
   /** The newest state that was verified. */
   state: { readonly height: Height; readonly keys: number } | undefined
@@ -118,7 +122,7 @@ export class ArchiveCheck {
   #header: BlockHeader | undefined
   #rows: StateRoot | undefined
 
-  /** @param light must follow the links to a view before its blocks come */
+  /** @param light must have followed the links to a view before that view's blocks are checked */
   constructor(light: LightClient) {
     this.#light = light
   }
@@ -145,7 +149,10 @@ export class ArchiveCheck {
     return isNew ? undefined : 'its key occurs twice'
   }
 
-  /** Call it before any other line and at the end. Verifies the lines of the state that came since the last call. */
+  /**
+   * Verifies the state lines received since the last call against the preceding block. Call it before every line that
+   * is not a state line, and at the end.
+   */
   endOfStateProblem(): string | undefined {
     const rows = this.#rows
     this.#rows = undefined

@@ -9,7 +9,7 @@ import type { BlockHeader, Digest } from '../../protocol/types/index.js'
 import type { ProvenView } from './views.js'
 import type { Format2Batch, Format2Body, Format2Transaction } from './wire.js'
 
-/** Checks the contents of a block against its header. Each function explains the first problem, or returns nothing. */
+/** Checks a block's contents against its header. Each check describes the first problem, or returns `undefined`. */
 
 const { sha256 } = nativeSuite
 
@@ -17,7 +17,7 @@ const rootOf = (leaves: readonly Uint8Array[]): Digest => toHex(MerkleTree.ofDat
 
 /** Returns the transactions that have a receipt. The others had expired or were duplicates. */
 export function executedOf({ batches }: Format2Body, receipts: readonly Uint8Array[]): readonly Format2Transaction[] {
-  // Of two copies, which may differ in their signatures, the first one was executed.
+  // If a transaction occurs twice, possibly with different signatures, the first copy is the one that was executed.
   const byId = new Map(batches.flatMap(({ transactions }) => transactions.map((it) => [it.id, it] as const)).reverse())
   return receipts.flatMap((receipt) => byId.get(decodeReceipt(receipt)?.transaction ?? '') ?? [])
 }
@@ -32,7 +32,7 @@ export function transactionsProblem(header: BlockHeader, executed: readonly Form
   return isComplete ? undefined : 'the transactions do not match the header'
 }
 
-/** The body must be the decided one, and signed by its replicas and clients. */
+/** Checks that a body is the one that was decided, and that its batches and transactions are authentic. */
 export function bodyProblem(
   header: BlockHeader,
   { value, named, batches }: Format2Body,

@@ -24,9 +24,9 @@ import { StateRoot } from './state-root.js'
 import { type Store, withStore } from './store.js'
 import { finalityOf, Views } from './views.js'
 
-/** Reads a ledger of format 2 as the lines of an export, and verifies them. Methods throw `ledger/corrupt`. */
+/** Reads a format-2 ledger as export lines, and verifies them. Its methods throw `ledger/corrupt`. */
 export class ArchiveSource {
-  /** Height of the only state that the ledger has. Its block need not be final. */
+  /** Height of the only state that the ledger stores. The block at that height may not be final. */
   readonly stateHeight: Height
   readonly #store: Store
   readonly #light: LightClient
@@ -61,7 +61,9 @@ export class ArchiveSource {
     }
   }
 
-  /** Yields the state. Call it after the block of `stateHeight`. It is verified after its last key. */
+  /**
+   * Yields the state. Call it after reading the block at `stateHeight`. The root is verified only after the last key.
+   */
   async *state(): AsyncGenerator<StateLine> {
     for await (const [key, value] of this.#store.state()) {
       const line = stateLine(key, value)
@@ -73,7 +75,10 @@ export class ArchiveSource {
     if (problem !== undefined || this.#check.state === undefined) throw corrupt('the state does not match the tip.')
   }
 
-  /** Yields the blocks above a height, and the state. They are checked against their headers, which no quorum signed. */
+  /**
+   * Yields the blocks above `finalized`, and then the state. They are checked against their headers, but no quorum has
+   * signed those headers.
+   */
   async *unproven(finalized: Height): AsyncGenerator<UnprovenLine> {
     const store = this.#store
     let below = store.header(finalized)
@@ -108,7 +113,7 @@ export class ArchiveSource {
   }
 }
 
-/** Runs a task on the ledger in a folder, which does not change. @throws EtalonError as `withStore` */
+/** Runs a task on the ledger in a folder, without modifying it. @throws EtalonError the errors of `withStore` */
 export async function withArchive<T>(
   path: string,
   genesis: Genesis,

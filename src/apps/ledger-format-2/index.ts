@@ -1,6 +1,6 @@
 /**
- * Reads the ledger of the format-2 release. The command line imports this folder only for such data.
- * src/protocol/codec/format-2.ts has the genesis and the signed bytes of that release.
+ * Reads ledgers written by the format-2 release. The CLI imports this folder only when it encounters such data.
+ * src/protocol/codec/format-2.ts defines that release's genesis and signed statements.
  */
 export type { StateLine, UnprovenLine } from './archive.js'
 export { withArchive } from './export.js'

@@ -11,7 +11,7 @@ import type { Digest } from '../../protocol/types/index.js'
 
 const { sha256 } = nativeSuite
 
-/** Computes the root of the state tree from all keys in any order. It keeps two hashes per key, and no value. */
+/** Computes the state tree's root from entries added in any order. It keeps two hashes per key, and no values. */
 export class StateRoot {
   /** Leaf hashes by key hash, both in hexadecimal. */
   readonly #leaves = new Map<string, string>()

@@ -15,7 +15,10 @@ import { decodeBody, decodeCertificate, decodeReceipts, type Format2Body } from 
 
 const { sha256 } = nativeSuite
 
-/** Prefixes of the rows by height. A height is a u64, big-endian. Rows end with a checksum, as in later formats. */
+/**
+ * Key prefixes of the rows that are indexed by height, which is a big-endian u64. As in later formats, each row ends
+ * with a checksum.
+ */
 const BY_HEIGHT = { header: 'h', body: 'b', receipts: 'r', decision: 'd', finality: 'f' } as const
 type HeightSpace = keyof typeof BY_HEIGHT
 
@@ -43,7 +46,10 @@ function decodeRow<T>(what: string, key: Buffer, value: Buffer, decode: (payload
   throw corrupt(`the ${what} is malformed.`)
 }
 
-/** Reads the rows of a ledger of format 2. Methods throw `ledger/corrupt` for a row that is damaged, or needed and missing. */
+/**
+ * Reads the rows of a format-2 ledger. Its methods throw `ledger/corrupt` if a row is damaged or a required one is
+ * missing.
+ */
 export class Store {
   readonly #database: Database
   readonly #networkId: Uint8Array
@@ -78,7 +84,7 @@ export class Store {
     return tip
   }
 
-  /** Returns the first heights above the genesis with a whole block, and with a header. */
+  /** Returns the lowest heights above the genesis for which a whole block, and a header, are stored. */
   oldest(): { readonly block: Height; readonly header: Height } {
     const oldest = this.#meta('oldest', (row) => ({ block: heightAt(row, 0), header: heightAt(row, 8) }))
     return oldest ?? { block: 1, header: 1 }
@@ -94,7 +100,7 @@ export class Store {
   decision = (height: Height): Format2Certificate =>
     this.#required('decision', height, (row) => decodeCertificate(row, 'accept'))
 
-  /** A block was written before it was final, so its certificate may be missing. */
+  /** Returns a block's finality certificate. It may be missing, because blocks were written before they were final. */
   finality(height: Height): Format2Certificate | undefined {
     const key = heightKey('finality', height)
     return this.#optional(`finality row at height ${height}`, key, (row) => decodeCertificate(row, 'persist'))
@@ -107,7 +113,7 @@ export class Store {
     return key === undefined ? 0 : heightAt(key, 1)
   }
 
-  /** Yields the keys of the state that begin with a prefix, ascending, with their values. */
+  /** Yields the state entries whose keys start with a prefix, in ascending order. */
   async *state(prefix = ''): AsyncGenerator<readonly [string, Uint8Array]> {
     for await (const [key, value] of this.#database.iterator(rangeOf(`s${prefix}`))) {
       const name = key.toString('utf8', 1)
@@ -115,7 +121,7 @@ export class Store {
     }
   }
 
-  /** Checks the checksums of the rows that are no evidence: the indexes, and the pages of the state tree. */
+  /** Verifies the checksums of the derived rows, which no proof covers: the indexes and the state tree's pages. */
   async checkDerivedRows(): Promise<void> {
     for (const prefix of ['k', 't', 'x']) {
       const code = prefix.charCodeAt(0)
@@ -127,7 +133,7 @@ export class Store {
 }
 
 /**
- * Runs a task on a ledger of format 2. It reads a linked copy, so the folder does not change.
+ * Runs a task on a format-2 ledger. It reads a temporary copy (see `linkedCopy`), so the folder is not modified.
  * @throws EtalonError `ledger/locked`, `ledger/corrupt`, `ledger/format`, `ledger/other-network`
  */
 export async function withStore<T>(

@@ -13,16 +13,16 @@ import { type Store, withStore } from './store.js'
 import { Views } from './views.js'
 
 export interface Format2Report extends LedgerReport {
-  /** Number of whole blocks with their own certificate of finality. */
+  /** Number of unpruned blocks that have their own finality certificate. */
   readonly certified: number
-  /** Newest height with a valid certificate of finality. No quorum signed the results of the blocks above it. */
+  /** The highest height with a valid finality certificate. No quorum has signed the results of the blocks above it. */
   readonly finalized: Height
 }
 
 /**
- * Verifies a ledger of the format-2 release against its genesis: chain, view links, certificates, signatures,
- * transactions, receipts and state. It executes nothing. Damage is reported, not thrown.
- * @throws EtalonError as `withStore`
+ * Verifies a format-2 ledger against its genesis: the chain, view links, certificates, signatures, transactions,
+ * receipts and state. It does not execute transactions. Damage is reported, not thrown.
+ * @throws EtalonError the errors of `withStore`
  */
 export async function verifyLedger(
   path: string,
@@ -55,11 +55,11 @@ class Verification {
     const last = (await this.#attempt(() => store.last('header'))) ?? 0
     await this.#attempt(() => this.#views.load(store, last))
     let tip = await this.#header(0, toHex(this.#networkId), last)
-    // No certificate covers a block 0 that nothing follows.
+    // If block 0 is the only block, no certificate covers it, so compare it with the expected genesis block.
     if (last === 0 && tip?.hash !== format2GenesisHash(this.#genesis)) {
       this.#report('ledger/broken-link', 'block 0 does not follow from the genesis and the built-in contracts', 0)
     }
-    // Nothing links the first block of a snapshot to the genesis but the certificates.
+    // A ledger that starts from a snapshot has no hash chain back to the genesis. Only certificates link it there.
     if (oldest.header > 1) tip = undefined
     for (let height = Math.max(1, oldest.header); height <= last && this.#problems.length < PROBLEMS_MAX; height++) {
       tip = await this.#header(height, tip?.hash, last)
@@ -90,7 +90,7 @@ class Verification {
     }
   }
 
-  /** @param previous hash of the header below, if it is known */
+  /** Reads and checks a header. @param previous the hash of the preceding header, if known */
   async #header(height: Height, previous: Digest | undefined, last: Height): Promise<SealedHeader | undefined> {
     const sealed = await this.#attempt(() => this.#store.header(height), height)
     if (sealed === undefined) return undefined
@@ -104,7 +104,7 @@ class Verification {
     return sealed
   }
 
-  /** @param isWhole of a pruned block, only header and certificate of finality remain */
+  /** Checks a block. @param isWhole false for a pruned block, which has only its header and finality certificate */
   async #block({ header, hash }: SealedHeader, height: Height, isWhole: boolean): Promise<void> {
     const store = this.#store
     const finality = await this.#attempt(() => store.finality(height), height)
@@ -126,7 +126,7 @@ class Verification {
     this.#report('ledger/wrong-body', problem, height)
   }
 
-  /** Reports a certificate that is invalid, or not for this height and digest. */
+  /** Returns whether a certificate is valid for this height and digest, and reports a problem if it is not. */
   #isCertified(certificate: Format2Certificate, height: Height, digest: Digest): boolean {
     const network = { networkId: this.#networkId, suite: nativeSuite }
     const problem =
@@ -138,7 +138,7 @@ class Verification {
     return problem === undefined
   }
 
-  /** Returns the number of keys. */
+  /** Checks the state against the tip's state root. @returns the number of keys */
   async #state(tip: SealedHeader | undefined, onProgress: (progress: VerifyProgress) => void): Promise<number> {
     const state = new StateRoot()
     for await (const [key, value] of this.#store.state()) {

@@ -18,13 +18,13 @@ export interface ProvenView {
   readonly from: Height
 }
 
-/** Converts a certificate of PERSISTs to the form that the light client verifies. It then names this header. */
+/** Converts a certificate of PERSIST votes into the form that the light client verifies, bound to this header. */
 export const finalityOf = (
   sealed: SealedHeader,
   { view, regency, signatures }: Format2Certificate,
 ): FinalityCertificate => certificateOf(sealed, { view, regency, signatures })
 
-/** The views of a ledger. The state only suggests them; each one is proven by the view before it. */
+/** A ledger's views. They are read from the state, but each is trusted only once the previous view proves it. */
 export class Views {
   /** Link to view 1, to view 2, and so on. */
   readonly links: ViewLink[] = []

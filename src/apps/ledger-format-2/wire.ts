@@ -5,15 +5,14 @@ import { batchDigest, type Sha256, toDigest, transactionId } from '../../protoco
 import type { Authentication, Digest, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 
 /**
- * Decodes the messages in the blocks of the format-2 release. Later releases numbered some fields differently, and
- * accept only one encoding of a transaction. Headers and receipts did not change. Every function throws if the bytes
- * are malformed.
+ * Decodes the messages in format-2 blocks. Later releases number some fields differently, and accept only one encoding
+ * of a transaction. Headers and receipts are the same in both. Every function throws on malformed bytes.
  */
 
 const EMPTY = new Uint8Array()
 const [VARINT, BYTES] = [0, 2]
 
-/** The fields of one protobuf message. Of a field that is not repeated, the last value counts. */
+/** The fields of one protobuf message. For a non-repeated field, the last value wins. */
 class Fields {
   readonly #numbers = new Map<number, number>()
   readonly #bytes = new Map<number, Uint8Array[]>()
@@ -66,7 +65,7 @@ export interface Format2Transaction {
   readonly args: Uint8Array
   readonly validUntilMs: TimeMs
   readonly signature: Uint8Array
-  /** As encoded: a leaf of the block's transaction tree. */
+  /** The encoded transaction, which is a leaf of the block's transaction tree. */
   readonly bytes: Uint8Array
 }
 
@@ -103,7 +102,7 @@ export interface Format2Batch {
 export interface Format2Body {
   /** The encoded value that was decided. */
   readonly value: Uint8Array
-  /** Digests of the batches, as the value names them. */
+  /** The batch digests listed in the value. */
   readonly named: readonly Digest[]
   readonly batches: readonly Format2Batch[]
 }
@@ -124,7 +123,7 @@ export function decodeBody(sha256: Sha256, networkId: Uint8Array, bytes: Uint8Ar
   return { value: body.bytes(1), named: new Fields(body.bytes(1)).list(2).map(digestOf), batches }
 }
 
-/** Splits the row of a block's receipts. Each follows its length, u32. */
+/** Splits a block's receipts row. Each receipt is prefixed with its length as a big-endian u32. */
 export function decodeReceipts(row: Buffer): readonly Uint8Array[] {
   const receipts: Uint8Array[] = []
   for (let at = 0; at < row.length; ) {
