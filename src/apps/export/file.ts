@@ -16,12 +16,12 @@ import type { BlockLine, LinkLine } from '../verify/block-export.js'
 export interface BlockSource {
   range(): Promise<BlockRange>
   blocks(from: Height, to: Height): AsyncIterable<BlockLine>
-  /** Returns the links from one view to a later one that a returned block belongs to. */
+  /** Returns the view links after view `after`, up to view `to`, which must be the view of a block already read. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
-  /** Only a ledger of the format-2 release exports its state, after the block of this height. */
+  /** Height of the state that `state` yields. Only format-2 ledgers export their state. */
   readonly stateHeight?: Height
   state?(): AsyncIterable<StateLine>
-  /** Yields what that ledger holds above its newest final block. */
+  /** Yields the data that a format-2 ledger holds above its newest final block. */
   unproven?(finalized: Height): AsyncIterable<UnprovenLine>
 }
 
@@ -29,7 +29,10 @@ const PROGRESS_MS = 5_000
 
 const textOf = (line: BlockLine | LinkLine | StateLine | UnprovenLine): string => `${JSON.stringify(line)}\n`
 
-/** After an error, the file contains only whole blocks. A part of the state proves nothing, so it is removed. */
+/**
+ * Writes an export file. After an error, the file contains only whole blocks. A partial state is removed, because it
+ * proves nothing.
+ */
 export async function writeExport(
   source: BlockSource,
   { from, to }: { readonly from: Height; readonly to: Height },
@@ -59,7 +62,7 @@ export async function writeExport(
     await file.sync()
     return written
   } catch (error) {
-    // Windows does not shorten a file through a handle that appends.
+    // Truncate by path, because Windows cannot truncate a file through a handle opened for appending.
     await truncate(out, wholeBytes)
     if (next === from) await rm(out)
     else if (next > to) say(`${out} has the blocks ${from} to ${to}, and no state`)
@@ -70,7 +73,7 @@ export async function writeExport(
   }
 }
 
-/** Returns the number of keys. */
+/** Appends the state lines. @returns the number of keys */
 async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): Promise<number> {
   let keys = 0
   for await (const line of lines) {
@@ -80,7 +83,7 @@ async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): P
   return keys
 }
 
-/** Writes lines that nothing proves. They get their own file, so that every line of an export is proven. */
+/** Writes the lines that have no proof. They go into a separate file, so that every line of an export is proven. */
 export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: string): Promise<void> {
   const file = await open(out, 'ax')
   try {

@@ -37,7 +37,7 @@ function checkTables(out: string, network: string): void {
   throw new EtalonError('export/other-network', `${out} holds network ${tables.network}, not ${network}`)
 }
 
-/** Readers do not see the new files until all are written. */
+/** Writes the events as Parquet files. They get their final names only after all of them have been written. */
 async function writeFiles(
   folder: string,
   prefix: string,

@@ -18,8 +18,8 @@ import type { BlockSource } from './file.js'
 const { sha256 } = nativeSuite
 
 /**
- * Runs a task on the blocks of a stopped replica. Its folder does not change, and no contract is needed.
- * @throws EtalonError `ledger/locked` while the replica runs, `ledger/corrupt`, `ledger/format`
+ * Runs a task on a stopped replica's blocks. It does not modify the folder, and needs no contracts.
+ * @throws EtalonError `ledger/locked` if the replica is running, `ledger/corrupt`, `ledger/format`
  */
 export async function withStoredBlocks<T>(
   folder: DataFolder,
@@ -42,7 +42,9 @@ export async function withStoredBlocks<T>(
   return await reading(run).finally(() => ledger.close())
 }
 
-/** Answers as the API of the replica would, and verifies every block against the genesis. */
+/**
+ * Returns a source that serves the same data as the replica's API would, and verifies every block against the genesis.
+ */
 function sourceOf(ledger: Ledger, light: LightClient): BlockSource {
   const finalized = ledger.tip().header.height
   const views = new ViewSchedule(sha256, light.genesis)

@@ -15,7 +15,7 @@ interface TablesRequest extends BlockRange {
   readonly to: Height
 }
 
-/** Adds the blocks that the folder lacks. After an error, it holds all blocks that were verified until then. */
+/** Adds the missing blocks to a table folder. After an error, it holds all blocks verified up to that point. */
 export async function addToTables(
   source: BlockSource,
   { out, format, network, from, to, oldest, older = [], finalized, doubt }: TablesRequest,
@@ -45,7 +45,7 @@ export async function addToTables(
     }
     if (before.to > finalized) say(`${out} is ahead of this ledger, which ends at block ${finalized}`)
     for await (const block of source.blocks(next, to)) {
-      // Only ledgers of format 2 yield other lines.
+      // The cast holds for every source except a format-2 ledger.
       folder.add(block as ProvenBlockDocument)
       onProgress(`  block ${block.height} of ${to}`)
     }

@@ -13,7 +13,7 @@ function fieldOf(type: ColumnType | undefined, cell: Cell): string {
   return type === 'time' ? new Date(cell as number).toISOString() : String(cell)
 }
 
-/** Returns rows in the text format of COPY. */
+/** Serializes rows in the text format of PostgreSQL's COPY. */
 export function copyText(table: TableName, rows: readonly Row[]): Buffer {
   const { columns } = TABLES[table]
   const lines = rows.map((row) => row.map((cell, i) => fieldOf(columns[i]?.type, cell)).join('\t'))
@@ -31,7 +31,7 @@ export interface Position {
 /** The rows of consecutive blocks, in the text format of COPY. They are committed together. */
 export class Run {
   readonly after: Position
-  /** One entry per block that has rows. They are bytes, so that the heap stays small. */
+  /** For each table, one chunk per block that has rows in it. Buffers are used to keep the JavaScript heap small. */
   readonly tables = new Map<TableName, { rows: number; readonly chunks: Buffer[] }>()
   last: Position
   bytes = 0

@@ -33,11 +33,11 @@ const LOOK_MS_MAX = 15_000
  * @limit ms: The feed reports it, and retries the transaction.
  */
 const LOCK_MS_MAX = 5_000
-/** Events from which one transaction fills the later tables. A block is never divided. */
+/** Approximate number of events that one transaction backfills into the later tables. A block is never split. */
 const FILL_EVENTS = 4_096
-/** The later tables have all rows up to this height. It is an expression on the cursor. */
+/** SQL expression over the cursor row: the height up to which the later tables have all their rows. */
 const FILLED = 'greatest(filled_height, first_height - 1)'
-/** Makes two feeds that start together take turns. Any number would do. */
+/** Advisory lock key that serializes the setup of feeds that start together. The value is arbitrary. */
 const SET_UP_LOCK = 0x6574616c
 
 export interface Target {
@@ -46,7 +46,7 @@ export interface Target {
   readonly schema: string
   /** Network id, hexadecimal. */
   readonly network: string
-  /** First block, if the tables are empty. */
+  /** The first block to copy, if the tables are empty. */
   readonly from?: Height | undefined
 }
 
@@ -57,12 +57,15 @@ interface Cursor {
   readonly height: string
   readonly hash: string | null
   readonly block_time: Date | null
-  /** Absent in the tables of earlier releases. Their feeds move `height` without it. */
+  /** Absent in tables created by earlier releases, whose feeds advance `height` without updating it. */
   readonly filled_height?: string
   readonly read_only: boolean
 }
 
-/** The last block in the tables, and the number of blocks whose rows the later tables may still lack. */
+/**
+ * The last block in the tables, and how many blocks may still need backfilling into the later tables (those added by a
+ * newer schema version).
+ */
 export interface Stored extends Position {
   readonly unfilled: number
 }
@@ -74,7 +77,7 @@ const columnsOf = (table: TableName): string => quoted(TABLES[table].columns.map
 export class Database {
   readonly #pool: Pool
   readonly #target: Target
-  /** The connection that has set the tables up. Another one may lead to a server that lacks them. */
+  /** The connection that ran the table setup. A new connection may reach a server that lacks the tables. */
   #prepared: pg.Client | undefined
 
   constructor(target: Target) {
@@ -83,9 +86,9 @@ export class Database {
   }
 
   /**
-   * Reads the cursor. A new connection first creates the tables that are missing: all, or those that an earlier release
-   * lacked.
-   * @throws EtalonError `feed/other-network`, `feed/other-tables`, `feed/refused`; any other error may pass
+   * Reads the cursor. On a new connection, it first creates any missing tables: all of them, or only those that an
+   * earlier release did not have.
+   * @throws EtalonError `feed/other-network`, `feed/other-tables`, `feed/refused`; any other error may be transient
    */
   position(): Promise<Stored> {
     return this.#inTransaction(LOOK_MS_MAX, async (client) => {
@@ -169,7 +172,7 @@ export class Database {
     return { height: Number(cursor.height), hash: cursor.hash, timeMs: cursor.block_time?.getTime() ?? null }
   }
 
-  /** Commits rows and cursor together. After an error, it is unknown whether they were; read the cursor again. */
+  /** Commits the rows and the cursor atomically. After an error the outcome is unknown, so read the cursor again. */
   commit({ after, last, tables }: Run): Promise<void> {
     return this.#inTransaction(COMMIT_MS_MAX, async (client) => {
       const { rowCount } = await client.query(
@@ -183,8 +186,8 @@ export class Database {
   }
 
   /**
-   * Gives the later tables the rows that an earlier release left out, for the next few blocks.
-   * @returns the number of blocks that remain, and the rows that each table got
+   * Backfills the later tables for the next few blocks, with the rows that an earlier release did not write.
+   * @returns the number of blocks that remain, and the number of rows added to each table
    */
   fill(): Promise<{ readonly unfilled: number; readonly rows: ReadonlyMap<TableName, number> }> {
     const cursor = this.#named('etalon_feed')
@@ -230,7 +233,7 @@ export class Database {
 
   #inTransaction<T>(timeoutMs: number, task: (client: pg.Client) => Promise<T>): Promise<T> {
     const run = async (client: pg.Client): Promise<T> => {
-      // The backend of a feed that has given up must neither keep the cursor locked, nor go on waiting for a lock.
+      // If the feed gives up, its backend must not keep the cursor locked or keep waiting for a lock.
       const timeouts = await ownTimeouts(client, { lockMs: LOCK_MS_MAX, idleMs: timeoutMs })
       await client.query(`BEGIN; ${timeouts}`)
       const result = await task(client)
@@ -244,7 +247,7 @@ export class Database {
     })
   }
 
-  /** Rolls back an open transaction. */
+  /** Closes the connection, which rolls back any open transaction. */
   close(): void {
     this.#pool.close()
   }

@@ -8,17 +8,17 @@ import type { TableName } from '../tables/schema.js'
 import { type Position, Run } from './copy-text.js'
 import { Database, type Target } from './database.js'
 
-/** Rows of one transaction, as text. A larger block is still committed whole. */
+/** Target size of the rows in one transaction, as COPY text. A larger block is still committed whole. */
 const RUN_BYTES = 4 * 1024 * 1024
-/** Time between looks for new blocks, and between attempts, ms. */
+/** Interval between polls for new blocks, and between retries. */
 const PAUSE_MS = 1_000
-/** Time for which a feed fills the later tables before it looks for new blocks again, ms. */
+/** How long a feed backfills the later tables before it checks for new blocks again. */
 const FILL_MS = 3_000
 
-/** Errors of replicas that waiting does not cure. */
+/** Error codes that retrying cannot fix. */
 const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
 
-/** Verified blocks. */
+/** A source of verified blocks. */
 export interface Chain {
   tip(): Promise<Tip>
   range(): Promise<{ readonly oldest: Height }>
@@ -26,7 +26,7 @@ export interface Chain {
 }
 
 type Side = 'network' | 'database'
-/** A side can name its height and still fail to deliver or take blocks. */
+/** Failures are tracked per step, because a side may report its height and still fail to deliver or store blocks. */
 type Step = 'look' | 'copy' | 'fill' | 'keep-up'
 
 export interface Progress {
@@ -34,17 +34,17 @@ export interface Progress {
   position: Position
   /** The newest final height that a replica has proven. */
   finalized: Height
-  /** Blocks of an earlier release whose rows the later tables may still lack. */
+  /** Number of blocks copied by an earlier release that may still need backfilling into the later tables. */
   unfilled: number
-  /** Since the start. */
+  /** Number of rows written to each table since startup. */
   readonly rows: Partial<Record<TableName, number>>
   readonly failing: Record<Side, boolean>
   hasSignerFailed?: true
 }
 
 /**
- * Follows a network into PostgreSQL. The database holds all progress, so every failure has the same remedy as a kill:
- * read the cursor again, and continue there.
+ * Streams a network's blocks into PostgreSQL. All progress is kept in the database, so the feed recovers from any
+ * failure as it does from a kill: it reads the cursor again and continues from there.
  */
 export class Feed {
   readonly progress: Progress = {
@@ -58,7 +58,7 @@ export class Feed {
   readonly #target: Target
   readonly #logger: Logger
   readonly #failed: Record<Side, Set<Step>> = { network: new Set(), database: new Set() }
-  /** The time decides which block is the newest, because a recovery can lower the height. */
+  /** Time of the newest block seen. Blocks are compared by time, because a recovery can lower the height. */
   #newestMs = 0
 
   constructor(chain: Chain, target: Target, logger: Logger) {
@@ -68,7 +68,8 @@ export class Feed {
   }
 
   /**
-   * @param once end when the database has the blocks that were final when it last looked
+   * Runs the feed.
+   * @param once whether to stop once the database has all blocks that were final at the last poll
    * @throws EtalonError `block/pruned`, `api/unauthorized`, the codes of `feed/`, and with `once` also `read/behind`
    */
   async run(once: boolean): Promise<void> {
@@ -97,7 +98,10 @@ export class Feed {
     this.#logger.error({ side: 'signer', problem }, 'the feed signs nothing until it is restarted')
   }
 
-  /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. Returns `Tip.stale`. */
+  /**
+   * Polls both the network and the database, even if one is unavailable or there is nothing to copy, so that the
+   * reported lag stays accurate. Returns `Tip.stale`.
+   */
   async #look(database: Database): Promise<EtalonError | undefined> {
     const { progress } = this
     const [{ block: newest, stale }] = await both(
@@ -122,7 +126,7 @@ export class Feed {
       }),
     )
     const { height, timeMs } = progress.position
-    // Time never runs backwards along a chain, so this is not a replica that is behind.
+    // Block times never decrease along a chain, so this means a different chain, not a replica that is behind.
     if (newest !== undefined && timeMs !== null && newest.height <= height && Date.parse(newest.time) > timeMs)
       throw new EtalonError('feed/left-behind', `block ${newest.height} is newer than block ${height} in the tables`)
     return stale
@@ -145,7 +149,7 @@ export class Feed {
     this.#succeeded('database', 'copy')
   }
 
-  /** Fills the later tables for a short time, so that new blocks do not wait for a long history. */
+  /** Backfills the later tables for a limited time, so that a long history does not delay new blocks. */
   async #fill(database: Database): Promise<void> {
     const { progress } = this
     const endMs = performance.now() + FILL_MS
@@ -200,7 +204,7 @@ export class Feed {
     for (const [name, { rows }] of run.tables) progress.rows[name] = (progress.rows[name] ?? 0) + rows
   }
 
-  /** Logs when a side fails and when it is back, but not each attempt between. */
+  /** Runs a step on one side. It logs when the side fails and when it recovers, but not each retry in between. */
   async #on<T>(side: Side, step: Step, task: () => Promise<T>): Promise<T> {
     try {
       const result = await task()
@@ -232,7 +236,7 @@ export class Feed {
 
 class Away extends Error {}
 
-/** Waits for both. A side that is away does not hide a final error of the other. */
+/** Waits for both promises. A fatal error from either takes precedence over the other being unavailable. */
 async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
   for (const result of await Promise.allSettled([first, second]))
     if (result.status === 'rejected' && !(result.reason instanceof Away)) throw result.reason

@@ -8,7 +8,7 @@ const failingOf = ({ failing, hasSignerFailed }: Progress): Record<string, boole
   signer: hasSignerFailed === true,
 })
 
-/** Returns the answer to `GET /health`. */
+/** Returns the response body for `GET /health`. */
 export function healthOf(progress: Progress): { readonly healthy: boolean; readonly failing: readonly string[] } {
   const failing = Object.entries(failingOf(progress)).flatMap(([side, fails]) => (fails ? side : []))
   return { healthy: failing.length === 0, failing }
