@@ -8,16 +8,16 @@ import type { ViewSchedule } from '../replica/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
 
 export interface AdversaryOptions {
-  /** Names the count of its actions, `adversary.STRATEGY`. */
+  /** The strategy's name. Its actions are counted as `adversary.STRATEGY`. */
   readonly strategy: string
   readonly makeActor: MakeActor
   readonly seed: number
   readonly self: ReplicaId
-  /** Keys of all replicas. */
+  /** The ids of all replicas. */
   readonly members: readonly ReplicaId[]
-  /** Its key in the first view. */
+  /** The replica's key in the first view. */
   readonly signer: Signer
-  /** Needed if the view changes. */
+  /** `views` and `keys` are needed only if the view changes. */
   readonly views?: () => ViewSchedule | undefined
   readonly keys?: Pick<KeyRing, 'signer'>
   /** The replica that it targets; a random one by default. */
@@ -36,14 +36,14 @@ interface Decoded {
 
 /**
  * A Byzantine replica (ByzzFuzz: Winter et al., OOPSLA 2023): a production replica whose frames pass through a
- * strategy. The strategy holds the replica's key, so modified messages have valid signatures. It outlives the processes
- * of its machine.
+ * strategy. The strategy holds the replica's key, so modified messages have valid signatures. The adversary keeps its
+ * state when the replica restarts.
  */
 export class Adversary {
   readonly strategy: string
   readonly #options: AdversaryOptions
   readonly #actor: Actor
-  /** Its keys by view, also those that its replica has erased. */
+  /** The replica's keys by view, including those that the replica itself has erased. */
   readonly #signers = new Map<ViewId, Signer>()
   #last: Decoded | undefined
   #life: { readonly transport: Transport; readonly clock: Pick<Clock, 'after'> } | undefined
@@ -71,7 +71,7 @@ export class Adversary {
     this.#actor = makeActor(tools)
   }
 
-  /** Returns the transport for one life of the machine's process. */
+  /** Wraps the transport of one replica process. Call it again after each restart. */
   wrap(transport: Transport, clock: Pick<Clock, 'after' | 'nowMs'>): Transport {
     this.#life = { transport, clock }
     return {
@@ -104,7 +104,10 @@ export class Adversary {
     }
   }
 
-  /** Every strategy tells a reader that it is up to date, in the views it may be in, or else names an unreachable height. */
+  /**
+   * Answers a fresh read with a false height, whatever the strategy. It claims height 0, so that the reader seems up to
+   * date, or in every fourth round an unreachable height. It sends this for each view that the reader may be in.
+   */
   #lieToReader(
     transport: Transport,
     to: ReplicaId,
@@ -137,7 +140,7 @@ export class Adversary {
     return sent.length === 0 || sent.some(Boolean)
   }
 
-  /** A replica sends the same frame to each peer in turn. */
+  /** Decodes a frame. The last result is cached, because a replica sends the same frame to each peer in turn. */
   #decoded(bytes: Uint8Array): Decoded {
     if (this.#last?.bytes === bytes) return this.#last
     const frame = decodeFrame(this.#options.codec.sha256, bytes)
@@ -145,13 +148,13 @@ export class Adversary {
     return this.#last
   }
 
-  /** Relayed messages carry the signature of another replica. */
+  /** Returns the message in a frame if this replica signed it. Relayed messages are signed by other replicas. */
   #own(frame: Frame | undefined): Signed | undefined {
     const signed = frame?.kind === 'envelope' ? decodeEnvelope(this.#options.codec, frame.bytes)?.signed : undefined
     return signed?.sender === this.#options.self ? signed : undefined
   }
 
-  /** Returns its key in a view, or else its last one before. */
+  /** Returns the replica's key in a view, or else its key in the nearest earlier view. */
   #signer(view: ViewId): Signer {
     const { keys, self, signer, views } = this.#options
     if (view <= 0) return signer

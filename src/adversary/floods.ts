@@ -16,18 +16,18 @@ import type { Signer, TrafficClass, Transport } from '../protocol/ports.js'
 import { type Digest, LIMITS, type Message, type ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaContext } from '../replica/context.js'
 
-/** Wait for room in an outbox, ms. */
+/** Delay before retrying when an outbox is full, or while waiting for connections. */
 const RETRY_MS = 50
-/** Arguments with which a full batch has almost the largest size, bytes. */
+/** The argument size at which a full batch is just below the maximum batch size. */
 const LARGE_ARGS_BYTES = 940
-/** Batches of one lane that a replica holds without a proposal. */
+/** Number of batches per lane that a replica holds without a proposal that names them. */
 const LANE_BATCHES = 64
 /** Higher than any incarnation of the replica's own lane. */
 const INCARNATION = 2 ** 40
 
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
 
-/** A member that sends valid but useless input as fast as the other replicas read it, beside its normal work. */
+/** A member that, besides its normal work, sends valid but useless input as fast as the other replicas read it. */
 export class Flooder {
   /** Number of frames sent so far. */
   sent = 0
@@ -49,8 +49,9 @@ export class Flooder {
   }
 
   /**
-   * Prepares to fill all three streams: with batches of P-256 signatures, with such batches as answers, and with signed messages.
-   * @returns a function that begins the flood. Signing takes seconds, which a benchmark must not measure.
+   * Prepares a flood of all three streams: batches of P-256-signed transactions, fetch replies that carry such batches,
+   * and signed consensus messages.
+   * @returns a function that starts the flood. Signing takes seconds, which a benchmark must not measure.
    */
   costlyInput(): () => void {
     const signed = range(LIMITS.batchTransactionsMax).map(() => this.#transaction(2, p256.utils.randomSecretKey()))
@@ -67,7 +68,10 @@ export class Flooder {
     }
   }
 
-  /** Fills its lane, and proposes further batches for all heights in reach. One batch of each value never arrives. */
+  /**
+   * Tries to pin the peers' memory: fills its own lane, and proposes further batches for all heights within reach. One
+   * batch of each proposed value never arrives.
+   */
   pin(perValue: number): void {
     const { genesis, sha256 } = this.#context
     const large = Array<Uint8Array>(LIMITS.batchTransactionsMax).fill(this.#transaction(LARGE_ARGS_BYTES))
@@ -83,7 +87,7 @@ export class Flooder {
     this.#pour('batch', (i) => encodeFrame({ kind: 'batch', bytes: this.#batch(i, large).bytes }))
   }
 
-  /** Sends a sequence of frames to each peer, until it ends. */
+  /** Sends frames to each victim as fast as possible, until `frameAt` returns `undefined`. */
   #pour(traffic: TrafficClass, frameAt: (index: number) => Uint8Array | undefined): void {
     const pour = async (to: number): Promise<void> => {
       for (let i = 0, frame = frameAt(0); frame !== undefined; frame = frameAt(++i)) {
@@ -98,7 +102,7 @@ export class Flooder {
     return sleep(ms, undefined, { ref: false })
   }
 
-  /** Returns a vouched transaction, or one that is signed with the key. */
+  /** Returns a transaction signed with `key`, or a vouched one if no key is given. */
   #transaction(argsBytes: number, key?: Uint8Array): Uint8Array {
     const { networkId, organization, sha256 } = this.#context
     const body = encodeTransactionBody(networkId, {
@@ -116,7 +120,7 @@ export class Flooder {
     return encodeTransaction(body, key ? p256.sign(statement, key) : new Uint8Array())
   }
 
-  /** Returns a batch behind a gap, which can never be ordered. */
+  /** Returns a batch that follows a gap in its lane, so that it can never be ordered. */
   #batch(index: number, transactions: readonly Uint8Array[]): { digest: Digest; bytes: Uint8Array } {
     const { networkId, self, sha256, views } = this.#context
     const { id } = views.current.view

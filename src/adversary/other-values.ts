@@ -5,12 +5,12 @@ import type { Digest, Propose, Signed, Value } from '../protocol/types/index.js'
 import type { Tools } from './actor.js'
 
 /**
- * Proposes other values than its replica, and votes for them. Its replica never executes them, so it copies the header
- * from the first replica that names one.
+ * Replaces the replica's proposed values with different ones, and votes for those. The replica never executes them, so
+ * the header hash for their ACCEPT is copied from the first other replica that sends one.
  */
 export class OtherValues {
   readonly #tools: Tools
-  /** By the digest of the value that its replica proposed. */
+  /** The replacement values, indexed by the digest of the value that the replica proposed. */
   readonly #others = new Map<Digest, Value>()
   readonly #otherDigests = new Set<Digest>()
   readonly #echoed = new Set<string>()
@@ -19,7 +19,11 @@ export class OtherValues {
     this.#tools = tools
   }
 
-  /** @param batches of the other value; by default the same batches with another time */
+  /**
+   * Returns the frames to send in place of one of the replica's messages.
+   * @param change returns the replacement value's batches, or `undefined` to keep the proposal. If the batches are the
+   * same, the replacement differs in its timestamp
+   */
   instead(
     { message, view }: Signed,
     bytes: Uint8Array,
@@ -53,7 +57,7 @@ export class OtherValues {
     return this.#tools.sign(message, view)
   }
 
-  /** ACCEPTs what another replica has ACCEPTed, if it is one of the other values. */
+  /** Repeats another replica's ACCEPT as this replica's own, if it is for one of the replacement values. */
   echo(frame: Frame): readonly Uint8Array[] {
     if (this.#others.size === 0 || frame.kind !== 'envelope') return []
     const signed = decodeEnvelope(this.#tools.codec, frame.bytes)?.signed

@@ -29,7 +29,7 @@ export const delayedProposals =
 
 export const pacedLeader = delayedProposals(PACED_MS)
 
-/** Sends the value of its replica to one half and another value to the other half. */
+/** Sends a different value to the peers that `getsOther` selects, and the replica's own value to the rest. */
 export const proposingTwo =
   (getsOther: (to: ReplicaId, tools: Tools) => boolean): MakeActor =>
   (tools): Actor => {
