@@ -1,5 +1,6 @@
 /**
- * Released contracts reach the parsers in frozen/, so their results never change. Offline verification reads records
- * through this file, which may pass those parsers the parts that it corrects. pki 2.2.0 has adopted all corrections.
+ * Released contracts depend on the parsers in frozen/, so their results must never change. Offline verification reads
+ * records through this file instead, which can pass corrected components to those parsers. pki 2.2.0 includes all
+ * current corrections.
  */
 export { readWithIsoTimes as readCorrected } from './frozen/records/iso-times.js'

@@ -6,14 +6,17 @@ import type { Reading } from './frozen/reading.js'
 import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
 import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
 
-/** What a signed record says about its charge beyond the released readers: its user, who is personal data, and its outlet. */
+/**
+ * Extracts details of a charging session that the frozen parsers do not expose: the user, which is personal data, and
+ * the charge point.
+ */
 
 /** The members of a `BareRecord` that matter here. */
 type Message = { readonly format: string; readonly message: string }
 
 /**
- * Returns the id of the user that a record names: as text, or in hexadecimal if the format has bytes. The formats
- * `etalon-1`, `etalon-2`, `fabpki` and `jws` have no field for one, and their messages are not searched.
+ * Returns the user id in a record, as text or, if it is binary, in hexadecimal. The formats `etalon-1`, `etalon-2`,
+ * `fabpki` and `jws` have no such field, and their messages are not searched.
  */
 export function userOf({ format, message }: Message): string | undefined {
   switch (format) {
@@ -33,7 +36,7 @@ export function userOf({ format, message }: Message): string | undefined {
   }
 }
 
-/** Returns whether a record has the id of a user. */
+/** Returns whether a record contains a user id. */
 export const namesUser = (record: Message): boolean => userOf(record) !== undefined
 
 /** Returns the charge point that a record names. Only OCMF has a field for it. */
@@ -41,8 +44,9 @@ export const outletOf = ({ format, message }: Message): string | undefined =>
   format === 'ocmf' ? ocmfMember(message, 'CI') : undefined
 
 /**
- * Returns whether a signed id is that of a user. Some stations put the number of a card into a longer text, such as
- * `contract-id: rfid:04a2b3`, so the whole value after a label counts too. Backends differ in the case of hexadecimal digits.
+ * Returns whether a signed id matches a user. Some stations embed the card number in a longer string, such as
+ * `contract-id: rfid:04a2b3`, so the whole value after a label also matches. The comparison ignores case, because
+ * backends differ in how they write hexadecimal digits.
  */
 export function isSameUser(signed: string, user: string): boolean {
   const named = signed.toLowerCase()
@@ -55,18 +59,18 @@ export function isOfUser(record: Message, user: string): boolean {
   return named !== undefined && isSameUser(named, user)
 }
 
-/** The command of the station, by bits 27 to 29 of the status that Alfen signs. */
+/** Reason codes for the station's command, keyed by bits 27 to 29 of the status that Alfen signs. */
 const ALFEN_REASONS: Readonly<Record<number, string>> = { 1: 'C', 2: 'E', 4: 'B' }
 
-/** Returns the reading of a record of Alfen, with the reason for which it was signed. */
+/** Returns an Alfen record's reading, with the reason taken from its signed status. */
 export function withSignedReason({ seals, readings }: MeterRecord): readonly Reading[] {
   const reason = ALFEN_REASONS[((seals[0]?.bytes[29] ?? 0) >> 3) & 7]
   return readings.map((it) => ({ ...it, reason }))
 }
 
 /**
- * Returns what all records of one charging session share, for the formats that do not sign which is its begin and which
- * its end. Alfen signs the user and the number of the session, and EDL40 the user and the time of the identification.
+ * Returns a key that all records of one charging session share, for formats whose readings have no start or end reason.
+ * Alfen signs the user and the session number, and EDL40 signs the user and the time of identification.
  */
 export function sessionOf(format: string, { seals, readings }: MeterRecord): string | undefined {
   const bytes = seals[0]?.bytes
@@ -84,7 +88,7 @@ const EDL40_SESSION = [41, 173] as const
 
 function ocmfMember(message: string, name: 'ID' | 'CI'): string | undefined {
   const payload = parseJsonText(message.slice(message.indexOf('|') + 1, message.lastIndexOf('|')))
-  // A payload that is not strict JSON is anchored all the same.
+  // A payload that is not strict JSON can still be anchored, so fall back to a search.
   if (isProblem(payload)) return new RegExp(`"${name}"\\s*:\\s*"([^"]+)"`).exec(message)?.[1]
   const id = isJsonObject(payload.value) ? payload.value.get(name) : undefined
   if (typeof id === 'string') return id.trim() === '' ? undefined : id
@@ -93,7 +97,7 @@ function ocmfMember(message: string, name: 'ID' | 'CI'): string | undefined {
 
 function edl40User(format: MeterFormatName, message: string): string | undefined {
   const bytes = signedBytes(format, message)
-  // ISA-EDL40P signs the name of its list where EDL40 has zeros, and the customer at another place.
+  // ISA-EDL40P has its list name where EDL40 has zeros, and stores the customer at a different offset.
   const start = toHex(bytes.subarray(268, 272)) === '81808162' ? 99 : 41
   return fieldOf(bytes.subarray(start, start + CUSTOMER_LENGTH))
 }
@@ -103,7 +107,7 @@ function signedBytes(format: MeterFormatName, message: string): Uint8Array {
   return (isProblem(record) ? undefined : record.seals[0]?.bytes) ?? new Uint8Array()
 }
 
-/** Returns a field without the zeros that fill it: as text if it is printable ASCII, else in hexadecimal. */
+/** Strips a field's zero padding, and returns it as text if it is printable ASCII, or else in hexadecimal. */
 function fieldOf(field: Uint8Array): string | undefined {
   const bytes = field.subarray(0, field.findLastIndex((byte) => byte !== 0) + 1)
   if (bytes.length === 0) return undefined

@@ -4,7 +4,7 @@ import type { Digest, ViewId } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import { canonical, type SignedRawData } from './raw-data-statement.js'
 
-/** The rules for results of measuring programs, which the contract, the replicas and the clients share. */
+/** Rules for attesting the results of measuring programs, shared by the contract, the replicas and the clients. */
 
 /**
  * Raw data for a measuring program.
@@ -27,7 +27,7 @@ export function saltedInputHash(suite: Pick<CryptoSuite, 'sha256'>, salt: Uint8A
   return toHex(suite.sha256(concatBytes(utf8('etalon measuring input 2\n'), salt, rawData)))
 }
 
-/** What an instrument signs for one measurement by a program. */
+/** The fields that an instrument signs for a measurement that a program evaluates. */
 export interface SignedInputHash extends Omit<SignedRawData, 'inputs'> {
   /** From {@link saltedInputHash}. */
   readonly inputHash: Digest
@@ -42,7 +42,7 @@ export function inputHashStatement({ network, instrument, system, counter, input
   return `etalon measuring raw data 2\n${network}\n${instrument}\n${system}\n${counter}\n${inputHash}`
 }
 
-/** What a replica attests: this program, with these parameters, gave this result for this raw data. */
+/** A replica's attestation that this program, with these parameters, produced this result from this raw data. */
 export interface Attested {
   /** Id of the network, in hexadecimal. */
   readonly network: Digest
@@ -58,7 +58,10 @@ export interface Attested {
   readonly result: object
 }
 
-/** Returns the bytes that a replica signs with its consensus key. No other statement of that key has this first line. */
+/**
+ * Returns the bytes that a replica signs with its consensus key. The first line separates them from every other
+ * statement signed with that key.
+ */
 export function attestationStatement(attested: Attested): Uint8Array {
   const { network, view, system, version, counter = '-', codeHash, parametersHash, inputHash, result } = attested
   const fields = [network, view, system, version, counter, codeHash, parametersHash, inputHash, canonical(result)]
@@ -66,8 +69,8 @@ export function attestationStatement(attested: Attested): Uint8Array {
 }
 
 /**
- * Returns how many voters must sign a result. Among f + 1, at least one is correct.
- * @param attestersMin the setting of `measuring`. It can raise that number up to all voters
+ * Returns how many voters must sign a result. The minimum is f + 1, so that at least one of them is correct.
+ * @param attestersMin the `measuring` setting, which can raise the number up to all voters
  */
 export const attestersNeeded = (voters: number, attestersMin: number): number =>
   Math.min(voters, Math.max(quorumOf(voters).join, attestersMin))

@@ -1,6 +1,6 @@
 import type { Role } from '../../protocol/types/index.js'
 
-/** The organizations of a network that one person sets up for trials. */
+/** The organizations in a development network, which one person sets up for testing. */
 export const DEVELOPMENT_ORGANIZATIONS: readonly {
   readonly id: string
   readonly name: string

@@ -10,7 +10,7 @@ export interface SignedRawData {
   readonly inputs: object
 }
 
-/** Returns JSON without white space, with members in the order of their UTF-16 code units (RFC 8785). */
+/** Returns canonical JSON: no white space, and keys sorted by their UTF-16 code units (RFC 8785). */
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)

@@ -4,9 +4,9 @@ const START = '1b1b1b1b01010101'
 const END = '1b1b1b1b1a'
 
 /**
- * SML files that were recorded one after another at the interface of a meter, in hexadecimal. A capture begins and ends
- * anywhere, so its first and last file may be cut off and are left out then. A text with a single whole file from its
- * beginning on is no container.
+ * Splits a hexadecimal capture from a meter's interface into its SML files. A capture can start and end anywhere, so a
+ * truncated first or last file is dropped. Returns `undefined` if the text is not a capture, which includes a single
+ * complete file with nothing before it.
  */
 export function captureRecords(text: string): readonly ContainedRecord[] | undefined {
   if (!/^[\da-f\s]+$/i.test(text)) return undefined

@@ -1,12 +1,12 @@
 /**
- * What a charge detail record states beside its signed values (OCPI 2.2.1, "CDR Object"; OICP 2.3,
- * "eRoamingChargeDetailRecord"). None of it is signed.
+ * Parses the unsigned fields that a charge detail record carries alongside its signed values (OCPI 2.2.1, "CDR Object";
+ * OICP 2.3, "eRoamingChargeDetailRecord").
  */
 
-/** The members as they are written. All records of one charge detail record have the same object. */
+/** A charge detail record's fields, as written. All signed records inside it share the same object. */
 export interface ChargeDetail {
   readonly id: string | undefined
-  /** The names that its protocol has for `energy`, `start`, `end` and `hours`. */
+  /** The protocol's own field names for `energy`, `start`, `end` and `hours`. */
   readonly names: typeof OCPI | typeof OICP
   /** In kWh. */
   readonly energy: string
@@ -15,12 +15,12 @@ export interface ChargeDetail {
   readonly start: string | undefined
   readonly end: string | undefined
   readonly hours: string | undefined
-  /** OICP's session, which surrounds the time in which the car charged. */
+  /** Start and end of the OICP session, which encloses the charging time. */
   readonly sessionStart: string | undefined
   readonly sessionEnd: string | undefined
-  /** The time of reservation or parking that it states. It is infinite if it states no length. */
+  /** The stated reservation and parking time. Infinite if the record mentions one without giving its duration. */
   readonly idleHours: number
-  /** The operator that wrote it, within which its id is unique. */
+  /** The operator that issued the record. Ids are unique only per operator. */
   readonly party: string
   /** For a credit record, the id of the record that it cancels. */
   readonly credits: string | undefined
@@ -36,7 +36,7 @@ export interface ChargeDetail {
 const OCPI = { energy: 'total_energy', start: 'start_date_time', end: 'end_date_time', hours: 'total_time' } as const
 const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingEnd', hours: 'total_time' } as const
 
-/** Quotes the amounts in a JSON string, to keep the trailing zeros that show how they were rounded. */
+/** Puts quotes around the amounts in JSON text, so that parsing keeps the trailing zeros that show their precision. */
 export const withExactTotals = (json: string): string =>
   json.replaceAll(/("(?:total_energy|total_time|volume|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
 
@@ -46,7 +46,7 @@ export const countChargeDetails = (text: string): number =>
 
 export const unreadChargeDetail = (): ChargeDetail => ({ ...detailOf({}, OCPI, undefined), isUnread: true })
 
-/** Longer than any id, number or time. */
+/** Fields are truncated to this length, which is longer than any valid id, number or time. */
 const MEMBER_LENGTH = 80
 
 type Members = Readonly<Record<string, unknown>>
@@ -56,7 +56,7 @@ const text = (value: unknown): string | undefined =>
 const objectOf = (value: unknown): Members => (typeof value === 'object' && value !== null ? (value as Members) : {})
 const listOf = (value: unknown): readonly Members[] => (Array.isArray(value) ? value.map(objectOf) : [])
 
-/** Returns nothing for an object that is no charge detail record. */
+/** Parses a charge detail record. Returns `undefined` if the object is not one. */
 export function chargeDetailOf(members: Members): ChargeDetail | undefined {
   const names = [OCPI, OICP].find(({ energy }) => members[energy] !== undefined)
   const id = text(members.id ?? members.SessionID)
@@ -74,7 +74,7 @@ function detailOf(members: Members, names: ChargeDetail['names'], id: string | u
     energy: text(members[names.energy]) ?? '',
     periodEnergies: volumesOf(members, 'ENERGY'),
     start: text(members[names.start]),
-    // OCPI 2.1.1 has the second name.
+    // OCPI 2.1.1 calls it `stop_date_time`.
     end: text(members[names.end] ?? members.stop_date_time),
     hours: text(members[names.hours]),
     sessionStart: text(members.SessionStart),

@@ -3,14 +3,14 @@ import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../frozen/records
 import type { Found } from './found.js'
 
 /**
- * Signed values in the JSON of chargeIT (github.com/OpenChargingCloud/ChargyCore.TS, documentation/chargeIT and EMH).
- * Those of EMH meters state the fields that EDL40 signs. They become a `signedMeterValue`, which has the same bytes.
- * Snapshots of BSM meters are records as they are.
+ * Extracts signed values from chargeIT's JSON (github.com/OpenChargingCloud/ChargyCore.TS, documentation/chargeIT and
+ * EMH). Values from EMH meters list the fields that EDL40 signs, and are converted to a `signedMeterValue` with the
+ * same signed bytes. Snapshots from BSM meters are used as records unchanged.
  */
 
 type Members = Readonly<Record<string, unknown>>
 
-/** Returns the record of an entry of `signedMeterValues`, or `undefined` if the object is none. */
+/** Returns the record in a `signedMeterValues` entry, or `undefined` if the object is not such an entry. */
 export function chargeItRecord(entry: Members): Found | undefined {
   const { signature, measuredValue, meterInfo } = entry
   if (Array.isArray(entry.additionalValues) && meterInfo !== undefined) return snapshotRecord(entry)
@@ -78,7 +78,9 @@ function localSeconds(time: unknown): number {
   return integerOf(integerOf(timestamp, 0, LAST_SECOND) + offset(localOffset) + offset(seasonOffset), 0, LAST_SECOND)
 }
 
-/** Returns NaN for a value out of range. It would wrap around to the signed one otherwise. */
+/**
+ * Returns NaN for a value that is out of range. Otherwise it could wrap around to the value that was actually signed.
+ */
 function integerOf(value: unknown, min: number, max: number): number {
   const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
   return typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max ? number : Number.NaN

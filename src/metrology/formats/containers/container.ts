@@ -11,8 +11,8 @@ import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
 
 /**
- * Containers in which charging stations and their operators hand out signed records. A container proves nothing by
- * itself. Containers often name another format or encoding than they use, so the content decides.
+ * Extracts signed records from the containers in which charging stations and operators deliver them. A container proves
+ * nothing by itself. Containers often mislabel their format or encoding, so both are detected from the content.
  */
 
 export type { ContainedRecord }
@@ -41,8 +41,8 @@ const TOO_MANY = { problem: `the container has more than ${CONTAINER_RECORDS_MAX
 const XML = /^<[?!A-Za-z_]/
 
 /**
- * Returns the records of a container in their order, or `undefined` if the text is none. Never throws.
- * @param details receives the charge detail records, with and without signed values
+ * Returns a container's records in order, or `undefined` if the text is not a container. Never throws.
+ * @param details collects the charge detail records, whether or not they have signed values
  */
 export function readContainer(
   container: string,
@@ -66,11 +66,11 @@ export function readContainer(
   return records.map(({ doubt: _, ...record }) => record)
 }
 
-/** Returns whether `readContainer` refused a text only for its size. */
+/** Returns whether `readContainer` rejected a text only because of its size. */
 export const isTooLarge = (read: ReturnType<typeof readContainer>): boolean =>
   read !== undefined && isProblem(read) && /more than \d+ (?:records|characters|elements)$/.test(read.problem)
 
-/** Tells an empty container and a broken one from a text that is none. */
+/** Classifies a text without records as an empty container (`[]`), a broken one (a problem), or no container at all. */
 function withoutRecords(text: string): readonly [] | Problem | undefined {
   if (/^[[{]\s*(?:["[{]|\d+\s*,)/.test(text) && !jsonSpan(text, 0).isClosed) {
     return { problem: 'the message is not JSON' }
@@ -89,14 +89,14 @@ function recordsIn(text: string, depth: number): Contents {
   if (isProblem(decoded) || decoded.length > 0) return decoded
   const document = XML.test(text) ? xmlRecords(text) : undefined
   if (document !== undefined && !isProblem(document)) return collect(document, text, depth)
-  // Several documents, or a document with text after it, are searched like any text. So is a log.
+  // Multiple documents, a document with trailing text, and logs are all searched as plain text.
   const isBroken = document !== undefined && /^<[?!]/.test(text) && !/root/.test(document.problem)
   return isBroken && depth === 0 ? document : searchText(text, depth)
 }
 
 /**
- * Returns the records anywhere in a text. Signed values are also found in a charge detail record that is not valid
- * JSON, but its amount is not, so each such record gets a placeholder.
+ * Searches arbitrary text for records. In a charge detail record that is not valid JSON, the signed values can still be
+ * found but the amount cannot, so each such record gets a placeholder.
  */
 function searchText(text: string, depth: number): Contents {
   let parsedDetails = 0
@@ -107,13 +107,13 @@ function searchText(text: string, depth: number): Contents {
     }
   }
   const contents = collect(counted(), text, depth)
-  // If every signed value has its charge detail record, a further amount is the total of a list.
+  // If every signed value already has its charge detail record, any extra amount is just a list's total.
   if (isProblem(contents) || contents.every(({ chargeDetail }) => chargeDetail !== undefined)) return contents
   const length = Math.min(countChargeDetails(text) - parsedDetails, CONTAINER_RECORDS_MAX)
   return [...contents, ...Array.from({ length }, () => detailContent(unreadChargeDetail()))]
 }
 
-/** Opens each content of a container. */
+/** Recursively unpacks each item found in a container, and collects the records. */
 function collect(found: Found, container: string, depth: number): Contents {
   const records: Content[] = []
   let count = 0
@@ -133,7 +133,7 @@ function collect(found: Found, container: string, depth: number): Contents {
 
 const isCertain = ({ doubt, text }: Content): boolean => doubt === undefined || meterFormatOf(text) !== undefined
 
-/** Returns the records within a content, or else the content. */
+/** Returns the records nested inside an item, or the item itself if there are none. */
 function open(content: Content, depth: number): Contents {
   const text = content.text.trim()
   const inner = recordsIn(text, depth)
@@ -151,7 +151,7 @@ function open(content: Content, depth: number): Contents {
 const itself = (content: Content): readonly Content[] =>
   content.doubt === 'guess' && !isDetail(content) && meterFormatOf(content.text) === undefined ? [] : [content]
 
-/** Returns whether a text is the one record that was found in it, with what its format allows around it. */
+/** Returns whether a text is just the single record found in it, plus any framing that its format allows. */
 function isWhole(text: string, [record = unnamed(''), ...others]: readonly Content[]): boolean {
   if (others.length > 0) return false
   if (record.text === text) return true

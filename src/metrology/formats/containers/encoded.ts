@@ -5,8 +5,8 @@ import { recordFileText } from './file-text.js'
 import { CONTENT_LENGTH_MIN, type Found, guess, likely } from './found.js'
 
 /**
- * Yields what a text in hexadecimal, base32, base64 or base64url encodes. White space may be anywhere. Padding or an
- * empty line ends a block, and each block is a content of its own.
+ * Decodes hexadecimal, base32, base64 or base64url text, and yields the contents. White space may appear anywhere.
+ * Padding or an empty line ends a block, and each block is a separate item.
  */
 export function* encodedContents(text: string): Found {
   if (/[^\w+/=:\s-]/.test(text)) return
@@ -20,7 +20,7 @@ export function* encodedContents(text: string): Found {
   else if (first !== undefined) yield* guess(recordFileText(bytesOf(first) ?? new Uint8Array()))
 }
 
-/** Joins the lines of a block, unless they are separate texts, such as a title, a key and a record. */
+/** Joins a block's wrapped lines, unless they are separate items such as a title, a key and a record. */
 function unwrapped(block: string): readonly string[] {
   const lines = block.trim().split('\n')
   const [joined, width = 0] = [lines.join(''), lines[0]?.length]
@@ -30,7 +30,7 @@ function unwrapped(block: string): readonly string[] {
   return bytes !== undefined && fromUtf8(bytes) !== undefined ? [joined] : lines
 }
 
-/** Widest line of wrapped text. */
+/** Maximum line width at which text is still considered wrapped. */
 const WRAP_WIDTH = 160
 
 function bytesOf(text: string): Uint8Array | undefined {
@@ -39,7 +39,7 @@ function bytesOf(text: string): Uint8Array | undefined {
   return (/[^A-Z2-7=]/.test(text) ? undefined : fromBase32(text)) ?? fromAnyBase64(text)
 }
 
-/** Also decodes a text that is cut off, so that the record in it is reported as damaged. */
+/** Decodes base64 or base64url. Accepts truncated input, so that the record inside can be reported as damaged. */
 function fromAnyBase64(text: string): Uint8Array | undefined {
   const digits = text
     .replace(/={1,2}$/, '')

@@ -2,8 +2,8 @@ import { fromUtf8, toHex } from '../../../base/bytes.js'
 import { encodingOf, type FileEncoding, withoutMark } from '../../../base/file-text.js'
 
 /**
- * Returns the text of a file of records or of a key, which is in UTF-8, in UTF-16 with or without a byte order mark, or
- * in Windows-1252. Returns a binary file in hexadecimal.
+ * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary
+ * file is returned as hexadecimal.
  */
 export function recordFileText(bytes: Uint8Array): string {
   const encoding = unmarkedEncoding(bytes) ?? encodingOf(bytes)
@@ -13,8 +13,11 @@ export function recordFileText(bytes: Uint8Array): string {
   return BINARY.test(text) ? toHex(bytes) : text
 }
 
-/** Control characters that no text has. STX and ETX frame records in PCDF, and ESC colours logs. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is searched
+/**
+ * Control characters that indicate binary data. This excludes STX and ETX, which frame PCDF records, and ESC, which
+ * colours logs.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose
 const BINARY = /[\0\x01\x04-\x08\x0e-\x19]/
 
 const SAMPLE_BYTES = 256
@@ -29,7 +32,7 @@ function unmarkedEncoding(bytes: Uint8Array): FileEncoding | undefined {
   return isMostlyZero(0) ? 'utf-16be' : undefined
 }
 
-/** Files that may have records within them, by their first bytes in hexadecimal. */
+/** File types that may have records inside them, identified by their magic bytes in hexadecimal. */
 const WRAPPERS: readonly (readonly [RegExp, string])[] = [
   [/^504b0304/, 'a ZIP archive or an office document; unpack it, or save it as text'],
   [/^d0cf11e0a1b11ae1/, 'an old or encrypted office document; save it as text'],
@@ -42,5 +45,8 @@ const WRAPPERS: readonly (readonly [RegExp, string])[] = [
   [/^fffe0000|^0000feff/, 'in UTF-32; save it as UTF-8'],
 ]
 
-/** Names a kind of file that is not opened, with the remedy. @param text result of `recordFileText` */
+/**
+ * Describes a file type that cannot be searched directly, with a remedy. Returns `undefined` for other files.
+ * @param text the result of `recordFileText`
+ */
 export const wrapperOf = (text: string): string | undefined => WRAPPERS.find(([begin]) => begin.test(text))?.[1]

@@ -2,35 +2,35 @@ import type { Problem } from '../frozen/problem.js'
 import type { ChargeDetail } from './charge-detail.js'
 
 export interface ContainedRecord {
-  /** Name of the format in the container. The content decides. */
+  /** The format as labelled by the container. The actual format is detected from the content. */
   readonly format: string
   readonly text: string
-  /** Key that the container states, in a form that `parseKeyText` reads. Anyone can have written it. */
+  /** The public key given by the container, in a form that `parseKeyText` accepts. It is not authenticated. */
   readonly publicKey: string | undefined
   /** The charge detail record that contains it. */
   readonly chargeDetail?: ChargeDetail
-  /** Why the text is no record, although it has signed data. */
+  /** Why the text is not a valid record, even though it contains signed data. */
   readonly damage?: string
 }
 
-/** A text that a container has, and that may be encoded or a container itself. */
+/** An item found in a container. It may be encoded, or be another container. */
 export interface Content extends ContainedRecord {
   /**
-   * Absent if the container says that it is a record. A `guess` is left out if it is none. A `likely` one counts as a
-   * damaged record if there are others beside it.
+   * Absent if the container labels the item as a record. A `guess` is dropped if it turns out not to be one. A `likely`
+   * item counts as a damaged record if other records were found alongside it.
    */
   readonly doubt?: 'guess' | 'likely'
 }
 
-/** Contents in their order. The search ends at the first problem, or at the limit of records. */
+/** The items found, in order. The search stops at the first problem, or at the record limit. */
 export type Found = Iterable<Content | Problem>
 
-/** Length below which a text cannot hold a signature, characters. */
+/** The minimum number of characters that can hold a signature. */
 export const CONTENT_LENGTH_MIN = 64
 
 export const unnamed = (text: string, publicKey?: string): Content => ({ format: '', text, publicKey })
 
-/** Stands for a charge detail record itself, which must have a verdict even if it has no records. */
+/** Returns a marker item for a charge detail record, which must get a verdict even if it contains no signed records. */
 export const detailContent = (chargeDetail: ChargeDetail): Content => ({ ...unnamed(''), chargeDetail, doubt: 'guess' })
 
 export const isDetail = ({ text, doubt }: Content): boolean => text === '' && doubt === 'guess'
@@ -42,10 +42,10 @@ export function* guess(text: string, publicKey?: string): Found {
 
 /** A SubjectPublicKeyInfo in hexadecimal or base64. */
 const KEY = /^(?:30(?:8[\da-f]{3,5}|[\da-f]{2})30|M[A-Z]\w[wB])/
-/** Lines of PEM and MIME, hashes and bare points are shorter than this. Every encoded record is longer. */
+/** Minimum length of an encoded record. PEM and MIME lines, hashes and bare points are all shorter. */
 const ENCODED_LENGTH_MIN = 200
 
-/** Yields base64 or hexadecimal that is on lines of its own. */
+/** Yields base64 or hexadecimal text that stands on its own lines, as a `likely` record unless it is short or a key. */
 export function likely(text: string): Found {
   return text.length < ENCODED_LENGTH_MIN || KEY.test(text) ? guess(text) : [{ ...unnamed(text), doubt: 'likely' }]
 }

@@ -1,12 +1,14 @@
 /** Finds the end of a JSON value within other text. */
 
 export interface JsonSpan {
-  /** Position after the value, or that at which the text is no longer JSON. */
+  /** The index after the value, or the index at which the text stops being JSON. */
   readonly end: number
   readonly isClosed: boolean
 }
 
-/** Everything but strings and brackets. Numbers are not checked, because meters write some with leading zeros. */
+/**
+ * Matches everything except strings and brackets. Numbers are not validated, because some meters write leading zeros.
+ */
 const FILLER = /[\s\d,:.eE+-]+|true|false|null/y
 
 /** Returns the extent of the object, array or string that begins at `start`. Reads each character once. */
@@ -30,7 +32,7 @@ export function jsonSpan(text: string, start: number): JsonSpan {
   return { end: text.length, isClosed: false }
 }
 
-/** Returns the position of the closing quote, or else of the end of the line. */
+/** Returns the index of the closing quote, or of the end of the line if there is none. */
 function stringEnd(text: string, start: number): number {
   let at = start + 1
   while (at < text.length && text[at] !== '"' && text[at] !== '\n') at += text[at] === '\\' ? 2 : 1
@@ -38,8 +40,8 @@ function stringEnd(text: string, start: number): number {
 }
 
 /**
- * Returns `undefined` if a text is not JSON. The signatures of the records protect their content, so it does not matter
- * which of two equal names counts.
+ * Parses JSON, and returns `undefined` if it is invalid. Duplicate keys are harmless here, because each record's
+ * content is protected by its signature.
  */
 export function parseJson(text: string): unknown {
   try {

@@ -10,10 +10,10 @@ import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-
 export const KEY_TEXT_LENGTH_MAX = 16_384
 
 /**
- * Reads a public key as people copy it from a label, a portal or a message. Beyond the forms of `parsePublicKey`, these
- * are hexadecimal with separators or `0x`, a key in quotes or after a label, PEM within other text, Alfen's base32, and the text of a
- * key that was encoded in base64 once more. Never throws.
- * @param curve required for a bare point; if the form names the curve itself, both must match
+ * Parses a public key as people copy it from a label, a portal or a message. Besides the forms that `parsePublicKey`
+ * accepts, it handles hexadecimal with separators or `0x`, a key in quotes or after a label, PEM inside other text,
+ * Alfen's base32, and a key text that was encoded again in base64. Never throws.
+ * @param curve required for a bare point. If the key also names its curve, the two must match
  */
 export function parseKeyText(text: string, curve?: KeyCurve): PublicKey | Problem {
   const exact = parsePublicKey(text, curve)
@@ -39,13 +39,13 @@ function plainKey(text: string): string {
   return /^[\da-f]+$/i.test(digits) ? digits : bare.replaceAll(/[^\S\n]/g, ' ')
 }
 
-/** Alfen prints a compressed point of secp192r1 in base32, in groups of four characters. */
+/** Decodes a key as Alfen prints it: a compressed secp192r1 point in base32, in groups of four characters. */
 function alfenPoint(text: string): Uint8Array | undefined {
   const letters = text.replaceAll(/\s/g, '').toUpperCase()
   return /^A[I-P][A-Z2-7]{38}$/.test(letters) ? fromBase32(letters) : undefined
 }
 
-/** Returns the printable text that base64 encodes. */
+/** Decodes base64. Returns `undefined` unless the result is printable text. */
 function innerText(encoded: string): string | undefined {
   const bytes = fromBase64(encoded.replaceAll(/\s/g, ''))
   const text = bytes && fromUtf8(bytes)

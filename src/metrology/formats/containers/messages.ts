@@ -6,10 +6,13 @@ import { type Content, detailContent, type Found, guess, unnamed } from './found
 import { joinedOcmf } from './split-ocmf.js'
 
 /**
- * Messages of charging stations and operators in JSON, with signed records anywhere in them: `signedMeterData` of OCPP
- * 2.0.1 and 2.1, samples with the format `SignedData` of OCPP 1.6, which contain a record or a text of the former, and
- * `signed_data` of OCPI 2.2.1 (Open Charge Alliance, "Signed Meter Values in OCPP"; OCPI, "SignedData class"). In other
- * JSON, any string may be a record.
+ * Finds signed records anywhere in the JSON messages of charging stations and operators (Open Charge Alliance, "Signed
+ * Meter Values in OCPP"; OCPI, "SignedData class"):
+ * - `signedMeterData` in OCPP 2.0.1 and 2.1
+ * - OCPP 1.6 samples with the format `SignedData`, which hold either a record or the OCPP 2 form as a string
+ * - `signed_data` in OCPI 2.2.1
+ *
+ * In other JSON, any string may be a record.
  */
 
 /**
@@ -24,7 +27,7 @@ type Members = Readonly<Record<string, unknown>>
 
 export const messageRecords = (message: unknown): Found => recordsIn(message, 0, undefined)
 
-/** @param outerKey key that the nearest enclosing object states */
+/** @param outerKey the public key given by the nearest enclosing object */
 function* recordsIn(value: unknown, depth: number, outerKey: string | undefined): Found {
   if (typeof value === 'string') yield* guess(value, outerKey)
   if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
@@ -41,7 +44,7 @@ function* recordsInEach(values: readonly unknown[], depth: number, key: string |
   for (const value of values) yield* recordsIn(value, depth, key)
 }
 
-/** Returns the records of an object that names them as such, or `undefined`. */
+/** Returns the records that an object explicitly labels as such, or `undefined` if it has no such fields. */
 function recordsOf(members: Members, publicKey: string | undefined): Found | undefined {
   const { signedMeterData, encodingMethod, format, value, instrument, message } = members
   const { signed_values: values, encoding_method: encoding } = members
@@ -68,13 +71,13 @@ const KEY_LENGTH_MIN = 34
 function statedKey(members: Members): string | undefined {
   const isKey = (value: unknown): value is string => typeof value === 'string' && value.length >= KEY_LENGTH_MIN
   const named = Object.keys(members).filter((name) => KEY_NAME.test(name))
-  // A member that is only called `key` may be any identifier.
+  // Prefer names that contain "pub", because a field named just `key` could be any identifier.
   const names = [...named.filter((name) => /pub/i.test(name)), ...named]
   const key = names.map((name) => members[name]).find(isKey)
   return key === undefined ? undefined : unwrapped(key)
 }
 
-/** OCPP encodes the text of the key in base64 once more. */
+/** Removes the extra base64 layer that OCPP puts around the key's text. */
 function unwrapped(key: string): string {
   const bytes = fromBase64(key)
   const text = bytes && fromUtf8(bytes)

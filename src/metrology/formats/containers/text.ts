@@ -7,11 +7,11 @@ import { messageRecords } from './messages.js'
 import { xmlRecords } from './xml.js'
 
 /**
- * Records and messages within any text: one after another, in a log, in a table or in a letter. Text between them is
- * skipped. A record that is cut off or damaged is reported, so that the good ones do not hide it.
+ * Finds records and messages in arbitrary text, such as a log, a table or a letter, and skips everything between them.
+ * A truncated or damaged record is reported, so that it does not go unnoticed among valid ones.
  */
 
-/** The beginnings of OCMF, Alfen, PCDF, XML, JSON, and a run of base64 or hexadecimal. */
+/** Matches the start of OCMF, Alfen, PCDF, XML or JSON, or a run of base64 or hexadecimal. */
 const BEGIN =
   /(OCMF\|)|(\bAP;\w*;\w*;)|(128\.8\.0\()|<((?:\w{1,32}:)?(?:values|Billing|ChargingProcess|signedMeterValues?))[\s>]|([[{])|(?<![\w+/.-])[\w+/.-]{64}[\w+/.-]*=*/gi
 
@@ -38,7 +38,7 @@ function pieceAt(text: string, match: RegExpExecArray): Piece {
   if (tag !== undefined) return xmlAt(text, start, tag)
   if (json !== undefined) return jsonAt(text, start)
   const end = start + run.length
-  // A JWS within a line is rather an access token.
+  // A JWS in the middle of a line is more likely an access token than a record.
   if (!isLine(text, start, end)) return { end, found: guess(run) }
   return { end, found: JWS.test(run) ? [unnamed(run)] : likely(run) }
 }
@@ -61,7 +61,7 @@ const isLine = (text: string, start: number, end: number): boolean =>
 const KEY_SECTION = /^\|([\w+/=]{64,})/
 
 function ocmfAt(text: string, start: number): Piece {
-  // One character beyond the limit lets the reader of the record report it.
+  // Take one character beyond the limit, so that the record parser can report an oversized record.
   const rest = text.slice(start, start + RECORD_LENGTH_MAX + 1)
   const payloadEnd = sectionEnd(rest, 'OCMF'.length)
   const length = (payloadEnd && sectionEnd(rest, payloadEnd)) ?? damagedLength(rest)
@@ -69,14 +69,19 @@ function ocmfAt(text: string, start: number): Piece {
   return { end: start + length + section.length, found: [unnamed(rest.slice(0, length).trimEnd(), key)] }
 }
 
-/** Returns the end of the bar at a position and of the JSON object after it. */
+/**
+ * Returns the end of the section at `at`, which is a `|` followed by a JSON object, or `undefined` if it is malformed.
+ */
 function sectionEnd(record: string, at: number): number | undefined {
   const bar = /^\s*\|\s*(?=\{)/.exec(record.slice(at))
   const span = bar === null ? undefined : jsonSpan(record, at + bar[0].length)
   return span?.isClosed ? span.end : undefined
 }
 
-/** A record whose payload is not JSON ends with its signature, or else before the next record. */
+/**
+ * Returns the length of a record whose payload is not valid JSON. It ends with its signature, or else before the next
+ * record.
+ */
 function damagedLength(rest: string): number {
   const next = rest.indexOf('OCMF|', 1)
   const record = next === -1 ? rest : rest.slice(0, next)
@@ -86,9 +91,9 @@ function damagedLength(rest: string): number {
 
 const ESCAPED = /^OCMF\|\s*\{(?:\s|\\[nrt])*["\\]"\w/
 
-/** Reads a record whose quotes are escaped, as in a string of JSON or a cell of CSV. */
+/** Reads a record whose quotes are escaped, as in a JSON string or a CSV cell. */
 function quotedOcmf(text: string, start: number): Piece | undefined {
-  // Blanks or a label may lie between the opening quote and the record.
+  // There may be spaces or a label between the opening quote and the record.
   if (text[start - 1] !== '"' && !ESCAPED.test(text.slice(start, start + CONTENT_LENGTH_MIN))) return undefined
   const rest = `"${text.slice(start, start + 2 * RECORD_LENGTH_MAX)}`
   const cell = /^"OCMF\|\s*\{\s*""(?:[^"]|"")*"/.exec(rest)?.[0]
@@ -104,13 +109,13 @@ function xmlAt(text: string, start: number, tag: string): Piece {
   return { end, found: isProblem(found) ? [found] : found }
 }
 
-/** Signs of a record in JSON. `T0NNRn` is `OCMF|` in base64, and `QVA7` is `AP;`. */
+/** Indicates that JSON contains a record. In base64, `T0NNRn` is `OCMF|` and `QVA7` is `AP;`. */
 const SIGNED = /signed_?(?:meter_?)?(?:data|values)|OCMF\||"(?:T0NNRn|QVA7|AP;|128\.8\.0\()/i
 
-/** A call of OCPP, or its answer. */
+/** An OCPP request or response frame. */
 const OCPP_FRAME = /\[\s*[2-4]\s*,\s*"[^"\n]*"\s*,/
 
-/** Returns whether a text has only messages of OCPP that nobody signed, such as heartbeats. */
+/** Returns whether a text contains only unsigned OCPP messages, such as heartbeats. */
 export const isUnsignedOcpp = (text: string): boolean => OCPP_FRAME.test(text) && !SIGNED.test(text)
 
 function jsonAt(text: string, start: number): Piece {
@@ -119,7 +124,7 @@ function jsonAt(text: string, start: number): Piece {
   if (text[start - 1] === '|' && json.includes('"SD"')) {
     return { end, found: [problemAt(text, start, 'has the signature of a record that does not begin with OCMF|')] }
   }
-  // Logs have many brackets with little in them, and a failed parse is slow.
+  // Skip short fragments. Logs contain many small bracketed items, and a failed parse is slow.
   if (json.length < CONTENT_LENGTH_MIN && !SIGNED.test(json)) return { end, found: [] }
   const message = isClosed ? parseJson(withExactTotals(json)) : undefined
   if (message !== undefined) return { end, found: messageRecords(message) }
@@ -128,7 +133,7 @@ function jsonAt(text: string, start: number): Piece {
   const { problem } = problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')
   const lineEnd = text.includes('\n', start) ? text.indexOf('\n', start) : text.length
   const line = text.slice(start, lineEnd)
-  // In a log, the next line begins another message.
+  // In a log, the next line starts a new message.
   return SIGNED.test(line)
     ? { end: lineEnd, found: [{ ...unnamed(line), damage: problem }] }
     : { end, found: [{ problem }] }

@@ -3,12 +3,12 @@ import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../frozen
 import { type Content, type Found, guess } from './found.js'
 
 /**
- * Containers in XML: `values` of the S.A.F.E. transparency software (XML_Format.md in
- * github.com/SAFE-eV/transparenzsoftware), a `Billing` of Mennekes with its charging processes, and any other document
- * with records in its elements, such as OCPP in SOAP.
+ * Extracts records from XML containers: the `values` document of the S.A.F.E. transparency software (XML_Format.md in
+ * github.com/SAFE-eV/transparenzsoftware), a Mennekes `Billing` with its charging processes, and any other document
+ * with records in its elements, such as OCPP over SOAP.
  */
 
-/** Formats whose records are an element, by its name. */
+/** Formats whose record is an XML element, keyed by the element's name. */
 const RECORD_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ['ChargingProcess', 'mennekes'],
   ['signedMeterValue', 'signed-meter-value'],
@@ -24,8 +24,8 @@ export function xmlRecords(xml: string): Found | Problem {
 }
 
 /**
- * XML reads every line break as a line feed, also within a signed payload. A document that has CR LF only in its
- * payloads was not converted, so they stay as they are.
+ * Normalizes line breaks to line feeds, as XML requires, even inside a signed payload. If CR LF occurs only inside
+ * payloads, the document's line endings were not converted, so it is left unchanged.
  */
 const withLineFeeds = (xml: string): string => (/>\r/.test(xml) ? xml.replaceAll(/\r\n?/g, '\n') : xml)
 

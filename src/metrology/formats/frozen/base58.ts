@@ -1,6 +1,6 @@
 import { base58 } from '@scure/base'
 
-/** Maximum length of a base58 text, because decoding time grows with the square of the length. */
+/** Maximum length of base58 input, because decoding takes quadratic time. */
 export const BASE58_LENGTH_MAX = 128
 
 /** Decodes base58 with Bitcoin's alphabet (base58btc in multibase). Returns `undefined` for anything else. */

@@ -1,6 +1,9 @@
 import { fromBase64 } from '../../../base/bytes.js'
 
-/** Decodes base64url without padding (RFC 7515 appendix C) strictly: each content has exactly one text. */
+/**
+ * Decodes unpadded base64url (RFC 7515 appendix C). It is strict, so each byte string has exactly one accepted
+ * encoding.
+ */
 export function fromBase64Url(text: string): Uint8Array | undefined {
   if (!/^[A-Za-z0-9_-]*$/.test(text)) return undefined
   const base64 = text.replaceAll('-', '+').replaceAll('_', '/')

@@ -1,7 +1,7 @@
 import { base32nopad } from '@scure/base'
 import { fromBase64, fromHex } from '../../../base/bytes.js'
 
-/** Decodes bytes that a record or container contains as text: hexadecimal or base64, with white space anywhere. */
+/** Decodes binary data that a record or container holds as hexadecimal or base64. White space is ignored. */
 export function fromBinaryText(text: string): Uint8Array | undefined {
   const packed = text.replaceAll(/\s/g, '')
   return packed === '' ? undefined : (fromHex(packed.toLowerCase()) ?? fromBase64(packed))

@@ -27,7 +27,9 @@ export function daysOf(year: number, month: number, day: number): number | undef
 /** ISO 8601 as used by OCMF: a comma before the milliseconds, and the zone offset as a sign and four digits. */
 const OCMF_TIME = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2}),(\d{3})([+-])(\d{2})(\d{2})$/
 
-/** Parses `2018-07-24T13:22:04,000+0200`. Clocks that were never set state times around 1970, also before it. */
+/**
+ * Parses `2018-07-24T13:22:04,000+0200`. Clocks that were never set report times around 1970, including just before it.
+ */
 export function parseOcmfTime(text: string): { readonly timeMs: number } | Problem {
   const problem = { problem: `${text.slice(0, 40)} is not a time like 2018-07-24T13:22:04,000+0200` }
   const match = OCMF_TIME.exec(text)

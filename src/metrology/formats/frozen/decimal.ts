@@ -1,2 +1,4 @@
-/** Exact decimal numbers. The measuring algorithms compute with them, so their code is sealed. Add new functions here. */
+/**
+ * Exact decimal numbers. The implementation is sealed, because the measuring algorithms use it. Add new functions here.
+ */
 export * from '../../../sealed/formats/decimal.js'

@@ -1,8 +1,8 @@
 import { formatDecimal, tenTo } from './decimal.js'
 
-/** Values as binary meter protocols write them: an integer, a power of ten and the number of a unit (IEC 62056-6-2). */
+/** Values as binary meter protocols encode them: an integer, a power of ten and a unit code (IEC 62056-6-2). */
 
-/** Units by their number, in D-SI notation. */
+/** Units in D-SI notation, keyed by unit code. */
 const UNITS: ReadonlyMap<number, string> = new Map([
   [7, '\\second'],
   [8, '\\degree'],

@@ -1,9 +1,9 @@
 import type { Problem } from './problem.js'
 
 /**
- * A strict JSON parser (RFC 8259) for signed documents. It differs from JSON.parse where signatures require it: numbers
- * keep their text, because 2935.60 says more than 2935.6; and duplicate names in an object are rejected, because two
- * readers could pick different ones. Nesting is bounded here, and the caller bounds the length.
+ * A strict JSON parser (RFC 8259) for signed documents. It differs from `JSON.parse` in two ways. Numbers keep their
+ * original notation, because 2935.60 conveys more precision than 2935.6. Duplicate keys are rejected, because two
+ * parsers could pick different values. Nesting is limited here, and the caller must limit the length.
  */
 
 export type JsonText = null | boolean | string | JsonNumber | readonly JsonText[] | JsonObject
@@ -76,7 +76,7 @@ class Reader {
     return value
   }
 
-  /** Including surrounding white space. */
+  /** Parses a value, and skips the white space around it. */
   #value(depth: number): JsonText {
     if (depth > JSON_TEXT_DEPTH_MAX) throw new Unreadable(`more than ${JSON_TEXT_DEPTH_MAX} levels`)
     this.#skipBlanks()
@@ -112,7 +112,7 @@ class Reader {
     }
   }
 
-  /** Reads a string of printable ASCII without escapes, as most are. */
+  /** Fast path for the common case: a printable ASCII string without escapes. */
   #plainString(): string | undefined {
     const text = this.#text
     const start = this.#at + 1

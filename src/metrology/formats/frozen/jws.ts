@@ -7,26 +7,26 @@ import { isJsonNumber, isJsonObject, type JsonObject, parseJsonText } from './js
 import { isProblem, type Problem } from './problem.js'
 
 /**
- * JWS in compact form (RFC 7515) with ES256, ES384, ES512, RS256, RS384, RS512 (RFC 7518), ES256K (RFC 8812), or
- * Ed25519 under either of its names (RFC 8037, RFC 9864). The signature covers the bytes as received. Of ECDSA it is
- * r || s of fixed width, with S low or high. Headers with `crit` or `b64` are rejected, because their extensions are
- * unknown here.
+ * A JWS in compact form (RFC 7515) with ES256, ES384, ES512, RS256, RS384, RS512 (RFC 7518), ES256K (RFC 8812), or
+ * Ed25519 under either of its names (RFC 8037, RFC 9864). The signature covers the bytes as received. An ECDSA
+ * signature is a fixed-width r || s, with either low or high S. Headers with `crit` or `b64` are rejected, because
+ * those extensions are not supported.
  */
 
 export interface Jws {
-  /** `undefined`: Ed25519. */
+  /** `undefined` means Ed25519. */
   readonly scheme: EcdsaScheme | RsaScheme | undefined
-  /** The signed text: encoded header and payload, joined by a point. */
+  /** The signed bytes: the encoded header and payload, joined by a dot. */
   readonly signed: Uint8Array
   readonly signature: Uint8Array
   readonly payload: string
-  /** Counter in the payload: its member `counter`, if the payload is a JSON object that has one. */
+  /** The payload's `counter` field, if the payload is a JSON object that has one. */
   readonly counter: number | undefined
-  /** The subject of the record: its member `sub`. */
+  /** The record's subject, from the `sub` claim. */
   readonly subject: string | undefined
-  /** Time of the record: the member `iat` (seconds since 1970, RFC 7519), in whole ms. */
+  /** The record's time in whole milliseconds, from the `iat` claim (seconds since 1970, RFC 7519). */
   readonly timeMs: number | undefined
-  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  /** Parts that could not be interpreted, each as a sentence without a full stop. */
   readonly notes: readonly string[]
 }
 
@@ -99,7 +99,10 @@ function claimsOf(payload: string): Claims {
   return { counter, subject: typeof subject === 'string' ? subject : undefined, timeMs: issuedMs, notes }
 }
 
-/** Returns a non-negative number × 10^power without its fraction, if it is a safe integer. */
+/**
+ * Reads a non-negative number, multiplies it by 10^power and truncates it. If the field is present but does not yield a
+ * safe integer, adds a note and returns `undefined`.
+ */
 function numberOf(members: JsonObject, name: string, power: number, notes: string[]): number | undefined {
   const value = members.get(name)
   if (value === undefined) return undefined

@@ -1,22 +1,23 @@
 import type { Problem } from './problem.js'
 
 /**
- * OBIS codes (IEC 62056-6-1) identify the quantity of a reading as A-B:C.D.E*F. Four notations occur in the field:
- * decimal, `1-0:1.8.0*255`; with letters for an open channel or tariff, `1-b:1.8.e`; in chargers, two hexadecimal digits
- * per group with a star or a point before the last one, `01-00:B2.08.00*FF`; and the six bytes in hexadecimal,
- * `0100010800FF`, as binary protocols have them.
+ * An OBIS code (IEC 62056-6-1), which identifies a reading's quantity as A-B:C.D.E*F. Four notations occur in practice:
+ * - decimal: `1-0:1.8.0*255`
+ * - with letters for an unspecified channel or tariff: `1-b:1.8.e`
+ * - in chargers, two hexadecimal digits per group, with a star or a dot before the last: `01-00:B2.08.00*FF`
+ * - in binary protocols, the six bytes in hexadecimal: `0100010800FF`
  */
 
 export interface Obis {
   /** Medium; 1 is electricity. */
   readonly a: number
-  /** Channel; `null` if open. */
+  /** Channel; `null` if unspecified. */
   readonly b: number | null
   /** Quantity; 1 is active energy imported, 2 exported. */
   readonly c: number
   /** Type of processing; 8 is an accumulating register. */
   readonly d: number
-  /** Tariff; `null` if open. */
+  /** Tariff; `null` if unspecified. */
   readonly e: number | null
   /** Billing period; 255 (the current one) if not given. */
   readonly f: number
@@ -57,15 +58,18 @@ export function formatObis({ a, b, c, d, e, f }: Obis): string {
   return `${a}-${b ?? 'b'}:${c}.${d}.${e ?? 'e'}*${f}`
 }
 
-/** Differences of imported and exported energy, in total and for each phase. They can decrease. */
+/** Net energy registers (import minus export), in total and per phase. Their values can decrease. */
 const NET_REGISTERS: readonly number[] = [16, 36, 56, 76]
-/** Registers of chargers that begin at zero with each transaction (OCMF, "OBIS"). */
+/** Charger registers that reset to zero for each transaction (OCMF, "OBIS"). */
 const TRANSACTION_REGISTERS: readonly number[] = [0xb2, 0xb3, 0xc2, 0xc3]
 
-/** Returns whether a register only counts up: time integrals of electricity (IEC 62056-6-1, D = 8), except differences. */
+/**
+ * Returns whether a register only counts up. That holds for electricity time integrals (IEC 62056-6-1, D = 8), except
+ * net registers.
+ */
 export function isAccumulating({ a, c, d }: Obis): boolean {
   return a === 1 && d === 8 && !NET_REGISTERS.includes(c)
 }
 
-/** Returns whether a register starts again with each transaction. */
+/** Returns whether a register resets for each transaction. */
 export const isTransactionRegister = ({ c }: Obis): boolean => TRANSACTION_REGISTERS.includes(c)

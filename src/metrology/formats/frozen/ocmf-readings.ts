@@ -6,8 +6,8 @@ import { isProblem } from './problem.js'
 import type { ClockState, Reading } from './reading.js'
 
 /**
- * Readings of a charging station (OCMF, "Readings"). A reading inherits missing fields from the previous one. Whatever
- * cannot be interpreted becomes a note, because it does not affect the signature.
+ * Parses a charging station's readings (OCMF, "Readings"). A reading inherits missing fields from the previous one.
+ * Anything that cannot be interpreted becomes a note rather than an error, because it does not affect the signature.
  */
 
 /**
@@ -17,7 +17,10 @@ import type { ClockState, Reading } from './reading.js'
 export const OCMF_READINGS_MAX = 512
 
 const INHERITED_FIELDS = ['TM', 'TX', 'ST', 'EF', 'RI', 'RU']
-/** Longer texts in these fields are not read. Every reading that inherits one would parse it again. */
+/**
+ * Longer values in inherited fields are treated as unreadable, because every reading that inherited one would parse it
+ * again.
+ */
 const INHERITED_LENGTH_MAX = 64
 
 const CLOCKS: Readonly<Record<string, ClockState>> = {
@@ -27,14 +30,14 @@ const CLOCKS: Readonly<Record<string, ClockState>> = {
   S: 'synchronized',
 }
 
-/** The parts in which readers of the format differ. */
+/** The parts of OCMF parsing that differ between contract versions. */
 export interface OcmfDialect {
   /** Units in D-SI notation, by their names in records. */
   readonly units: Readonly<Record<string, string>>
   readonly parseTime: typeof parseOcmfTime
 }
 
-/** The format as it is specified, with the units of its table 20. */
+/** OCMF exactly as specified, with the units from table 20. */
 export const PLAIN_OCMF: OcmfDialect = {
   units: { kWh: '\\kilo\\watt\\hour', Wh: '\\watt\\hour', mOhm: '\\milli\\ohm', uOhm: '\\micro\\ohm' },
   parseTime: parseOcmfTime,
@@ -45,7 +48,7 @@ const METER_STATES = /^[NGTDRMXIOSEF]$/
 
 export interface ReadReadings {
   readonly readings: readonly Reading[]
-  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  /** Parts that could not be interpreted, each as a sentence without a full stop. */
   readonly notes: readonly string[]
 }
 
@@ -91,7 +94,7 @@ function parseReading(members: JsonObject, raw: JsonText | undefined, dialect: O
   return { timeMs, clock, reason: reason === '' ? undefined : reason, meter, errors, value, obis, accumulating, unit }
 }
 
-/** Unknown letters are kept up to this length. */
+/** Letter codes are truncated to this length. */
 const LETTERS_LENGTH_MAX = 8
 
 function textOf(members: JsonObject, name: string): string {
@@ -106,7 +109,7 @@ type Measured = Pick<Reading, 'value' | 'obis' | 'accumulating' | 'unit'>
 const NOTHING_MEASURED: Measured = { value: undefined, obis: undefined, accumulating: false, unit: undefined }
 
 function parseMeasured(members: JsonObject, raw: JsonText, { units }: OcmfDialect, note: Note): Measured {
-  // Some manufacturers write the number as a text padded with spaces.
+  // Some manufacturers write the number as a string padded with spaces.
   const text = isJsonNumber(raw) ? raw.number : typeof raw === 'string' ? raw.trim() : ''
   const value = parseDecimal(text) === undefined ? undefined : text
   if (value === undefined) note('the value RV is not a decimal number')

@@ -8,13 +8,13 @@ import type { Reading } from './reading.js'
 import { derSeal, RECORD_LENGTH_MAX } from './records/record.js'
 
 /**
- * Records of charging stations in the Open Charge Metering Format, version 1 (SAFE e.V., OCMF-en.md):
- * `OCMF|payload|signature`, both parts JSON. The signature covers the payload bytes between the bars, with the curve
- * and hash that `SA` names, and S low or high. The format requires strict DER; some manufacturers write r || s, or
- * integers with missing or additional zeros, and this is noted.
+ * A charging station record in the Open Charge Metering Format, version 1 (SAFE e.V., OCMF-en.md). It has the form
+ * `OCMF|payload|signature`, where both parts are JSON. The signature covers the payload bytes between the bars. It uses
+ * the curve and hash named in `SA`, with either low or high S. The format requires strict DER, but some manufacturers
+ * write r || s, or integers with missing or extra leading zeros. Those are accepted and flagged.
  *
- * Only what prevents the verification of the signature is a problem. Everything else that cannot be interpreted is
- * noted.
+ * Parsing fails only if the signature cannot be verified at all. Anything else that cannot be interpreted becomes a
+ * note.
  */
 
 export interface Ocmf {
@@ -24,16 +24,16 @@ export interface Ocmf {
   readonly signature: Uint8Array
   /** Whether the signature is strict DER. */
   readonly isDer: boolean
-  /** `T` for records of transactions, `F` for others. Each has its own counter. */
+  /** `T` for transaction records, `F` for others. Each has its own counter. */
   readonly context: 'T' | 'F'
-  /** Pagination. `undefined`: missing or unreadable. */
+  /** The pagination counter, or `undefined` if it is missing or unreadable. */
   readonly counter: number | undefined
   /** Whether the major version of the format is 1. Others are not compatible. */
   readonly isVersionKnown: boolean
   readonly gatewaySerial: string | undefined
   readonly meterSerial: string | undefined
   readonly readings: readonly Reading[]
-  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  /** Parts that could not be interpreted, each as a sentence without a full stop. */
   readonly notes: readonly string[]
 }
 
@@ -95,7 +95,7 @@ function withPayload({ scheme, signature, isDer }: OcmfSeal, payload: string, di
   }
 }
 
-/** Returns a non-empty text. Many stations send empty ones. */
+/** Returns a string field, or `undefined` if it is empty or too long. Many stations send empty strings. */
 function textOf(members: JsonObject, name: string): string | undefined {
   const value = members.get(name)
   return typeof value === 'string' && value !== '' && value.length <= 64 ? value : undefined

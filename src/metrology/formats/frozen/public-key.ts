@@ -10,10 +10,14 @@ import { isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
 import { isProblem, type Problem } from './problem.js'
 
 /**
- * Public keys of instruments, in every form in which manufacturers publish them: a SubjectPublicKeyInfo (RFC 5280, RFC
- * 5480, RFC 8410) as PEM, base64, base64url or hexadecimal, also with the prefix of OCPP (`oca:base16:asn1:`); a JWK
- * (RFC 7517, RFC 8037); a `did:key` (W3C CCG, with multicodec numbers); or a bare point, for which the caller must name
- * the curve. A parsed key states its algorithm and curve. RSA keys need the exponent 65537.
+ * Parses instrument public keys in all the forms that manufacturers publish:
+ * - a SubjectPublicKeyInfo (RFC 5280, RFC 5480, RFC 8410) as PEM, base64, base64url or hexadecimal, optionally with the
+ *   OCPP prefix (`oca:base16:asn1:`)
+ * - a JWK (RFC 7517, RFC 8037)
+ * - a `did:key` (W3C CCG, with multicodec numbers)
+ * - a bare point, for which the caller must name the curve
+ *
+ * A parsed key includes its algorithm and curve. RSA keys must have the exponent 65537.
  */
 
 export const KEY_CURVES = [...ECDSA_CURVES, 'ed25519'] as const
@@ -58,7 +62,7 @@ const JWK_CURVES: ReadonlyMap<unknown, KeyCurve> = new Map([
   ['Ed25519', 'ed25519'],
 ])
 
-/** Multicodec varint and key length by curve. The other curves have no number. */
+/** Each curve's multicodec prefix, as a varint in hexadecimal. The other curves have none. */
 const MULTICODEC = [
   ['ed25519', 'ed01'],
   ['secp256k1', 'e701'],

@@ -32,7 +32,7 @@ export interface Quantity {
   }
 }
 
-/** Maximum length of the name of a distribution, characters. */
+/** Maximum length of a distribution's name, in characters. */
 export const DISTRIBUTION_LENGTH_MAX = 32
 
 const ZERO = decimalOf(0)

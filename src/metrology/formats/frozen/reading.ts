@@ -1,4 +1,4 @@
-/** Readings of an instrument in the form that all formats of records share. */
+/** The representation of instrument readings that all record formats share. */
 
 /** Trustworthiness of a clock, worst first (OCMF, table 19: U, I, R, S). */
 export const CLOCK_STATES = ['unknown', 'informative', 'relative', 'synchronized'] as const
@@ -36,6 +36,6 @@ export interface Reading {
   readonly errors: string
 }
 
-/** Returns whether a reading states an error of the meter, or a quantity that an error has invalidated. */
+/** Returns whether a reading reports a meter error, or a quantity that an error has invalidated. */
 export const reportsError = ({ meter, errors }: Pick<Reading, 'meter' | 'errors'>): boolean =>
   (meter !== 'G' && meter !== 'unread') || errors !== ''

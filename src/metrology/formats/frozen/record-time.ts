@@ -1,7 +1,7 @@
 import { parseOcmfTime } from './civil-time.js'
 import { isProblem, type Problem } from './problem.js'
 
-/** Times in further notations. */
+/** Parsers for time notations other than OCMF's. */
 
 /** RFC 3339, with at most milliseconds. */
 const ISO_TIME = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{3}))?(?:Z|([+-])(\d{2}):(\d{2}))$/
@@ -9,7 +9,7 @@ const SHORT_TIME = /^(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})$/
 
 export interface ZonedTime {
   readonly timeMs: number
-  /** Difference of the local time to UTC. */
+  /** The local time's offset from UTC. */
   readonly offsetMs: number
 }
 

@@ -4,13 +4,13 @@ import { parseSml, type SmlValue } from './sml.js'
 
 /** The list of values that a meter sends (SML_GetList.Res). */
 export interface SmlList {
-  /** Number of the device, 10 bytes in most meters. */
+  /** The device number, which has 10 bytes in most meters. */
   readonly serverId: Uint8Array | undefined
   readonly listName: Uint8Array | undefined
   readonly entries: readonly SmlEntry[]
   /** Signature of the whole list. */
   readonly signature: Uint8Array | undefined
-  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  /** Parts that could not be interpreted, each as a sentence without a full stop. */
   readonly notes: readonly string[]
 }
 
@@ -25,14 +25,14 @@ export interface SmlEntry {
   readonly signature: Uint8Array | undefined
 }
 
-/** Seconds since 1970 UTC with the difference of the local time, or seconds since the start of the meter. */
+/** Either seconds since 1970 UTC with the local UTC offset, or seconds since the meter started. */
 export type SmlTime =
   | { readonly kind: 'clock'; readonly seconds: number; readonly offsetSeconds: number }
   | { readonly kind: 'running'; readonly seconds: number }
 
 /** Times have 32 bits. */
 const SECONDS_MAX = 0xffff_ffff
-/** Largest difference of a local time to UTC. Signatures cover only the local time. */
+/** Largest accepted UTC offset. It must be bounded, because signatures cover only the local time. */
 const OFFSET_MINUTES_MAX = 14 * 60
 
 const GET_LIST_RESPONSE = 0x0701n
@@ -71,7 +71,7 @@ function entryOf(entry: SmlValue): SmlEntry {
   }
 }
 
-/** Reads a time: its kind and its value. Some meters omit the kind of a seconds index. */
+/** Reads a time, which consists of a kind and a value. Some meters omit the kind for a seconds index. */
 export function smlTime(time: SmlValue): SmlTime | undefined {
   const [kind, value] = typeof time === 'bigint' ? [1n, time] : listOf(time)
   const [seconds, offset, season] = typeof value === 'bigint' ? [value] : listOf(value)

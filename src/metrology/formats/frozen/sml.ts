@@ -6,7 +6,9 @@ import type { Problem } from './problem.js'
  * Reads the transport frame and the values in it. sml-list.ts interprets them.
  */
 
-/** `undefined`: an optional value that is absent. Texts are bytes, because meters put binary data into them. */
+/**
+ * An SML value. `undefined` is an omitted optional value. Strings are bytes, because meters put binary data in them.
+ */
 export type SmlValue = undefined | boolean | bigint | Uint8Array | readonly SmlValue[]
 
 /**
@@ -36,7 +38,7 @@ export const isSmlFile = (bytes: Uint8Array): boolean => equalBytes(bytes.subarr
 
 export interface SmlFile {
   readonly messages: readonly SmlValue[]
-  /** Whether the checksum of the transport frame is right. */
+  /** Whether the transport frame's checksum is correct. */
   readonly isIntact: boolean
 }
 
@@ -48,7 +50,7 @@ export function parseSml(file: Uint8Array): SmlFile | Problem {
   const reader = { bytes: frame.content, at: 0 }
   const messages: SmlValue[] = []
   while (reader.at < frame.content.length) {
-    // Zeros fill the frame up to a multiple of four bytes.
+    // The frame is padded with zeros to a multiple of four bytes.
     if (frame.content[reader.at] === 0) {
       reader.at += 1
       continue
@@ -60,7 +62,7 @@ export function parseSml(file: Uint8Array): SmlFile | Problem {
   return { messages, isIntact: frame.isIntact }
 }
 
-/** Returns the content of the frame. Within it, four escape bytes stand for data if they occur twice. */
+/** Extracts a frame's content. Inside a frame, a doubled escape sequence stands for four literal escape bytes. */
 function unframe(file: Uint8Array): { readonly content: Uint8Array; readonly isIntact: boolean } | undefined {
   const parts: Uint8Array[] = []
   let start = START.length
@@ -112,7 +114,7 @@ function readValue(reader: Reader, depth: number): SmlValue | typeof UNREADABLE 
     }
     return list
   }
-  // The length includes the head. Length 0 ends a message.
+  // The length includes the type-length field. A length of 0 ends a message.
   const end = length === 0 ? reader.at : start + length
   if (end < reader.at || end > reader.bytes.length) return UNREADABLE
   const content = reader.bytes.subarray(reader.at, end)
@@ -123,7 +125,10 @@ function readValue(reader: Reader, depth: number): SmlValue | typeof UNREADABLE 
   return content.length > 8 ? UNREADABLE : integerOf(content, type === SIGNED)
 }
 
-/** The high bit says that another byte continues the length. The next three bits of the first byte are the type. */
+/**
+ * Reads a type-length field. A set high bit means that the length continues in the next byte. The next three bits of
+ * the first byte give the type.
+ */
 function readHead(reader: Reader): { readonly type: number; readonly length: number } | undefined {
   const first = reader.bytes[reader.at]
   if (first === undefined) return undefined

@@ -14,7 +14,8 @@ export interface Factor {
 }
 
 /**
- * `metric`: any SI prefix; `binary`: kibi to yobi, or a metric one above 1; `none`; `alone`: no prefix and no exponent.
+ * The prefixes that a unit accepts. `metric`: any SI prefix. `binary`: kibi to yobi, or an SI prefix above 1. `none`:
+ * no prefix. `alone`: neither a prefix nor an exponent.
  */
 type PrefixRule = 'metric' | 'binary' | 'none' | 'alone'
 
@@ -22,8 +23,8 @@ export interface UnitDefinition {
   readonly symbol: string
   readonly dimension: Exponents
   /**
-   * Factor to the coherent SI unit; absent if it is not an exact rational number, or if the unit is no multiple (°C,
-   * dB).
+   * The factor that converts to the coherent SI unit. Absent if it is not an exact rational number, or if the unit is
+   * not a simple multiple (°C, dB).
    */
   readonly factor?: Factor
   readonly prefixes: PrefixRule
@@ -93,7 +94,7 @@ const PRESSURE: Exponents = [-2, -1, 1, 0, 0, 0, 0]
 const CHARGE: Exponents = [1, 0, 0, 1, 0, 0, 0]
 const DOSE: Exponents = [-2, 2, 0, 0, 0, 0, 0]
 
-/** An exact factor with the prefix rule that most units share. */
+/** Defines a unit. By default, it accepts any SI prefix. */
 function unit(
   symbol: string,
   dimension: Exponents,

@@ -20,10 +20,7 @@ export const UNIT_LENGTH_MAX = 256
  * @limit factors: The unit is invalid.
  */
 export const UNIT_FACTORS_MAX = 16
-/**
- * Exponents are multiples of one twelfth, so that they remain integers. This covers roots up to the fourth, and the
- * sixth.
- */
+/** Exponents are stored in twelfths, so that they stay integers. This covers square, cube, fourth and sixth roots. */
 export const EXPONENT_PARTS = 12
 /**
  * Exponent of a factor, in either direction.
@@ -223,7 +220,9 @@ function canonicalOf(above: readonly Part[], below: readonly Part[]): string {
 
 const isAlone = (name: string): boolean => UNITS.get(name)?.prefixes === 'alone'
 
-/** Negative exponents alone, as in s⁻¹. Units without exponents need \\per. */
+/**
+ * Returns whether to write the unit with negative exponents only, as in s⁻¹. Units that take no exponent need `\per`.
+ */
 function isPower(above: readonly Part[], below: readonly Part[]): boolean {
   return above.length === 0 && below.length > 0 && !below.some(({ name }) => isAlone(name))
 }

@@ -1,18 +1,19 @@
 import type { Problem } from './problem.js'
 
 /**
- * A strict reader for the XML of meter records. It rejects document types, and with them entities, and bounds nesting
- * and elements. The caller bounds the length. Names lose their prefix, because senders use different ones. Calibration
- * certificates need canonical XML, which verify/dcc/xml.ts reads.
+ * A strict XML parser for meter records. It rejects document type declarations, and therefore custom entities, and
+ * limits the nesting and the number of elements. The caller must limit the length. Namespace prefixes are dropped,
+ * because senders use different ones. Calibration certificates need canonical XML, so they use verify/dcc/xml.ts
+ * instead.
  */
 export interface XmlElement {
-  /** Without prefix. */
+  /** The local name, without a namespace prefix. */
   readonly name: string
   readonly attributes: ReadonlyMap<string, string>
   readonly children: readonly XmlElement[]
   /** Text directly in the element, without surrounding white space. */
   readonly text: string
-  /** Characters of the element in the document, from its first tag to the end of its last. */
+  /** The element's character range in the document, including its start and end tags. */
   readonly span: readonly [start: number, end: number]
 }
 
@@ -84,7 +85,7 @@ export function parseXmlText(text: string): { readonly root: XmlElement } | Prob
   return root === undefined || open.length > 0 ? { problem: 'it ends too early' } : { root }
 }
 
-/** Adds a complete element to its parent. Returns it if it has none. */
+/** Adds a finished element to its parent. If it is the root, returns it instead. */
 function close(open: OpenElement, end: number, parent: OpenElement | undefined): XmlElement | undefined {
   const { tag, attributes, children, start, text } = open
   const element: XmlElement = { name: localName(tag), attributes, children, text: text.trim(), span: [start, end] }
@@ -119,11 +120,11 @@ function unescaped(text: string): string | undefined {
   return isKnown ? plain : undefined
 }
 
-/** Returns the first child element with a name. */
+/** Returns the first child element with the given name. */
 export const childOf = (element: XmlElement | undefined, name: string): XmlElement | undefined =>
   element?.children.find((child) => child.name === name)
 
-/** Returns all elements with a name, at any depth, in their order. Does not search within them. */
+/** Returns all elements with the given name, at any depth, in document order. Does not search inside a match. */
 export function elementsNamed(element: XmlElement, name: string): readonly XmlElement[] {
   if (element.name === name) return [element]
   return element.children.flatMap((child) => elementsNamed(child, name))

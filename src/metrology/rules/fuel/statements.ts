@@ -1,6 +1,6 @@
 /**
- * Texts that vehicles and dispensers hash and sign. Each field has its own line and cannot contain a line break, so two
- * different meanings never have the same text.
+ * The statements that vehicles and dispensers hash and sign. Each field is on its own line and cannot contain a line
+ * break, so the encoding is unambiguous.
  */
 
 /** A vehicle's measurement of one refuel. */
@@ -10,14 +10,14 @@ export interface FuelReading {
   /** Increases with every refuel of the vehicle. */
   readonly sequence: number
   readonly volumeMicrolitre: number
-  /** Number of level samples behind a median: the smaller of the numbers before and after the refuel. */
+  /** Number of level samples behind each median. If the counts before and after the refuel differ, the smaller one. */
   readonly samples: number
   readonly stationary: boolean
   /** Tank level after the refuel, in ppm. Many sensors read "full" above about 900,000. */
   readonly levelAfterPpm?: number
 }
 
-/** Returns the text whose SHA-256 is the commitment of a vehicle. @param nonce 64 hexadecimal characters */
+/** Returns the statement whose SHA-256 is the vehicle's commitment. @param nonce 64 hexadecimal characters */
 export function readingStatement(reading: FuelReading, nonce: string): string {
   const { vehicle, dispenser, sequence, volumeMicrolitre, samples, stationary, levelAfterPpm } = reading
   const level = levelAfterPpm === undefined ? [] : [levelAfterPpm]

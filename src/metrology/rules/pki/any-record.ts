@@ -11,10 +11,10 @@ import {
   withReadings,
 } from './signed-record.js'
 
-/** All formats of records. Replicas read them from pki 2.1.0 on. */
+/** All record formats. Replicas accept all of them from pki 2.1.0 on. */
 export const RECORD_FORMATS: readonly RecordFormat[] = [...new Set([...CONTRACT_FORMATS, ...METER_FORMAT_NAMES])]
 
-/** Returns a reader of all formats, given one for the formats of meters. */
+/** Builds a reader for all formats from a reader for the meter formats. */
 export const anyRecordReader =
   (readMeter: typeof readMeterRecord): RecordReader =>
   (curve, input) => {
@@ -31,8 +31,8 @@ const isMeterFormat = (format: RecordFormat): format is MeterFormatName =>
   METER_FORMAT_NAMES.some((name) => name === format)
 
 /**
- * Returns whether a value from a file has the types of a record. The leaf of a batch is a text, so it does not show
- * whether a counter was a number.
+ * Checks that a value read from a file has a record's field types. A batch's leaves are strings, so a Merkle proof does
+ * not show whether a counter was a number.
  */
 export function isBareRecord(value: unknown): value is BareRecord {
   if (typeof value !== 'object' || value === null) return false

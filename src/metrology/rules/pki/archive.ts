@@ -3,7 +3,7 @@ import { hashParts } from '../../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../../base/crypto/suite.js'
 import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 
-/** What the ledger knows of the archives in which gateways keep records. docs/explanation/series.md explains them. */
+/** The ledger's records of the archives in which gateways keep meter records. See docs/explanation/series.md. */
 
 /** An organization's archive. Only one is current at a time. */
 export type ArchiveRecord = {
@@ -35,12 +35,12 @@ export type ClosingRecord = {
   readonly timeMs: TimeMs
 }
 
-/** The digest before the first closing, and the link of a chain without entries. */
+/** The all-zero digest. It precedes the first closing, and is the link of an empty chain. */
 export const NO_DIGEST: Digest = '0'.repeat(64)
 
 const CLOSING_TAG = utf8('etalon/closing/1\0')
 
-/** Returns the digest of a closing. @param previous digest of the closing before it */
+/** Returns a closing's digest. @param previous the previous closing's digest */
 export function closingDigest(sha256: CryptoSuite['sha256'], previous: Digest, root: Digest, timeMs: TimeMs): Digest {
   return toHex(hashParts(sha256, CLOSING_TAG, fromHex(previous + root) ?? new Uint8Array(), u64(timeMs)))
 }

@@ -3,13 +3,13 @@ import { ZONES } from './findings/times.js'
 import type { InstrumentRecord } from './key-status.js'
 import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verdict.js'
 
-/** The legal verdict on a record that may sign the local time without its zone. */
+/** Computes the legal verdict for a record whose signature may cover a local time but not its time zone. */
 
 /** A legal verdict, with the reason if it is undecided. */
 export interface BatchLegalVerdict extends LegalVerdict {
   /**
-   * Why it is undecided. `proof-too-old`: the state of the instrument was read before the batch was anchored.
-   * `zone-not-signed`: the key was entitled only at some of the possible times.
+   * Why it is undecided. `proof-too-old`: the instrument's state was read before the batch was anchored.
+   * `zone-not-signed`: the key was entitled at only some of the possible times.
    */
   readonly undecided?: 'proof-too-old' | 'zone-not-signed'
   /**
@@ -20,9 +20,9 @@ export interface BatchLegalVerdict extends LegalVerdict {
 }
 
 /**
- * Judges the key of a record at the time of the record. If the zone is not signed, anyone can have changed it to move the
- * record out of a suspension. The key must then have been entitled at every possible time.
- * @param anchoredMs time of the block that contains the record, which cannot be newer
+ * Judges a record's key at the time of the record. If the time zone is not signed, anyone could have changed it to move
+ * the record out of a suspension, so the key must have been entitled at every possible time.
+ * @param anchoredMs time of the block that contains the record. The record cannot be newer than that
  */
 export const judgeInAllZones = (
   keys: InstrumentRecord,
@@ -30,7 +30,7 @@ export const judgeInAllZones = (
   anchoredMs: TimeMs | undefined,
 ): BatchLegalVerdict => judgeLocalTime(keys, judged, judged.signed.readings.at(-1)?.localMs, anchoredMs)
 
-/** Judges as `judgeInAllZones`. @param localMs the signed local time; `undefined` if the zone is signed */
+/** Like `judgeInAllZones`. @param localMs the signed local time, or `undefined` if the time zone is signed too */
 export function judgeLocalTime(
   keys: InstrumentRecord,
   { key, legal }: Pick<RecordJudgement, 'key' | 'legal'>,

@@ -2,18 +2,15 @@ import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import type { KeyCurve } from '../../formats/frozen/public-key.js'
 
 /**
- * The record of an instrument, and the status of its keys at any time. The contract and clients use the same functions:
- * with a state proof of the record, anyone can tell offline whether a key was entitled to sign.
+ * An instrument's record, and the status of its keys at any point in time. The contract and clients share these
+ * functions, so anyone with a state proof of the record can tell offline whether a key was entitled to sign.
  *
- * Every event has two times: when it takes effect (`sinceMs`), and when the network learned of it (`height`, and
- * `timeMs` of the block). A status is queried for a point on both axes (bitemporal; Snodgrass, "Developing
- * Time-Oriented Database Applications in SQL", 2000, chapter 10).
+ * Every event has two times: when it takes effect (`sinceMs`), and when the network recorded it (the block's `height`
+ * and `timeMs`). A status is queried for a point on both axes (bitemporal; Snodgrass, "Developing Time-Oriented
+ * Database Applications in SQL", 2000, chapter 10).
  */
 
-/**
- * What a key may sign. `measure`: measuring records. The others: software, configuration, and certificates for
- * connections.
- */
+/** What a key may sign: measurement records (`measure`), software, configuration, or TLS certificates. */
 export const KEY_USAGES = ['measure', 'software', 'config', 'tls'] as const
 /** What a key may sign. */
 export type KeyUsage = (typeof KEY_USAGES)[number]
@@ -69,9 +66,9 @@ export type HistoryEntry = {
 }
 
 /**
- * How it is known that the instrument has the private key. `proof`: it signed the text of etalon. `record`: it signed a
- * record in its own format. `instrument` and `register`: an authority read the key off the instrument, or took it from a
- * public register. `none`: not known yet, so the key cannot become active.
+ * The evidence that an instrument holds a private key. `proof`: it signed the possession statement. `record`: it signed
+ * a record in its own format. `instrument` and `register`: an authority read the key off the instrument, or took it
+ * from a public register. `none`: there is no evidence yet, so the key cannot become active.
  */
 export const KEY_POSSESSIONS = ['none', 'proof', 'record', 'instrument', 'register'] as const
 /** How the instrument's possession of the private key was established. */
@@ -128,13 +125,13 @@ export type KeyStatus =
   | 'retired'
   | 'revoked'
 
-/** Selects everything that is in the record. */
+/** A value for `knownAtHeight` that includes the whole history. */
 export const NOW_KNOWN: Height = Number.MAX_SAFE_INTEGER
 
 /**
- * Returns the status of a key at a time, as it was known at a height.
- * @param timeMs time for which the status is determined
- * @param knownAtHeight only events up to this height count; a record that was read at height h contains none above it
+ * Returns a key's status at a given time, as it was known at a given height.
+ * @param timeMs the time to evaluate the status for
+ * @param knownAtHeight only events up to this height count. A record read at height h has no later events
  */
 export function statusAt(
   record: InstrumentRecord,
@@ -146,7 +143,7 @@ export function statusAt(
   return key === undefined ? 'unknown' : judge(record, key, timeMs, knownAtHeight, key.validUntilMs)
 }
 
-/** Returns the status of a key as it was known at a height, without regard to a clock. It ignores expiry. */
+/** Returns a key's latest status as it was known at a height. It uses no clock, and so ignores expiry. */
 export function standingOf(record: InstrumentRecord, keyNumber: number, knownAtHeight: Height = NOW_KNOWN): KeyStatus {
   const key = keyOf(record, keyNumber)
   return key === undefined ? 'unknown' : judge(record, key, Number.MAX_SAFE_INTEGER, knownAtHeight, null)
@@ -159,7 +156,7 @@ function judge(
   knownAtHeight: Height,
   validUntilMs: TimeMs | null,
 ): KeyStatus {
-  // A correction can move the activation in the record, and keeps the time that was known before it.
+  // A correction can rewrite the activation time in the history. For an earlier height, use the time that it replaced.
   const later = history.find((it) => it.height > knownAtHeight && it.key === number && 'previousActiveMs' in it)
   const sinceOf = ({ event, sinceMs }: HistoryEntry) =>
     event === 'activated' ? (later?.previousActiveMs ?? sinceMs) : sinceMs
@@ -175,14 +172,17 @@ function judge(
   return usages.includes('measure') && isSealBroken(holding) ? 'seal-broken' : 'active'
 }
 
-/** Returns whether the key is suspended by its last event. `null` stands for the instrument as a whole. */
+/** Returns whether a key is suspended and has not been resumed. A `key` of `null` means the whole instrument. */
 export const isSuspended = (history: readonly HistoryEntry[], key: number | null): boolean =>
   lastOf(history, key, 'suspended', 'resumed') === 'suspended'
 
 export const isSealBroken = (history: readonly HistoryEntry[]): boolean =>
   lastOf(history, null, 'seal-broken', 'seal-renewed') === 'seal-broken'
 
-/** Returns which of two events was recorded last. An end cancels everything that was recorded before it. */
+/**
+ * Returns which of the given events was recorded last. So a resumption or a new seal cancels all earlier suspensions or
+ * broken seals.
+ */
 function lastOf(history: readonly HistoryEntry[], key: number | null, ...events: readonly PkiEvent[]) {
   return history.findLast((entry) => entry.key === key && events.includes(entry.event))?.event
 }
@@ -201,12 +201,12 @@ export function defaultKey(record: InstrumentRecord, usage: KeyUsage = 'measure'
   return (alive ?? candidates.at(-1) ?? record.keys.at(-1))?.number ?? 0
 }
 
-/** Returns whether the status is permanent, so that no event can change it. */
+/** Returns whether the status is terminal, so that the key can never become active again. */
 export const isOver = (status: KeyStatus): boolean => status === 'revoked' || status === 'retired'
 
 /**
- * Returns the time since which a key is invalid, as it was known at a height. A later revocation may only set an
- * earlier time.
+ * Returns the time from which a key is revoked, as it was known at a height. The last revocation applies, because each
+ * one may only set an earlier time.
  */
 export function invalidSinceMs(
   { history }: InstrumentRecord,

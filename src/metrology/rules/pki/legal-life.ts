@@ -1,23 +1,29 @@
 import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import { defaultKey, type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.js'
 
-/** Questions about the events that pki 2.2.0 adds to the history of an instrument. None changes the status of a key. */
+/**
+ * Queries over the lifecycle events that pki 2.2.0 adds to an instrument's history. None of those events changes a
+ * key's status.
+ */
 
-/** Returns the end of the period of verification at a time. Of those that had begun, the last one recorded counts. */
+/**
+ * Returns the end of the verification period that applies at a time. Among the periods that had started by then, the
+ * last one recorded applies.
+ */
 export const verifiedUntilMs = ({ history }: Pick<InstrumentRecord, 'history'>, timeMs: TimeMs): TimeMs | undefined =>
   history.findLast(({ event, sinceMs }) => event === 'verified' && sinceMs <= timeMs)?.untilMs
 
-/** Returns whether the period of verification had ended at a time. */
+/** Returns whether the verification period had ended at the given time. */
 export const isVerificationOver = (record: Pick<InstrumentRecord, 'history'>, timeMs: TimeMs): boolean =>
   timeMs >= (verifiedUntilMs(record, timeMs) ?? Number.POSITIVE_INFINITY)
 
-/** Returns whether this is the last period of verification that was set. Without `sinceMs`, only its end counts. */
+/** Returns whether this is the most recently set verification period. Without `sinceMs`, only the end is compared. */
 export function hasPeriod({ history }: InstrumentRecord, sinceMs: TimeMs | undefined, untilMs: TimeMs): boolean {
   const last = history.findLast(({ event }) => event === 'verified')
   return last?.untilMs === untilMs && last.sinceMs === (sinceMs ?? last.sinceMs)
 }
 
-/** Returns the organizations that operated an instrument from one time until just before another, in their order. */
+/** Returns the organizations that operated an instrument from `fromMs` up to but excluding `toMs`, in order. */
 export function operatorsBetween({ history, operator }: InstrumentRecord, fromMs: TimeMs, toMs: TimeMs): string[] {
   const later = history.filter(({ event, sinceMs }) => event === 'transferred' && sinceMs > fromMs)
   const successors = later.filter(({ sinceMs }) => sinceMs < toMs).flatMap(({ to }) => to ?? [])
@@ -29,7 +35,7 @@ export const operatesSince = ({ history, operator }: InstrumentRecord, organizat
   organization === operator ||
   history.some(({ event, from, height }) => event === 'transferred' && from === organization && height >= since)
 
-/** Returns the endorsement of a key by an organization, or without a key its newest one. */
+/** Returns an organization's endorsement of a key, or its latest endorsement if no key is given. */
 export const endorsementBy = ({ history }: InstrumentRecord, by: string, key?: number): HistoryEntry | undefined =>
   history.findLast((it) => it.event === 'endorsed' && it.by === by && it.key === (key ?? it.key))
 
@@ -37,11 +43,11 @@ export const endorsementBy = ({ history }: InstrumentRecord, by: string, key?: n
 export const isExchanged = ({ history }: InstrumentRecord, successor: string, sinceMs: TimeMs): boolean =>
   history.some((it) => it.event === 'exchanged' && it.successor === successor && it.sinceMs === sinceMs)
 
-/** Returns the event by which an instrument last took a place, or left one. */
+/** Returns the instrument's most recent `installed` or `exchanged` event. */
 export const lastMove = ({ history }: InstrumentRecord): HistoryEntry | undefined =>
   history.findLast(({ event }) => event === 'exchanged' || event === 'installed')
 
-/** Returns why one instrument cannot have taken the place of another one at a time. */
+/** Returns the reason why `next` cannot have replaced `old` at `sinceMs`, or `undefined` if it can. */
 export function exchangeProblem(old: InstrumentRecord, next: InstrumentRecord, sinceMs: TimeMs): string | undefined {
   const [left, came] = [lastMove(old), lastMove(next)]
   if (old.instrument === next.instrument) return `${old.instrument} cannot succeed itself`
@@ -49,7 +55,7 @@ export function exchangeProblem(old: InstrumentRecord, next: InstrumentRecord, s
   if (came?.event === 'installed') return `${next.instrument} has already taken the place of ${came.predecessor}`
   const standing = standingOf(next, defaultKey(next))
   if (isOver(standing)) return `the key of ${next.instrument} is ${standing}`
-  // An operator must not shut out the readings from the time of another one.
+  // An operator must not backdate an exchange to invalidate readings from a previous operator's time.
   const transfer = old.history.findLast(({ event }) => event === 'transferred')
   const later = [left, transfer, came].find((it) => it !== undefined && it.sinceMs > sinceMs)
   return later && `${later === came ? next.instrument : old.instrument} was ${later.event} later, at ${later.sinceMs}`

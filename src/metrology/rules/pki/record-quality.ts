@@ -12,8 +12,8 @@ import {
 import type { SignedRecord } from './signed-record.js'
 
 /**
- * Concerns about a record whose signature is good. This is the third verdict, next to the cryptographic and the legal
- * one. No finding makes a record invalid, and all of them are reported.
+ * Concerns about a record that has a valid signature. They form the third verdict, alongside the cryptographic and
+ * legal ones. Findings never make a record invalid, and all that apply are reported.
  */
 
 export const QUALITY_FINDINGS = {
@@ -43,26 +43,26 @@ export const QUALITY_FINDINGS = {
 
 export type QualityFinding = keyof typeof QUALITY_FINDINGS
 
-/** State that is kept from the anchored records with the same counter. */
+/** The state kept from the anchored records in one counter stream. */
 export interface LastKnown extends SessionBefore {
   readonly counter: number
   /** Time of the last record, if its clock was set. */
   readonly recordTimeMs: number | null
-  /** Latest time of a clock that was synchronized or ran since, and that was not in the future. */
+  /** The latest time from a synchronized or relative clock, excluding times that were in the future. */
   readonly trustedTimeMs: number | null
 }
 
-/** Data with which a record is compared. */
+/** The context that a record is checked against. */
 export interface QualityContext {
   readonly curve: string
   readonly serial: string | null
-  /** Last record of the same counter. */
+  /** The last record in the same counter stream. */
   readonly last: LastKnown | undefined
-  /** Latest time that the network considers possible. `undefined`: unknown. */
+  /** The latest time that the network considers possible, or `undefined` if it is unknown. */
   readonly latestMs: number | undefined
 }
 
-/** Returns which findings apply to a record by itself. They are the same in all versions of the contract. */
+/** Returns the findings that do not depend on earlier records. They are the same in all contract versions. */
 export function ownFindings(record: SignedRecord, { serial, curve }: QualityContext) {
   const { timeMs, clock, readings, serials } = record
   return {
@@ -101,8 +101,8 @@ export function findingsOf(record: SignedRecord, context: QualityContext): reado
 }
 
 /**
- * Compares the time of a record with earlier ones. A time that is not trusted says nothing about a trusted one, so a
- * wrong clock cannot cast doubt on later records.
+ * Returns whether a record's time is earlier than that of previous records. A trusted time is never compared with an
+ * earlier untrusted one, so a wrong clock cannot cast doubt on later records.
  */
 function isBeforeLast({ timeMs, clock }: SignedRecord, last: LastKnown | undefined): boolean {
   if (timeMs === undefined || clock === 'unknown' || last === undefined) return false

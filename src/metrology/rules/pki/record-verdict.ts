@@ -23,8 +23,8 @@ import {
 } from './signed-record.js'
 
 /**
- * The cryptographic and the legal verdict on a record, by the keys of its instrument. The contract and offline checks
- * use the same functions.
+ * Computes a record's cryptographic and legal verdicts from its instrument's keys. The contract and offline
+ * verification share these functions.
  */
 
 /** Whether a key was entitled to sign a record. */
@@ -48,7 +48,7 @@ export interface RecordJudgement {
 }
 
 export interface RecordQuestion {
-  /** Number of the key. By default the key that made the signature. */
+  /** The key number. Defaults to the key that made the signature. */
   readonly number?: number | undefined
   /** Time at which to judge the key, for records without a trustworthy time. */
   readonly timeMs?: TimeMs | undefined
@@ -64,9 +64,9 @@ export function judgedTime({ timeMs, clock }: SignedRecord): TimeMs | undefined 
 }
 
 /**
- * Judges a record by the keys of its instrument. Prefers the key that made the signature, then the default key.
- * @param read reader of the formats that count
- * @returns a problem if the record cannot be read, or the instrument has no such key
+ * Judges a record against its instrument's keys. Uses the key that made the signature, or else the default key.
+ * @param read the parser, which determines the accepted formats
+ * @returns a problem if the record cannot be parsed, or if the instrument has no such key
  */
 export function judgeRecord(
   crypto: CryptoSuite,
@@ -101,7 +101,7 @@ export function judgeKey(
   { number, usages }: InstrumentKey,
   { timeMs, anchoredMs, knownAtHeight = NOW_KNOWN }: Omit<RecordQuestion, 'number'>,
 ): LegalVerdict {
-  // The owner of a stolen key can state any time, so a record counts only if it was anchored before the revocation.
+  // Whoever holds a stolen key can claim any time, so a record counts only if it was anchored before the revocation.
   const isLate = anchoredMs !== undefined && statusAt(record, number, anchoredMs, knownAtHeight) === 'revoked'
   const status = isLate
     ? 'revoked'

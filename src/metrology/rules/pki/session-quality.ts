@@ -3,7 +3,7 @@ import { isTransactionRegister, parseObis } from '../../formats/frozen/obis.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import { type Reading, reportsError } from '../../formats/frozen/reading.js'
 
-/** Rules of pki 2.0.0 for the readings of a record and the one before it. findings/ has those of later versions. */
+/** The pki 2.0.0 rules for checking a record's readings against the previous record. Later versions use findings/. */
 
 /** A register's value, kept for comparison with later records. */
 export type RegisterValue = {
@@ -12,7 +12,7 @@ export type RegisterValue = {
   readonly unit: string | null
 }
 
-/** State that is kept from the last record with the same counter. */
+/** The state kept from the last record in the same counter stream. */
 export interface SessionBefore {
   readonly registers: readonly RegisterValue[]
   /** Whether a transaction had begun and not ended. */
@@ -40,7 +40,7 @@ interface Comparable {
   readonly value: Decimal
 }
 
-/** Returns a value in the unit in which it is compared, and its register. */
+/** Returns a reading's register, and its value in a unit that can be compared. Energy is converted to Wh. */
 export function comparable({
   obis,
   value,
@@ -56,7 +56,7 @@ export function comparable({
   } satisfies Comparable
 }
 
-/** Returns whether a register that only counts up has decreased, within the record or since the last one. */
+/** Returns whether a cumulative register has decreased, either within the record or since the previous one. */
 export function isDecreasing(readings: readonly Reading[], { registers }: SessionBefore): boolean {
   const last = new Map<string, Decimal>()
   for (const it of registers) {
@@ -73,13 +73,13 @@ export function isDecreasing(readings: readonly Reading[], { registers }: Sessio
   return false
 }
 
-/** Returns whether a transaction ends although it has not begun, in this record or an earlier one. */
+/** Returns whether a transaction ends without having started, in either this record or an earlier one. */
 export function isBeginMissing(readings: readonly Reading[], { isOpen }: SessionBefore): boolean {
   const first = readings.find(({ reason }) => reason === 'B' || ENDS.test(reason ?? ''))
   return !isOpen && first !== undefined && first.reason !== 'B'
 }
 
-/** Returns whether a transaction ends with other registers or units than it began with. */
+/** Returns whether a transaction ends with different registers or units than it started with. */
 export function isRegisterChanged(readings: readonly Reading[]): boolean {
   const measured = (isWanted: (reason: string) => boolean): readonly string[] =>
     readings
@@ -90,7 +90,7 @@ export function isRegisterChanged(readings: readonly Reading[]): boolean {
   return begin.length > 0 && end.some((it) => !begin.includes(it))
 }
 
-/** Returns whether only some times are relative to the start of the clock. Then the times cannot be compared. */
+/** Returns whether the readings mix relative and absolute times, which cannot be compared. */
 export function isClockChanged(readings: readonly Reading[]): boolean {
   const states = readings.map(({ clock }) => clock === 'relative')
   return states.includes(true) && states.includes(false)

@@ -14,11 +14,12 @@ import { quantityOf, type StatedQuantity } from './record-quantity.js'
 import { recordStatement, timedRecordStatement } from './statements.js'
 
 /**
- * One common shape for signed measuring records of all formats. `etalon-1` and `etalon-2` sign the texts of
- * statements.ts. `fabpki` signs the message alone, as in the published prototypes. All others contain their signature.
+ * A common representation for signed records in all formats. `etalon-1` and `etalon-2` sign the statements in
+ * statements.ts. `fabpki` signs just the message, as in the published prototypes. All other formats embed their
+ * signature in the record.
  */
 
-/** Formats that pki 2.0.0 reads. any-record.ts reads all. */
+/** The formats that pki 2.0.0 accepts. any-record.ts reads all formats. */
 export const CONTRACT_FORMATS = ['etalon-1', 'etalon-2', 'fabpki', 'ocmf', 'jws'] as const
 export type ContractFormat = (typeof CONTRACT_FORMATS)[number]
 
@@ -57,7 +58,7 @@ export type BareRecord = Omit<RecordInput, 'instrument'>
 export interface SignedRecord extends MeterRecord {
   /** Whether the signature covers the counter. */
   readonly counterSigned: boolean
-  /** Signed times only. */
+  /** The record's time, if its signature covers one. */
   readonly timeMs: number | undefined
   readonly clock: ClockState | undefined
   /** The quantity in the message, or why it cannot be read. Absent for formats with readings. */
@@ -68,8 +69,8 @@ export interface SignedRecord extends MeterRecord {
 type SigningCurve = PublicKey['curve']
 
 /**
- * Returns the scheme of the formats `etalon-1`, `etalon-2` and `fabpki`: DER, with the hash that matches the curve.
- * `undefined`: Ed25519.
+ * Returns the signature scheme for `etalon-1`, `etalon-2` and `fabpki`. ECDSA uses DER, with the hash that matches the
+ * curve. `undefined` means Ed25519.
  */
 export function ownScheme(curve: SigningCurve): EcdsaScheme | RsaScheme | undefined {
   if (curve === 'ed25519') return undefined
@@ -123,7 +124,7 @@ function plainText({ format, instrument, counter = 0, timeMs = 0, clock = 'unkno
   return recordStatement(instrument, counter, message)
 }
 
-/** Reports an argument that the format does not accept because the record contains it. */
+/** Returns a problem if the input has a field that duplicates or contradicts what the record itself contains. */
 function contradiction(input: RecordInput, counter: number | undefined): Problem | undefined {
   if (input.signature !== undefined) return { problem: `a record of the format ${input.format} contains its signature` }
   if (input.timeMs !== undefined || input.clock !== undefined) {
@@ -133,7 +134,7 @@ function contradiction(input: RecordInput, counter: number | undefined): Problem
   return { problem: `expected the counter ${counter} of the record, got ${input.counter}` }
 }
 
-/** Adds what the readings of a record say about its time. */
+/** Converts a parsed meter record to a `SignedRecord`, deriving its time and clock state from the readings. */
 export function withReadings(input: RecordInput, record: MeterRecord | Problem): SignedRecord | Problem {
   if (isProblem(record)) return record
   const { counter, readings } = record
@@ -157,7 +158,7 @@ function readJws(input: RecordInput): SignedRecord | Problem {
   if (isProblem(jws)) return jws
   const problem = contradiction(input, jws.counter)
   if (problem !== undefined) return problem
-  // Without an instrument, only the key is known.
+  // The instrument id is empty if only the key is known, so the subject cannot be checked then.
   if (jws.subject !== undefined && input.instrument !== '' && jws.subject !== input.instrument) {
     return { problem: `the payload belongs to ${jws.subject.slice(0, 96)}, not to ${input.instrument}` }
   }
@@ -167,7 +168,7 @@ function readJws(input: RecordInput): SignedRecord | Problem {
     counter: jws.counter ?? input.counter,
     counterSigned: jws.counter !== undefined,
     timeMs: jws.timeMs,
-    // The claim cannot express the state of the clock.
+    // The `iat` claim cannot express the clock's state.
     clock: jws.timeMs === undefined ? undefined : 'informative',
     notes: jws.notes,
     quantity: quantityOf(jws.payload),
@@ -186,10 +187,7 @@ interface VerifyingKey {
   readonly key: string
 }
 
-/**
- * Verifies a signature over bytes in the scheme of the format. Also returns `bad` if the scheme belongs to another
- * curve than the key.
- */
+/** Verifies a signature with the given scheme. Also returns `bad` if the scheme's curve differs from the key's. */
 export function checkSignature(
   crypto: CryptoSuite,
   { curve, key }: VerifyingKey,
@@ -222,7 +220,7 @@ export function checkText(
   return checkSignature(crypto, key, ownScheme(key.curve), utf8(text), fromBase64(signature))
 }
 
-/** From the worst to the best. */
+/** Ordered from worst to best. */
 const VERDICTS = ['malformed', 'bad', 'good'] as const
 
 /** Verifies all signatures of a record and returns the worst result. */

@@ -1,6 +1,6 @@
 /**
- * Texts whose UTF-8 bytes instruments sign. Each field has its own line, and only the last one can contain a line
- * break, so two different meanings never have the same text.
+ * The statements that instruments sign, as UTF-8. Each field is on its own line, and only the last can contain a line
+ * break, so the encoding is unambiguous.
  */
 
 /**

@@ -1,4 +1,7 @@
-/** Texts that meters sign for the contract `privacy` (docs/explanation/contracts/privacy.md). Each field has its own line. */
+/**
+ * The statements that meters sign for the `privacy` contract (docs/explanation/contracts/privacy.md). Each field is on
+ * its own line.
+ */
 
 /**
  * Returns the statement that a meter signs to contribute to a cohort. It includes the cohort and the meter, so the

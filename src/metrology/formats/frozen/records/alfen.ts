@@ -7,10 +7,10 @@ import type { Reading } from '../reading.js'
 import { compactSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
- * Records of Alfen charging stations: `AP;type;version;key;data;signature`, the last three in base32. The signature
- * covers the 82 bytes of the data, with secp192r1 and SHA-256. Layout and scheme are those of the S.A.F.E. transparency
- * software (github.com/SAFE-eV/transparenzsoftware, format/alfen). The type (begin, end) stands outside of the signed
- * data, so it is not read.
+ * Records from Alfen charging stations: `AP;type;version;key;data;signature`, with the last three in base32. The
+ * signature covers the 82 data bytes, using secp192r1 and SHA-256. The layout and scheme follow the S.A.F.E.
+ * transparency software (github.com/SAFE-eV/transparenzsoftware, format/alfen). The type (begin or end) is ignored,
+ * because it is outside the signed data.
  */
 export const ALFEN: MeterFormat = { recognises: (text) => text.trimStart().startsWith('AP;'), read }
 
@@ -18,7 +18,7 @@ const DATA_LENGTH = 82
 const SIGNATURE_LENGTH = 48
 const VERSION = '3'
 
-/** Bits of the status that make a reading unfit for billing: errors of the meter's memory, the adapter and their link. */
+/** Status bits that make a reading unusable for billing: errors in the meter's memory, the adapter or their link. */
 const ERROR_BITS = [1, 2, 16, 26, 30, 31].reduce((mask, bit) => mask | (1 << bit), 0)
 
 function read(text: string): MeterRecord | Problem {

@@ -7,12 +7,12 @@ import { countsUp, type Seal } from './record.js'
 
 /**
  * The 320 bytes that EDL40 meters sign (FNN, "Lastenheft EDL", customer identification). SML files and XML records
- * contain their fields, and the receiver puts them together. Layout and scheme are those of the S.A.F.E. transparency
- * software (github.com/SAFE-eV/transparenzsoftware, format/sml), and agree with those of Chargy
+ * contain the individual fields, and the receiver reassembles them. The layout and scheme follow the S.A.F.E.
+ * transparency software (github.com/SAFE-eV/transparenzsoftware, format/sml), and agree with Chargy
  * (github.com/OpenChargingCloud/ChargyCore.TS, documentation/EDL40).
  *
- * Readings are taken from these bytes, so nothing is shown that the signature does not cover. Only the difference of
- * the signed local time to UTC comes from the record.
+ * Readings are decoded from these bytes, so that everything shown is covered by the signature. Only the UTC offset of
+ * the signed local time comes from elsewhere in the record.
  */
 export const EDL40_LENGTH = 320
 
@@ -31,7 +31,7 @@ export interface Edl40Fields {
   /** At most 128 bytes. */
   readonly customer: Uint8Array
   readonly customerLocalSeconds: number
-  /** Of meters that compensate for the resistance of the cable. */
+  /** Present for meters that compensate for cable resistance. */
   readonly compensation?: Compensation | undefined
 }
 
@@ -48,7 +48,7 @@ export const CUSTOMER_LENGTH = 128
 /** 1-0:1.17.0*255, the signed register. */
 const SIGNED_REGISTER = Uint8Array.of(1, 0, 1, 17, 0, 255)
 
-/** Puts the signed bytes together. All numbers are little-endian but the price. */
+/** Assembles the signed bytes. All numbers except the price are little-endian. */
 export function edl40Bytes(fields: Edl40Fields): Uint8Array {
   const bytes = new Uint8Array(EDL40_LENGTH)
   const view = new DataView(bytes.buffer)
@@ -80,7 +80,7 @@ export interface Edl40Content {
   readonly reading: Reading
 }
 
-/** Reads the signed bytes. @param offsetSeconds difference of the local time to UTC, which is not signed */
+/** Decodes the signed bytes. @param offsetSeconds the local time's UTC offset, which is not signed */
 export function readEdl40(bytes: Uint8Array, offsetSeconds: number, reason?: 'B' | 'E'): Edl40Content {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const register = { obis: bytes.subarray(23, 29), unit: view.getUint8(29), scaler: view.getInt8(30) }
@@ -114,7 +114,9 @@ interface RegisterValue {
   readonly reason: string | undefined
 }
 
-/** Builds a reading of a register of a meter that states neither its clock nor, in a public way, its state. */
+/**
+ * Builds a reading for a meter that does not report its clock state, and whose status bits are not publicly documented.
+ */
 export function registerReading({ obis: code, unit, scaler, value, reason, ...time }: RegisterValue): Reading {
   const obis = parseObis(toHex(code))
   return {
@@ -130,7 +132,9 @@ export function registerReading({ obis: code, unit, scaler, value, reason, ...ti
   }
 }
 
-/** Splits r || s from the index of the log that follows it. The length shows the curve. */
+/**
+ * Builds the seal, separating r || s from the log index that follows it. The signature's length determines the curve.
+ */
 export function edl40Seal(bytes: Uint8Array, signature: Uint8Array): Seal {
   const length = signature.length >= 64 ? 64 : 48
   return {

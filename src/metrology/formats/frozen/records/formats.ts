@@ -18,11 +18,11 @@ const FORMATS: Readonly<Record<MeterFormatName, MeterFormat>> = {
 
 export const METER_FORMAT_NAMES = Object.keys(FORMATS) as readonly MeterFormatName[]
 
-/** Returns the format of a text by its content. */
+/** Detects a record's format from its content. Returns `undefined` if no format matches. */
 export const meterFormatOf = (text: string): MeterFormatName | undefined =>
   METER_FORMAT_NAMES.find((name) => FORMATS[name].recognises(text))
 
-/** Reads a record of a format. Never throws. */
+/** Parses a record in the given format. Never throws. */
 export function readMeterRecord(format: MeterFormatName, text: string): MeterRecord | Problem {
   if (text.length > RECORD_LENGTH_MAX) return { problem: `the record has more than ${RECORD_LENGTH_MAX} characters` }
   return FORMATS[format].read(text)

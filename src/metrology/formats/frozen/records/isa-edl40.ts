@@ -12,9 +12,9 @@ import {
 import { type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
- * Lists of ISA-EDL40P meters. Each contains the register at the begin of a charging process and its current value. The
- * signature covers 320 bytes in another order than that of EDL40, with P-256 and SHA-256. Layout and scheme are those
- * of the S.A.F.E. transparency software (github.com/SAFE-eV/transparenzsoftware, format/sml/IsaEDL40).
+ * SML lists from ISA-EDL40P meters. Each holds the register's value at the start of a charging process and its current
+ * value. The signature covers 320 bytes, laid out differently from EDL40, using P-256 and SHA-256. The layout and
+ * scheme follow the S.A.F.E. transparency software (github.com/SAFE-eV/transparenzsoftware, format/sml/IsaEDL40).
  */
 
 const BEGIN_VALUE = '010001080080'
@@ -24,14 +24,14 @@ const PAGINATION = '8180c7f040ff'
 const SESSION = '8180816101ff'
 const SESSION_LENGTH = 20
 
-/** Reason of the current value by the name of the list. */
+/** The reason code for the current value, keyed by list name. */
 const REASONS: Readonly<Record<string, 'B' | 'C' | 'E'>> = {
   '8180816200ff': 'B',
   '8180816201ff': 'C',
   '8180816202ff': 'E',
 }
 
-/** Returns `undefined` if the list is not of such a meter, or lacks a signed field. */
+/** Returns `undefined` if the list is not from such a meter, or lacks a signed field. */
 export function readIsaEdl40(list: SmlList): MeterRecord | undefined {
   const { serverId, listName, signature, notes } = list
   const reason = REASONS[toHex(listName ?? new Uint8Array())]
@@ -84,7 +84,7 @@ function registerOf(entry: SmlEntry | undefined): Register | undefined {
 interface Positions {
   readonly time: number
   readonly status: number
-  /** Of the OBIS code. Unit, power of ten and value follow it. */
+  /** Offset of the OBIS code. The unit, power of ten and value follow it. */
   readonly register: number
 }
 
@@ -99,7 +99,10 @@ function writeRegister(view: DataView, it: Register, at: Positions): void {
   view.setBigUint64(at.register + 8, it.value, true)
 }
 
-/** The register at the begin has the code of a stored value. It is the same register. */
+/**
+ * Uses the same OBIS code for both values. The meter labels the start value as a stored value, but it is the same
+ * register.
+ */
 function reading({ seconds, offsetSeconds, unit, scaler, value }: Register, reason: 'B' | 'C' | 'E') {
   const time = localTime(seconds + offsetSeconds, offsetSeconds)
   return registerReading({ obis: REGISTER, unit, scaler, value, ...time, reason })

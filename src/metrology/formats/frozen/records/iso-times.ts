@@ -5,7 +5,10 @@ import { readMeterRecord } from './formats.js'
 import { FIELD_OCMF, readOcmf } from './ocmf.js'
 import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.js'
 
-/** OCMF has `10:00:00,000+0100`. Stations also write a point, other or no decimals, and `+01:00`, `+01` or `Z`. */
+/**
+ * OCMF specifies `10:00:00,000+0100`. Stations also write a decimal point, a different number of decimals or none, and
+ * the offset as `+01:00`, `+01` or `Z`.
+ */
 const ISO_TIME = /^(.{19})(?:[.,](\d{1,9}))?(?:Z|([+-]\d\d)(?::?(\d\d))?)$/
 
 const OCMF: OcmfDialect = {
@@ -16,6 +19,8 @@ const OCMF: OcmfDialect = {
   },
 }
 
-/** Reads a record as pki 2.2.0 does, with all times of OCMF in ISO 8601 that have a zone. Never throws. */
+/**
+ * Parses a record as pki 2.2.0 does, accepting the other ISO 8601 notations with a UTC offset in OCMF. Never throws.
+ */
 export const readWithIsoTimes = (format: MeterFormatName, text: string): MeterRecord | Problem =>
   format === 'ocmf' && text.length <= RECORD_LENGTH_MAX ? readOcmf(text, OCMF) : readMeterRecord(format, text)

@@ -6,9 +6,9 @@ import { CUSTOMER_LENGTH, type Edl40Content, edl40Bytes, edl40Seal, readEdl40, S
 import { type MeterFormat, type MeterRecord, PLAIN_RECORD, type Seal } from './record.js'
 
 /**
- * XML of Mennekes charging stations: a `ChargingProcess` with the signed readings of its begin and its end. Each
- * signature covers the bytes of EDL40, which the receiver puts together from the elements (S.A.F.E. transparency
- * software, github.com/SAFE-eV/transparenzsoftware, format/sml/EDLMennekes).
+ * XML from Mennekes charging stations: a `ChargingProcess` with signed start and end readings. Each signature covers
+ * the EDL40 bytes, which the receiver reassembles from the elements (S.A.F.E. transparency software,
+ * github.com/SAFE-eV/transparenzsoftware, format/sml/EDLMennekes).
  */
 export const MENNEKES: MeterFormat = {
   recognises: (text) => /<(?:\w+:)?ChargingProcess[\s>]/.test(text) && !/<(?:\w+:)?Billing[\s>]/.test(text),

@@ -4,7 +4,9 @@ import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.js'
 import { isProblem, type Problem } from '../problem.js'
 import type { MeterFormat, MeterRecord } from './record.js'
 
-/** Stations also sign durations, power, current and voltage, for which the format has no units. */
+/**
+ * OCMF as used in the field. Stations also sign durations, power, current and voltage, for which it defines no units.
+ */
 export const FIELD_OCMF: OcmfDialect = {
   ...PLAIN_OCMF,
   units: {

@@ -6,9 +6,9 @@ import { parseShortTime } from '../record-time.js'
 import { derSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
- * Porsche Charging Data Format, of direct-current chargers: `128.8.0(ST:…)(CT:…)…(PK:key)(SG:signature)`. The signature
- * covers all characters before `(SG:`, with P-256 and SHA-256, in DER. Fields and scheme are those of the S.A.F.E.
- * transparency software (github.com/SAFE-eV/transparenzsoftware, format/pcdf).
+ * Porsche Charging Data Format, used by DC chargers: `128.8.0(ST:…)(CT:…)…(PK:key)(SG:signature)`. The DER signature
+ * covers all characters before `(SG:`, using P-256 and SHA-256. The fields and scheme follow the S.A.F.E. transparency
+ * software (github.com/SAFE-eV/transparenzsoftware, format/pcdf).
  */
 export const PCDF: MeterFormat = { recognises: (text) => withoutFrame(text.slice(0, 32)).startsWith(PREFIX), read }
 
@@ -54,7 +54,7 @@ function withoutFrame(text: string): string {
   return trimmed.slice(start, end).trim()
 }
 
-/** The record states the energy of one charging process, with its begin and its end. */
+/** Returns a start and an end reading. The record gives both times, and the energy of the whole charging process. */
 function readingsOf(fields: ReadonlyMap<string, string>, notes: string[]): readonly Reading[] {
   const [value = '', unit] = (fields.get('RV') ?? '').split('*')
   const isValue = parseDecimal(value) !== undefined

@@ -5,15 +5,15 @@ import { isAccumulating, type Obis } from '../obis.js'
 import type { Problem } from '../problem.js'
 import type { Reading } from '../reading.js'
 
-/** The common form of signed meter records. Each file of this folder reads one format. */
+/** A parser for one format of signed meter records. Each format has its own file in this folder. */
 export interface MeterFormat {
-  /** Returns quickly whether a text has the form of this format. */
+  /** A quick check of whether a text looks like this format. */
   readonly recognises: (text: string) => boolean
   /** Reads a record. Never throws. */
   readonly read: (text: string) => MeterRecord | Problem
 }
 
-/** Formats of this folder, by the name that commands use. */
+/** The formats in this folder, named as on the command line. */
 export type MeterFormatName = 'ocmf' | 'alfen' | 'pcdf' | 'sml' | 'mennekes' | 'signed-meter-value'
 
 /** A signature with the exact bytes that it covers. */
@@ -25,7 +25,7 @@ export interface Seal {
   readonly scheme: EcdsaScheme | RsaScheme | undefined
 }
 
-/** Independent counters of an instrument. OCMF has one for transactions and one for other records. */
+/** An instrument's independent counters. OCMF has one for transactions and one for other records. */
 export type CounterStream = 'record' | 'ocmf-T' | 'ocmf-F'
 
 export interface MeterRecord {
@@ -62,8 +62,8 @@ export const RECORD_LENGTH_MAX = 32_768
 export const PLAIN_RECORD = { stream: 'record', notes: [], isVersionKnown: true, isStrict: true } as const
 
 /**
- * Finds the encoding of a signature for which the format requires DER. Some instruments write r || s, or integers with
- * missing or additional zeros. A signature in no known form counts as DER, and is malformed.
+ * Detects the actual encoding of a signature that should be DER. Some instruments write r || s, or integers with
+ * missing or extra leading zeros. A signature in no known form is treated as DER, and will be reported as malformed.
  */
 export function derSeal(
   { curve, hash }: Pick<EcdsaScheme, 'curve' | 'hash'>,
@@ -74,10 +74,10 @@ export function derSeal(
   return { scheme: { curve, hash, encoding: 'compact' }, signature: loose, isDer: false }
 }
 
-/** Returns the seal of a signature r || s over SHA-256. */
+/** Builds a seal for an r || s signature that uses SHA-256. */
 export function compactSeal(curve: EcdsaCurve, bytes: Uint8Array, signature: Uint8Array): Seal {
   return { bytes, signature, scheme: { curve, hash: 'sha256', encoding: 'compact' } }
 }
 
-/** Returns whether a register only counts up. Signed registers of energy have D = 17 in some meters instead of 8. */
+/** Returns whether a register only counts up. Some meters use D = 17 instead of 8 for their signed energy registers. */
 export const countsUp = (obis: Obis): boolean => isAccumulating(obis.d === 17 ? { ...obis, d: 8 } : obis)

@@ -6,7 +6,7 @@ import { EDL40_LENGTH, edl40Seal, readEdl40 } from './edl40.js'
 import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
- * The XML element `signedMeterValue` of EMH meters. It contains the bytes that EDL40 signs, the signature and the key
+ * The `signedMeterValue` XML element from EMH meters. It contains the signed EDL40 bytes, the signature and the key
  * (S.A.F.E. transparency software, github.com/SAFE-eV/transparenzsoftware, format/sml/SignatureOnly).
  */
 export const SIGNED_METER_VALUE: MeterFormat = {

@@ -17,8 +17,8 @@ import { readIsaEdl40 } from './isa-edl40.js'
 import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
- * SML files of electricity meters, in hexadecimal or base64. Signatures of EDL40 and ISA-EDL40P meters are verified.
- * Other meters sign nothing, or in ways that are not public; their values are read all the same.
+ * SML files from electricity meters, in hexadecimal or base64. Signatures can be verified for EDL40 and ISA-EDL40P
+ * meters. Other meters either do not sign or use an undocumented scheme, but their values are still parsed.
  */
 export const SML: MeterFormat = { recognises, read }
 
@@ -83,14 +83,16 @@ function readSignedList(list: SmlList): MeterRecord | undefined {
 
 const localSeconds = (time: SmlTime & { readonly kind: 'clock' }): number => time.seconds + time.offsetSeconds
 
-/** The value is a choice whose first option is a time. */
+/** Reads the seconds index. It is encoded as an SML choice, whose first variant is a time. */
 function secondsIndex(value: SmlValue): number | undefined {
   const [kind, time] = Array.isArray(value) ? (value as readonly SmlValue[]) : []
   return kind === SECONDS_INDEX_CHOICE ? smlTime(time)?.seconds : undefined
 }
 const SECONDS_INDEX_CHOICE = 1n
 
-/** Meters with a long status word sign six bits of it in one byte. Pairs of the bit in the byte and in the word. */
+/**
+ * Meters with a long status word sign six of its bits, packed into one byte. Each pair is [bit in byte, bit in word].
+ */
 const STATUS_BITS = [
   [0n, 17n],
   [3n, 31n],
@@ -133,7 +135,7 @@ function readUnsignedList({ entries, serverId, signature, notes }: SmlList): Met
   }
 }
 
-/** Returns the reading of an entry with a number and a unit. Others describe the meter. */
+/** Returns an entry's reading if it has a number and a unit. Other entries only describe the meter. */
 function entryReading({ name, value, unit, scaler, time }: SmlEntry): readonly Reading[] {
   if (typeof value !== 'bigint' || unit === undefined) return []
   const timeMs = time?.kind === 'clock' ? time.seconds * 1_000 : undefined

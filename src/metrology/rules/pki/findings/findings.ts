@@ -24,7 +24,9 @@ const FINDINGS = Object.keys(RECORD_FINDINGS) as readonly RecordFinding[]
 export const findingsIn = (applies: (finding: RecordFinding) => boolean): readonly RecordFinding[] =>
   FINDINGS.filter(applies)
 
-/** What is kept of the good records with one counter. State of pki 2.0.0 lacks the optional fields. */
+/**
+ * The state kept from the valid records in one counter stream. State written by pki 2.0.0 lacks the optional fields.
+ */
 export interface SeriesState extends LastKnown {
   readonly registers: readonly KnownRegister[]
   /** Signed time at which the open transaction began. */
@@ -35,23 +37,26 @@ export interface SeriesState extends LastKnown {
 
 export interface Assessment {
   readonly findings: readonly RecordFinding[]
-  /** Number of counters between the record and the one before it. */
+  /** Number of counter values skipped since the previous record. */
   readonly gap: number
-  /** Whether the record begins a transaction although the one before it has not ended. */
+  /** Whether the record starts a transaction even though the previous transaction has not ended. */
   readonly interrupts: boolean
   readonly state: SeriesState
 }
 
 const NO_RECORD = { registers: [], isOpen: false, recordTimeMs: null, trustedTimeMs: null } as const
 
-/** Returns whether a record comes after the last one. It has the same counter if it ends a transaction that is counted. */
+/**
+ * Returns whether a record comes after the last one. If the counter counts transactions, the record that ends the open
+ * transaction may repeat its counter.
+ */
 export function isNew({ counter, countsTransactions, readings }: SignedRecord, last: SeriesState | undefined): boolean {
   if (counter === undefined || last === undefined || counter > last.counter) return true
   const isOpen = last.isOpen && last.readCounter === counter && last.counter === counter
   return countsTransactions === true && isOpen && leavesOpen(readings) === false
 }
 
-/** Judges a record by itself and against the last good one with the same counter. */
+/** Assesses a record on its own, and against the last valid record in the same counter stream. */
 export function assess(
   record: SignedRecord,
   context: QualityContext & { readonly last: SeriesState | undefined },
@@ -83,7 +88,7 @@ export function assess(
     'begin-missing': !before.isOpen && endsEarlier(readings),
     'end-missing': (interrupts && link === 'continues') || (record.countsTransactions === true && isOpen),
     'zone-not-signed': isLocal(readings),
-    // It needs the history of the instrument. verification.ts adds it.
+    // This finding needs the instrument's history, so verification.ts adds it.
     'verification-expired': false,
   }
   const beginMs = begin === undefined ? before.beginMs : signedMs(begin)

@@ -5,17 +5,17 @@ import { type Reading, reportsError } from '../../../formats/frozen/reading.js'
 import { comparable, isEnergy, REGISTERS_MAX, type RegisterValue } from '../session-quality.js'
 import { isBegin } from './transaction.js'
 
-/** Judges each register by itself. */
+/** Checks each meter register separately. */
 
-/** The last good value of a register. `obis` is empty if the meter does not name it. */
+/** A register's last valid value. `obis` is empty if the meter does not name the register. */
 export type KnownRegister = RegisterValue & {
-  /** Whether its last transaction began at zero. Absent if no begin is known. */
+  /** Whether its last transaction started at zero. Absent if no start reading is known. */
   readonly fromZero?: boolean
 }
 
 /**
- * How a record follows the one before it. `continues`: directly, in the same transaction. `repeats`: it lists the open
- * transaction again from its begin. `apart`: anything else.
+ * How a record relates to the previous one. `continues`: it follows directly, in the same transaction. `repeats`: it
+ * lists the open transaction again from its start. `apart`: anything else.
  */
 export type Link = 'continues' | 'repeats' | 'apart'
 
@@ -23,7 +23,7 @@ type Measured = Pick<Reading, 'obis' | 'value'> & { readonly unit?: string | nul
 
 const keyOf = ({ obis = '', unit = null }: Measured): string => (isEnergy(unit) ? obis : `${obis} ${unit}`)
 
-/** Returns the readings of each register in their order. Readings without a value form a list of their own. */
+/** Groups readings by register, keeping their order. Readings without a value form a separate group. */
 export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, readonly Reading[]> {
   const lists = new Map<string, Reading[]>()
   for (const reading of readings) {
@@ -32,18 +32,18 @@ export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, re
     list.push(reading)
     lists.set(key, list)
   }
-  // Two values for one moment belong to several registers, which cannot be told apart without their names.
+  // Two values for the same time must belong to different registers, which cannot be told apart without OBIS codes.
   const isMixed = (list: readonly Reading[]): boolean =>
     list[0]?.obis === undefined && new Set(list.map(({ timeMs, reason }) => `${timeMs} ${reason}`)).size < list.length
   for (const [key, list] of lists) if (isMixed(list)) lists.delete(key)
   return lists
 }
 
-/** Energy without the name of a register is the reading of the meter (OCMF, table 7). */
+/** Returns whether a reading is cumulative. Energy without an OBIS code is the meter reading (OCMF, table 7). */
 const countsUp = ({ accumulating, obis, unit, value }: Reading): boolean =>
   value !== undefined && (accumulating || (obis === undefined && isEnergy(unit)))
 
-/** Returns whether a register that only counts up has decreased, and the values to remember. */
+/** Returns whether any cumulative register has decreased, and the register values to remember. */
 export function judgeRegisters(
   lists: ReadonlyMap<string, readonly Reading[]>,
   before: readonly KnownRegister[],
@@ -77,16 +77,17 @@ function isBelow({ value, unit }: Reading, last: KnownRegister | undefined): boo
 const isZero = ({ value = '' }: Reading): boolean => parseDecimal(value)?.unscaled === 0n
 
 /**
- * Returns whether a lower value is explained by a register that starts again with each transaction. Stations use any code
- * for such a register, so it shows by its begin at zero. One that began above zero last time is a total.
- * @param isBeginUnseen whether a begin can lie between the two readings
+ * Returns whether a lower value is explained by a register that resets for each transaction. Stations use arbitrary
+ * codes for such registers, so they are recognized by starting at zero. A register that last started above zero is a
+ * running total.
+ * @param isBeginUnseen whether a transaction may have started between the two readings
  */
 function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUnseen: boolean): boolean {
   if (reading.reason === undefined || (!isBegin(reading) && !isBeginUnseen)) return false
   const code = parseObis(reading.obis ?? '')
   if (!isProblem(code) && isTransactionRegister(code)) return true
   if (isBegin(reading)) return isZero(reading) && last?.fromZero !== false
-  // IEC 62056-6-1 leaves the values from 128 on to manufacturers.
+  // IEC 62056-6-1 reserves values from 128 up for manufacturers.
   return last?.fromZero ?? (!isProblem(code) && (code.c >= 128 || (code.f >= 128 && code.f < 255)))
 }
 

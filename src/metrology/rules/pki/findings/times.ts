@@ -4,9 +4,9 @@ import type { LastKnown } from '../record-quality.js'
 import type { SignedRecord } from '../signed-record.js'
 import { isBegin, isEnd, signedMs } from './transaction.js'
 
-/** Judges the times of a record. Only signed times count, so a changed zone causes no finding. */
+/** Checks a record's times. Only signed times are used, so altering an unsigned time zone cannot cause a finding. */
 
-/** Differences of local times to UTC, from the westernmost zone to the easternmost one, ms. */
+/** UTC offsets of the westernmost and easternmost time zones, in milliseconds. */
 export const ZONES = { west: -12 * HOUR_MS, east: 14 * HOUR_MS } as const
 
 export type KnownTimes = Pick<LastKnown, 'recordTimeMs' | 'trustedTimeMs'>
@@ -14,13 +14,13 @@ export type KnownTimes = Pick<LastKnown, 'recordTimeMs' | 'trustedTimeMs'>
 /** Returns whether the signature covers local times without their zone. */
 export const isLocal = (readings: readonly Reading[]): boolean => readings.some(({ localMs }) => localMs !== undefined)
 
-/** A local time goes back by an hour when daylight saving time ends. */
+/** Returns the tolerance for times that go backwards. Local time goes back an hour when daylight saving time ends. */
 const slackMs = (readings: readonly Reading[]): number => (isLocal(readings) ? HOUR_MS : 0)
 
 const setTimes = (readings: readonly Reading[]): readonly number[] =>
   readings.map((it) => (it.clock === 'unknown' ? undefined : signedMs(it))).filter((it) => it !== undefined)
 
-/** Returns whether a time goes back within a register, or an end lies before its begin. */
+/** Returns whether time goes backwards within a register, or a transaction ends before it starts. */
 export function goesBack(readings: readonly Reading[], lists: Iterable<readonly Reading[]>): boolean {
   const begin = readings.findIndex(isBegin)
   const transaction = begin < 0 ? [] : readings.slice(begin, begin + 1).concat(readings.slice(begin).find(isEnd) ?? [])
@@ -31,15 +31,15 @@ export function goesBack(readings: readonly Reading[], lists: Iterable<readonly 
 }
 
 /**
- * Returns whether a clock was set while it measured a duration. The opposite order is regular: a transaction begins with
- * any clock, and ends with a time relative to that begin (OCMF, table 19).
+ * Returns whether a clock was set while it was measuring a duration. The opposite order is normal: a transaction starts
+ * with any clock state, and ends with a time relative to that start (OCMF, table 19).
  */
 export const isClockSet = (lists: Iterable<readonly Reading[]>): boolean =>
   [...lists].some((list) =>
     list.some((it, i) => !isBegin(it) && it.clock !== 'relative' && list[i - 1]?.clock === 'relative'),
   )
 
-/** Compares the latest time of a record with the network and with earlier records. */
+/** Compares a record's latest time with the network's time and with earlier records. */
 export function judgeTime(
   record: SignedRecord,
   { recordTimeMs, trustedTimeMs }: KnownTimes,

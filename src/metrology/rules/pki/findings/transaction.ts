@@ -1,6 +1,6 @@
 import type { Reading } from '../../../formats/frozen/reading.js'
 
-/** What the readings of one record say about a transaction: a charging process from its begin to its end. */
+/** Helpers that interpret one record's readings as a transaction, which is a charging process from start to end. */
 
 export const isBegin = ({ reason }: Reading): boolean => reason === 'B'
 
@@ -15,7 +15,7 @@ function isEarlier(a: Reading, b: Reading): boolean {
   return first !== undefined && second !== undefined && first < second
 }
 
-/** Moves a begin to the front if the record lists it after its end. */
+/** Moves a start reading to the front if the record lists it after the end reading. */
 export function beginFirst(readings: readonly Reading[]): readonly Reading[] {
   const first = readings.find((it) => isBegin(it) || isEnd(it))
   if (first === undefined || isBegin(first)) return readings
@@ -23,7 +23,7 @@ export function beginFirst(readings: readonly Reading[]): readonly Reading[] {
   return [...readings.filter(isLate), ...readings.filter((it) => !isLate(it))]
 }
 
-/** Returns whether the readings end a transaction that they do not begin. */
+/** Returns whether the readings end a transaction that started in an earlier record. */
 export function endsEarlier(readings: readonly Reading[]): boolean {
   const first = readings.find((it) => isBegin(it) || isEnd(it))
   return first !== undefined && isEnd(first)
@@ -33,11 +33,14 @@ export function endsEarlier(readings: readonly Reading[]): boolean {
 export function leavesOpen(readings: readonly Reading[]): boolean | undefined {
   const [begin, end] = [readings.findLast(isBegin), readings.findLast(isEnd)]
   if (end === undefined) return begin === undefined ? undefined : true
-  // A record that lists register by register can name a begin after the end of the same transaction.
+  // A record that is ordered by register can list a start after the end of the same transaction.
   return begin !== undefined && readings.indexOf(begin) > readings.indexOf(end) && isEarlier(end, begin)
 }
 
-/** Returns whether a register of the begin was replaced by another one, or by another unit. Further registers are fine. */
+/**
+ * Returns whether a register from the start readings was replaced by another register or unit. Extra registers are
+ * fine.
+ */
 export function isRegisterReplaced(readings: readonly Reading[]): boolean {
   if (!readings.some(isBegin)) return false
   const measured = (isWanted: (it: Reading) => boolean): ReadonlySet<string> =>

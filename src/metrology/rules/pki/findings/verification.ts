@@ -7,8 +7,8 @@ import type { RecordFinding } from './findings.js'
 import { ZONES } from './times.js'
 
 /**
- * Completes the findings on a record by the history of its instrument.
- * @param otherMs time that counts if the record has no usable one
+ * Adds the findings that depend on the instrument's history.
+ * @param otherMs the time to use if the record has no usable one
  */
 export type MoreFindings = (
   findings: readonly RecordFinding[],
@@ -17,7 +17,7 @@ export type MoreFindings = (
   otherMs: TimeMs | undefined,
 ) => readonly RecordFinding[]
 
-/** Adds `verification-expired`. A local time must be after the period in every zone. */
+/** Adds `verification-expired` if it applies. A local time must be past the period's end in every time zone. */
 export const withVerification: MoreFindings = (findings, instrument, signed, otherMs) => {
   const localMs = signed.readings.at(-1)?.localMs
   const times = localMs === undefined ? [judgedTime(signed) ?? otherMs] : [localMs - ZONES.east, localMs - ZONES.west]
