@@ -3,10 +3,13 @@ import { LightClient } from '../client/light-client.js'
 import type { NetworkOptions } from './command.js'
 import { genesisOf } from './network.js'
 
-/** How a command verifies a file that a network has signed. */
+/** The context for verifying a file that a network has signed. */
 export interface Check {
   readonly light: LightClient
-  /** Returns further members of the result in JSON. Call it after verifying, and before any output: it may reject the file. */
+  /**
+   * Returns extra fields for the JSON result. Call it after verifying and before printing, because it may reject the
+   * file.
+   */
   finish(): object
 }
 

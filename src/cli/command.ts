@@ -1,11 +1,11 @@
 import { Command, Help, type OptionValues } from '@commander-js/extra-typings'
 
 /**
- * Functions that begin a command with the options that several commands share. The types of the options are inferred.
- * The help and docs/reference/cli.md are generated from the commands.
+ * Builders that create a command with a shared set of options, and infer the options' types. The help and
+ * docs/reference/cli.md are generated from the commands.
  */
 
-/** Headings of the shared options in the help. The reference page describes them once. */
+/** Help headings for the shared options, which the reference page describes only once. */
 export const SHARED = {
   network: 'Network options:',
   reader: 'Reader options:',
@@ -20,7 +20,7 @@ export const MODULE = ['--module <file>', 'JavaScript module with custom contrac
 
 const help = new Help()
 
-/** A command that contains others. */
+/** A command that has subcommands. */
 export const group = (name: string) =>
   new Command(name)
     .exitOverride()
@@ -54,7 +54,7 @@ const withGenesis = (name: string) =>
     .option(...GENESIS)
     .optionsGroup('')
 
-/** A command that reads the ledger. A replica may demand to know who reads. */
+/** A command that reads the ledger. A replica may require the reader to authenticate. */
 export const reading = (name: string) =>
   withGenesis(name)
     .optionsGroup(SHARED.reader)
@@ -89,7 +89,10 @@ export function collect(value: string, earlier: readonly string[] | undefined): 
   return [...(earlier ?? []), value]
 }
 
-/** Returns a function that adds options. Their type is stated, because the compiler cannot infer it for a generic command. */
+/**
+ * Returns a function that adds options to a command. The caller supplies their type, because the compiler cannot infer
+ * it for a generic command.
+ */
 export const addingOptions =
   <Added>(definitions: Readonly<Record<string, readonly unknown[]>>) =>
   <Args extends unknown[], Options extends OptionValues>(

@@ -5,7 +5,7 @@ export type Shell = (typeof SHELLS)[number]
 
 /** The subcommands and options that may follow a command. */
 interface Place {
-  /** Names of the command and those above it, without `etalon`. */
+  /** The command's name and those of its parents, without `etalon`. */
   readonly path: readonly string[]
   readonly words: readonly { readonly word: string; readonly description: string }[]
 }
@@ -30,7 +30,7 @@ export function completionScript(program: CommandUnknownOpts, shell: Shell): str
   return `${prelude}${bashScript(places)}`
 }
 
-/** The place is the longest sequence of known commands before the cursor. */
+/** The script finds the current command as the longest sequence of known command names before the cursor. */
 function bashScript(places: readonly Place[]): string {
   const known = places.flatMap(({ path }) => (path.length === 0 ? [] : [`'${path.join(' ')}'`]))
   const cases = places.map(

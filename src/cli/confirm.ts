@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises'
 
-/** Asks a yes-or-no question at a terminal. A script cannot answer, so it continues. */
+/** Asks a yes-or-no question on a terminal. Without a terminal there is nobody to answer, so it returns true. */
 export async function mayContinue(question: string): Promise<boolean> {
   if (!process.stdin.isTTY || !process.stderr.isTTY) return true
   const terminal = createInterface({ input: process.stdin, output: process.stderr })

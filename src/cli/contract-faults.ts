@@ -5,8 +5,8 @@ import { chunksOf, entryOf, linesOf } from './files/log-file.js'
 import { say, sayError } from './output.js'
 
 /**
- * A receipt cannot say why a contract failed, because the text of an error may differ between replicas. On a development
- * network their log is at hand, and it has the cause.
+ * Finds the causes of contract faults in a development network's log. A receipt cannot contain the cause, because error
+ * messages may differ between replicas.
  */
 
 interface LoggedFault {
@@ -19,7 +19,7 @@ interface LoggedFault {
   readonly problem: string
 }
 
-/** What a replica logs about a contract, and how `etalon up` says it. */
+/** Maps a replica's log messages about contracts to the wording that `etalon up` prints. */
 const VERBS: ReadonlyMap<unknown, string> = new Map([
   ['a contract failed', 'failed'],
   ['a contract may be wrong', 'may be wrong'],
@@ -36,7 +36,7 @@ async function* faultsIn(chunks: AsyncIterable<string>): AsyncGenerator<LoggedFa
   }
 }
 
-/** Returns why a contract failed on a transaction, if the network of that folder has executed it. */
+/** Returns why a contract failed on a transaction, or `undefined` if the log in that folder has no such fault. */
 export async function causeOfFault(folder: string, id: Digest): Promise<string | undefined> {
   const log = logIn(folder)
   if (!existsSync(log)) return undefined
@@ -46,7 +46,7 @@ export async function causeOfFault(folder: string, id: Digest): Promise<string |
   return undefined
 }
 
-/** Prints the cause of each fault, and each warning, from now on. Returns a function that ends this. */
+/** Follows the log, and prints each new contract fault or warning. Returns a function that stops following. */
 export function reportFaults(folder: string): () => Promise<void> {
   const log = logIn(folder)
   let follows = true
@@ -54,7 +54,7 @@ export function reportFaults(folder: string): () => Promise<void> {
   const report = async (): Promise<void> => {
     for await (const fault of faultsIn(chunksOf(log, () => follows, statSync(log).size))) {
       const text = `${fault.contract} ${fault.method} ${VERBS.get(fault.msg)}: ${fault.problem}`
-      // Every replica executes a transaction and gives its warnings, but only one answers a query.
+      // Avoid duplicates: every replica logs a transaction's fault and its warnings, but only one answers a query.
       const isRepeated = warnings.has(text) || (fault.transaction !== undefined && fault.replica !== 0)
       if (!isRepeated) say(text)
       if (fault.msg !== 'a contract failed') warnings.add(text)

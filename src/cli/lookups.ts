@@ -4,12 +4,13 @@ import { inForeground, names } from '../net/names.js'
 import { LOOKUP_MS_MAX } from '../net/system-lookup.js'
 
 /**
- * Lets every socket of this process connect to a name as the SDK does, also those of libraries: to databases, brokers and
- * time-stamping authorities. Only the program may do this, because the library does not own its process.
+ * Makes every socket in this process resolve names as the SDK does, including the sockets that libraries open to
+ * databases, brokers and time-stamping authorities. Only the CLI may patch `dns.lookup` like this, because the library
+ * does not own its process.
  */
 export function isolateLookups(): void {
   const { lookup, autoSelectFamilyAttemptTimeout } = names.socketOptions(LOOKUP_MS_MAX)
-  // The operator may have chosen another time.
+  // Keep any timeout that the operator has set.
   if (!`${process.execArgv} ${process.env.NODE_OPTIONS}`.includes('autoselection-attempt-timeout'))
     setDefaultAutoSelectFamilyAttemptTimeout(autoSelectFamilyAttemptTimeout)
   const original = dns.lookup

@@ -3,20 +3,20 @@ import module from 'node:module'
 import '../base/polyfill.js'
 import { isolateLookups } from './lookups.js'
 
-/** Time in ms that open handles of a finished command may keep the process alive. */
+/** How long open handles may keep the process alive after a command has finished, in milliseconds. */
 const LINGER_MS = 1_000
 
-// `etalon contracts | head` closes the pipe early. This is no error.
+// `etalon contracts | head` closes the pipe early, which is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error
   process.exit()
 })
 
-// Saves a third of the time to load the program. Node has this function from version 22.1 on.
+// The compile cache cuts the program's load time by a third. It is available from Node 22.1 on.
 const { enableCompileCache } = module as { readonly enableCompileCache?: () => unknown }
 enableCompileCache?.()
 isolateLookups()
 const { run } = await import('./program.js')
 process.exitCode = await run(process.argv.slice(2))
-// Supervisors wait for the end of a replica that could not start.
+// Force the exit if handles linger. If a replica fails to start, its supervisor waits for the process to end.
 setTimeout(() => process.exit(), LINGER_MS).unref()

@@ -5,8 +5,8 @@ import type { Registry } from 'prom-client'
 import { readInteger, usage } from './output.js'
 
 /**
- * Serves `GET /metrics`, and `GET /health` if there is one, until the process ends.
- * @returns the URL of the metrics, or `null` without a port
+ * Serves `GET /metrics`, and `GET /health` if `healthOf` is given, until the process ends.
+ * @returns the metrics URL, or `null` if no port is given
  * @throws EtalonError `cli/usage`
  */
 export async function serveMetrics(

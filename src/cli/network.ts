@@ -10,7 +10,7 @@ import { usage } from './output.js'
 export interface Endpoint {
   /** `http://host:port` */
   readonly url: string
-  /** Known if the address comes from a folder of `etalon up`. */
+  /** Known only if the address comes from an `etalon up` folder. */
   readonly organization?: string
 }
 
@@ -18,8 +18,8 @@ export interface Endpoint {
 export const UP_FOLDER = '.etalon/up'
 
 /**
- * Finds the addresses of replicas in `--url`, the folder of `--up`, ETALON_URL, the context in use, or the default folder, in this
- * order.
+ * Returns the replica addresses from the first of these that is set: `--url`, the `--up` folder, ETALON_URL, the
+ * current context, or the default folder.
  * @throws EtalonError `cli/usage`, `cli/unreadable`
  */
 export function endpointsOf({ url, up }: NetworkOptions): readonly Endpoint[] {
@@ -36,8 +36,8 @@ export function endpointsOf({ url, up }: NetworkOptions): readonly Endpoint[] {
 export const urlsOf = (options: NetworkOptions): readonly string[] => endpointsOf(options).map(({ url }) => url)
 
 /**
- * Finds the genesis document in `--genesis`, the folder of `--up`, ETALON_GENESIS, the context in use, or the default
- * folder, in this order.
+ * Returns the genesis document from the first of these that is set: `--genesis`, the `--up` folder, ETALON_GENESIS, the
+ * current context, or the default folder.
  * @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid`
  */
 export function genesisOf({ genesis, up }: NetworkOptions): Genesis {
@@ -56,7 +56,8 @@ export function genesisOf({ genesis, up }: NetworkOptions): Genesis {
 }
 
 /**
- * Returns the path of the config of the first replica in the default folder. Commands ask the same one first.
+ * Returns the config path of the first replica in the default folder, which is also the one that commands contact
+ * first.
  * @throws EtalonError `cli/usage`, `genesis/invalid`
  */
 export function defaultConfig(): string {

@@ -23,12 +23,12 @@ export function failUnless(success: boolean): void {
   if (!success) throw new CheckFailed()
 }
 
-/** Prints one line for people on standard error. Standard output is for results. */
+/** Prints a human-readable line on standard error. Standard output is reserved for results. */
 export function say(text: string): void {
   process.stderr.write(`${escaped(text)}\n`)
 }
 
-/** Returns a listener that warns once per text, for a command whose reads came from a stale replica. */
+/** Returns a listener that warns when a read came from a stale replica. Each distinct message is printed only once. */
 export function staleWarner(): (warning: Error) => void {
   const said = new Set<string>()
   return ({ message }) => {
@@ -37,11 +37,11 @@ export function staleWarner(): (warning: Error) => void {
   }
 }
 
-/** Says on standard error what a command waits for. */
+/** A status line on standard error that shows what a command is waiting for. */
 export class WaitText {
   #shown = ''
 
-  /** On a terminal, the text replaces the one before. Elsewhere each new text gets its own line. */
+  /** On a terminal, the text replaces the previous one. Elsewhere, each new text gets its own line. */
   show(text: string): void {
     if (text === this.#shown) return
     this.#shown = text
@@ -58,12 +58,12 @@ export class WaitText {
 
 const CLEAR_LINE = '\r\u001b[K'
 
-/** Prints the result as the last line of standard output. The escapes do not change its value. */
+/** Prints the result as one line of JSON on standard output. Escaping it for the terminal does not change its value. */
 export function printJson(result: unknown): void {
   process.stdout.write(`${escaped(JSON.stringify(result))}\n`)
 }
 
-/** Escapes each line of a text whose line breaks are intended. */
+/** Escapes a text for the terminal, but keeps its line breaks. */
 const visible = (text: string): string => text.split('\n').map(escaped).join('\n')
 
 /** Prints the result on standard output, as one line of JSON with `--json`, otherwise as text. */
@@ -85,7 +85,7 @@ export function sayError(error: unknown): void {
   process.stderr.write(`${visible(trace)}\n`)
 }
 
-/** Returns an error in the form that scripts read. */
+/** Converts an error to the JSON form that scripts read. */
 export function errorDocument(error: unknown): {
   readonly code: string
   readonly message: string
@@ -111,7 +111,7 @@ export function errorDocument(error: unknown): {
   }
 }
 
-/** Returns an error that has a remedy, or `undefined` for a bug. */
+/** Converts an expected error to an `EtalonError` with a remedy. Returns `undefined` for a bug. */
 function knownError(error: unknown): EtalonError | undefined {
   if (error instanceof EtalonError) return error
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException
@@ -120,8 +120,11 @@ function knownError(error: unknown): EtalonError | undefined {
 }
 
 /**
- * Returns the exit status for an error: 2 for wrong usage, which includes missing files and existing output files, 3 if it
- * is unknown whether a transaction was executed, and 4 if the disk cannot be read, so that a supervisor does not restart.
+ * Returns the exit status for an error:
+ * - 2 for a usage error, which includes a missing input file or an existing output file
+ * - 3 if it is unknown whether a transaction was executed
+ * - 4 if the disk cannot be read, so that a supervisor does not restart the process
+ * - 1 otherwise
  */
 export function exitOf(error: unknown): number {
   const code = knownError(error)?.code ?? ''
@@ -133,7 +136,7 @@ export function exitOf(error: unknown): number {
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: DAY_MS }
 
 /**
- * Reads a duration such as `500ms`, `20s`, `2m` or `7d`, in ms.
+ * Parses a duration such as `500ms`, `20s`, `2m` or `7d`, and returns it in milliseconds.
  * @throws EtalonError `cli/usage`
  */
 export function readDuration(text: string): number {
@@ -158,7 +161,7 @@ export function readInteger(option: string, text: string, min: number, max: numb
   return value
 }
 
-/** Reads a whole number that may be absent. @throws EtalonError `cli/usage` */
+/** Parses an optional integer within bounds. @throws EtalonError `cli/usage` */
 export const wholeNumber = (
   option: string,
   text: string | undefined,

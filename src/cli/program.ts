@@ -202,7 +202,7 @@ export async function createProgram(names = Object.keys(COMMANDS)): Promise<Comm
       program.addCommand(command.name(name).description(description))
     }
   }
-  // Declared here, it joins the last group instead of getting a heading of its own.
+  // Declaring the help command here puts it in the last group, instead of under its own heading.
   program.helpCommand('help [command]', 'show help for a command')
   return program
 }

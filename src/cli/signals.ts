@@ -1,9 +1,10 @@
 import { constants } from 'node:os'
 
 /**
- * Handles signals from now on, because PID 1 of a container has no default actions. SIGINT and SIGTERM end the process at
- * once during the start, and when they are repeated.
- * @returns a function to call after the start. It resolves when the program is to stop, or its parent process has ended.
+ * Installs signal handlers, which are needed because PID 1 in a container gets no default signal actions. SIGINT and
+ * SIGTERM exit immediately during startup, and when they are received a second time.
+ * @returns a function to call after startup. Its promise resolves when a graceful shutdown is requested, or when the
+ * parent process disconnects.
  */
 export function handleSignals(): () => Promise<void> {
   let stopInOrder: (() => void) | undefined
@@ -15,7 +16,7 @@ export function handleSignals(): () => Promise<void> {
       stopInOrder()
     })
   }
-  // Rotations of logs send these. Without a listener, SIGHUP ends Node, and SIGUSR1 opens its debugger.
+  // Log rotation sends these signals. Without a listener, SIGHUP terminates Node and SIGUSR1 starts its debugger.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => undefined)
   return () =>
     new Promise((resolve) => {
@@ -24,7 +25,7 @@ export function handleSignals(): () => Promise<void> {
     })
 }
 
-/** Listens to SIGINT and SIGTERM once each, until the returned function is called. */
+/** Calls `listener` on the first SIGINT and on the first SIGTERM. Returns a function that removes it. */
 export function onceStopped(listener: () => void): () => void {
   process.once('SIGINT', listener).once('SIGTERM', listener)
   return () => void process.off('SIGINT', listener).off('SIGTERM', listener)

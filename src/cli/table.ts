@@ -23,7 +23,7 @@ export function columns(cells: readonly (readonly string[])[]): string {
     .join('\n')
 }
 
-/** Formats a title with indented pairs of a label and a value. */
+/** Formats a title, followed by indented label-value pairs. */
 export function card(title: string, fields: readonly (readonly [string, string])[]): string {
   return `${escaped(title)}\n${indent(columns(fields))}`
 }

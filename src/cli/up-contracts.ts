@@ -13,12 +13,15 @@ import { configuredRuntime, openConfiguredLedger } from '../node/storage/configu
 import { say } from './output.js'
 import { submittingClient } from './submit/submit-call.js'
 
-/** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */
+/**
+ * `etalon up` checks the modules before it changes its folder. Otherwise a replica would fail, with the cause only in
+ * its log.
+ */
 
 const OTHER_CONTRACTS: readonly string[] = ['runtime/contract-missing', 'ledger/other-genesis']
 
 /**
- * Returns a line about each contract of a new network that is not built in.
+ * Returns a line for each custom contract in a new network.
  * @throws EtalonError `config/contract-module`
  */
 export async function foundingContracts(modules: readonly string[]): Promise<readonly string[]> {
@@ -27,8 +30,8 @@ export async function foundingContracts(modules: readonly string[]): Promise<rea
 }
 
 /**
- * Returns a line about each contract of an earlier network that is not built in.
- * @param given by default, the modules of the last run
+ * Returns a line for each custom contract in an existing network.
+ * @param given the modules. Defaults to those of the last run
  * @throws EtalonError `config/contract-module`, `cluster/other-contracts`, `ledger/locked`
  */
 export async function resumedContracts(folder: string, given?: readonly string[]): Promise<readonly string[]> {
@@ -50,7 +53,7 @@ export async function resumedContracts(folder: string, given?: readonly string[]
   })
 }
 
-/** Deploys built files by the votes of all organizations, and returns a line about each. */
+/** Deploys built code files with the votes of all organizations, and returns a line for each. */
 export async function deployOn(
   cluster: LocalCluster,
   files: readonly CodeFile<'contract'>[],

@@ -1,2 +1,2 @@
-// bench/steady finds it at this path in every release.
+// Re-exported here, because bench/steady imports it from this path in every release.
 export { V8_FLAGS } from '../node/machine/v8-flags.js'

@@ -3,7 +3,10 @@ import { verify } from './commands/verify/index.js'
 import { usage } from './output.js'
 import { runCommand } from './run-command.js'
 
-/** In the package `etalon-verify`, scripts/pack.mjs puts this module in the place of program.ts and commands/ledger.ts. */
+/**
+ * The entry point of the `etalon-verify` package. scripts/pack.mjs substitutes this module for program.ts and
+ * commands/ledger.ts.
+ */
 
 export function run(args: readonly string[]): Promise<number> {
   return runCommand(

@@ -52,7 +52,7 @@ export const run = command('run')
 const sayMapIsMissing = (path: string): void =>
   say(`note: ${path}.map is missing or from another build, so line numbers refer to ${path}`)
 
-/** Prints the logs and the stack of each run as it ends, and keeps the runs. */
+/** Collects the sandbox runs of a code file, and prints each run's logs and stack trace as it ends. */
 class Trial {
   readonly file: CodeFile
   readonly options: DebugOptions

@@ -46,7 +46,7 @@ function settingsOf(config: NodeConfig): readonly Setting[] {
   ]
 }
 
-/** @param given the settings that the file contains */
+/** @param given the settings that are present in the config file */
 const settingsIn = (values: object, given: object, prefix = ''): readonly Setting[] =>
   Object.entries(values)
     .map(([name, value]): Setting => ({ name: `${prefix}${name}`, value, origin: name in given ? 'file' : 'default' }))

@@ -40,7 +40,7 @@ interface Catalogue {
   readonly versions: readonly ContractVersion[]
 }
 
-/** Describes contracts: all in short, one in full, or one method or query. */
+/** Describes all contracts briefly, one contract in full, or a single method or query. */
 export const contracts = declared.action(async (name, member, options) => {
   const { described: all, versions } = await catalogueOf(name, options)
   if (name === undefined) {

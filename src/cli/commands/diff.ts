@@ -28,7 +28,7 @@ transaction with another receipt. It does not name state keys, because the API d
       return
     }
     const difference = await differenceAt(replicas, height)
-    // The blocks below were pruned and may differ too.
+    // Earlier blocks were pruned, and may differ too.
     const isOldest = height === oldest && oldest > 1
     const { blocks: _, ...result } = difference
     printResult(options.json, { equal: false, height, isOldest, ...result }, differenceText(difference, isOldest))

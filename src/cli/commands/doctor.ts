@@ -16,9 +16,9 @@ async function checkRunning(
   status: NodeStatus | 'busy',
 ): Promise<readonly Finding[]> {
   const machine = await checkMachine(config, freeBytesMin)
-  // The replica's own test of the sandbox counts, because its process may be bundled or have other limits than this one.
+  // Prefer the replica's own sandbox test, because its process may be bundled or have different limits than this one.
   const hasOwnTest = status !== 'busy' && status.withoutSandbox !== undefined
-  // Its own address is included, which tests its reverse proxy.
+  // Include the replica's own address, which tests its reverse proxy.
   const links = await checkLinks(config, await ownVoters(config))
   return [
     ...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'),
@@ -27,7 +27,7 @@ async function checkRunning(
   ]
 }
 
-/** Checks what a replica needs of its machine, and the replica itself if it runs. */
+/** Checks that the machine meets a replica's requirements, and checks the replica itself if it is running. */
 export const doctor = command('doctor')
   .argument('<config>', "the replica's config file")
   .action(async (path, options) => {

@@ -43,7 +43,7 @@ all its receipts, so no replica can invent, change or omit an event.`,
     else say(to < from ? 'no block was read' : `blocks ${from} to ${to}: ${printed} events`)
   })
 
-/** Returns the number of printed events. */
+/** Prints a block's events, and returns how many it printed. */
 function printEvents(
   { height, time, transactions }: ProvenBlockDocument,
   { contract, json }: { readonly contract?: string; readonly json?: boolean },

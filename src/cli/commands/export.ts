@@ -64,12 +64,12 @@ export const exportBlocks = declared
     }
     if (config === undefined && data === undefined) {
       const genesis = genesisOf(options)
-      // Replicas of that release do not serve blocks with proofs.
+      // Replicas of the format-2 release do not serve blocks with proofs.
       refuseFormat2(genesis)
       return await write(new BlockReader(genesis, urlsOf(options), optionalReader(options)), genesis)
     }
     if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
-    // An export from a network needs no LevelDB.
+    // Imported lazily, because exporting from a network does not need LevelDB.
     const { dataFolderOf } = await import('../files/data-folder.js')
     const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
     const folder = await dataFolderOf(options)
@@ -120,7 +120,7 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
 }
 
 /**
- * Says why the export of a ledger of the format-2 release has no state. Writes what is not final, if a file is named.
+ * Explains why an export of a format-2 ledger has no state. If `out` is given, writes the non-final data to that file.
  */
 async function explainState(source: BlockSource, finalized: Height, out: string | undefined): Promise<void> {
   const { stateHeight } = source

@@ -15,12 +15,12 @@ import { handleSignals } from '../signals.js'
 import { signerFailed } from '../submit/external-signer.js'
 import { optionalReader } from '../submit/submitter.js'
 
-/** Time between two lines on the progress of a backfill, ms. */
+/** Interval between progress lines during a backfill, in milliseconds. */
 const REPORT_MS = 10_000
-/** Blocks that a feed may lack without being behind. */
+/** How many blocks a feed may lag before it reports its progress. */
 const USUAL_LAG = 1_000
 
-/** Follows a network into PostgreSQL until it is stopped. */
+/** Streams a network's blocks into PostgreSQL until it is stopped. */
 export const feed = reading('feed')
   .argument('<database>', 'postgres://USER@HOST:PORT/DATABASE; put the password into PGPASSWORD or ~/.pgpass')
   .option('--schema <name>', 'database schema; created if missing', 'public')
@@ -55,7 +55,7 @@ export const feed = reading('feed')
     }, REPORT_MS).unref()
     const once = options.once === true
     void signerFailed.then((error) => running.reportSigner(error))
-    // A single pass would otherwise wait for ever.
+    // With --once, exit if the signer fails. The command would otherwise wait forever.
     if (once) void signerFailed.then(sayError).then(() => process.exit(EXIT.failed))
     const isCutShort = await Promise.race([stopped.then(() => once), running.run(once).then(() => false)])
     const { position, rows } = progress
@@ -66,6 +66,6 @@ export const feed = reading('feed')
           ? 'the feed has not written any blocks'
           : `the tables contain blocks up to ${position.height}`,
       )
-    // PostgreSQL rolls back what is not committed.
+    // Exiting is safe here, because PostgreSQL rolls back any uncommitted work.
     process.exit(isCutShort ? EXIT.failed : EXIT.ok)
   })

@@ -8,7 +8,7 @@ import { genesisOf } from '../network.js'
 import { printResult, say, usage } from '../output.js'
 import { genesisSummary, genesisText } from '../text/genesis-text.js'
 
-/** Shows the contents of a genesis file and its network id. Tells a founder whether it holds the founder's admin key. */
+/** Shows a genesis file's contents and network id. Also tells a founder whether the file contains their admin key. */
 export const genesis = command('genesis')
   .argument('[file]', 'genesis file (or ETALON_GENESIS, or that of .etalon/up)')
   .option('--up <dir>', 'folder created by `etalon up`')
@@ -30,7 +30,7 @@ export const genesis = command('genesis')
     if (comparison !== undefined) say(`${comparison.verdict === 'same' ? '' : 'warning: '}${comparison.text}`)
   })
 
-/** @throws EtalonError `cli/usage` if the named folder allows no comparison */
+/** @throws EtalonError `cli/usage` if the `--founder` folder does not belong to a founder in this genesis */
 function compareKeys(genesis: Genesis, founder?: string, path?: string): KeyComparison | undefined {
   if (founder === undefined) return compareFolder(genesis, dirname(path ?? '.')) ?? compareFolder(genesis, '.')
   const comparison = compareFolder(genesis, founder)

@@ -12,7 +12,7 @@ import { command } from '../command.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'
 
-/** Urgent rotation, step 1: the organizations then vote for the new key. */
+/** Step 1 of an emergency key rotation. The organizations then vote for the new key. */
 export const addKey = command('add')
   .description("add a consensus key to a stopped replica's key file, for an emergency rotation")
   .requiredOption('--config <file>', "the stopped replica's config file")
@@ -20,7 +20,7 @@ export const addKey = command('add')
   .action(async (options) => {
     refuseExisting(options.public)
     const config = withWritableKeys(readConfig(options.config))
-    // Opening the ledger fails while the replica runs.
+    // This opens the ledger, so it fails if the replica is running.
     const current = await currentKey(config)
     const consensusKey = unusedKey(config.keys)
     const keys = readReplicaKeys(config.keys)

@@ -21,7 +21,7 @@ export const encrypt = command('encrypt')
     await refuseRunning(path)
     if (isChange) say(`${path} is encrypted; changing its passphrase`)
     const encrypted = encryptSecret(JSON.stringify(readSecretFile(path)), readNewPassphrase(newPassphraseFile))
-    // The prompts may have been open for a long time.
+    // Check again, because the passphrase prompts may have been open for a long time.
     await refuseRunning(path)
     if (JSON.stringify(parseSecret(path)) !== JSON.stringify(stored))
       throw new EtalonError('keys/invalid', `${path} was changed in the meantime`, { remedy: 'Run the command again.' })
@@ -32,7 +32,9 @@ export const encrypt = command('encrypt')
     if (isChange) say('earlier copies and backups still need the old passphrase')
   })
 
-/** A running replica rewrites its key file, which it could not do without the new passphrase. */
+/**
+ * Refuses to continue if the replica is running, because it could not rewrite its key file without the new passphrase.
+ */
 async function refuseRunning(path: string): Promise<void> {
   const data = lastDataFolder(path)
   if (data === undefined || !(await isLedgerOpen(join(data, 'ledger')))) return

@@ -26,7 +26,7 @@ export const ledgerVerify = checking('verify')
   .option(...MODULE, collect)
   .action((options) => printLedger(options))
 
-/** Returns further fields of the JSON result. */
+/** Returns extra fields for the JSON result. */
 type More = (holds: boolean) => object
 
 /** Verifies a ledger, and prints the report. */
@@ -51,7 +51,9 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   failUnless(holds)
 }
 
-/** This release lacks the contracts of the format-2 release, so it verifies everything except their execution. */
+/**
+ * Verifies a format-2 ledger. This release lacks that release's contracts, so everything except execution is checked.
+ */
 async function verifyFormat2(
   { ledger, genesis }: DataFolder,
   { json, replay }: VerifyFlags,

@@ -5,7 +5,7 @@ import { usage } from '../output.js'
 import { escaped } from '../table.js'
 import { fieldsText } from '../text/value-text.js'
 
-/** Levels of the log, as pino numbers them. */
+/** Log levels, with pino's numbers. */
 const LEVELS = { debug: 20, info: 30, warn: 40, error: 50 } as const
 const NAMES = new Map<unknown, string>(Object.entries(LEVELS).map(([name, level]) => [level, name]))
 
@@ -37,7 +37,10 @@ const sinceLevel = (line: string, least: number): string | undefined =>
 
 const plain = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
-/** Formats a line. Lines that a replica did not write, such as a stack trace, stay as they are. */
+/**
+ * Formats a log line, or returns `undefined` if its level is too low. Other output, such as a stack trace, is
+ * unchanged.
+ */
 export function lineText(line: string, least: number = LEVELS.debug): string | undefined {
   const entry = entryOf(line)
   if (entry === undefined) return line

@@ -8,7 +8,7 @@ import { readArguments, readHeight } from '../options/arguments.js'
 import { printResult, say } from '../output.js'
 import { readerOf } from '../submit/submit-call.js'
 
-/** Sends a query to the first replica that answers, or to all. */
+/** Sends a query to the first replica that responds, or to all of them for confirmation. */
 export const query = reading('query')
   .argument('<contract>', 'name of the contract')
   .argument('<query>', 'name of the query')

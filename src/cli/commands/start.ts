@@ -12,7 +12,7 @@ import { handleSignals } from '../signals.js'
 import { V8_FLAGS } from '../v8-flags.js'
 import { limitYoungGeneration } from '../young-generation.js'
 
-/** Removes all rights of others from new files. */
+/** A umask that makes new files accessible only to their owner. */
 const OWNER_ONLY = 0o077
 const DIGEST = /^[0-9a-f]{64}$/
 
@@ -44,7 +44,7 @@ export const start = command('start')
     })
     for (const flag of V8_FLAGS) setFlagsFromString(flag)
     limitYoungGeneration()
-    // LevelDB has no option for the mode of its files.
+    // Use the umask, because LevelDB has no option for its files' mode.
     process.umask(OWNER_ONLY)
     const node = await RestartingNode.start(config, {
       logger,
@@ -61,6 +61,7 @@ export const start = command('start')
     else say(`replica ${config.replica} of ${organization} at ${url}, finalized height ${finalized}`)
     await stopped
     await node.stop()
-    // Log and ledger are closed. Timers and sockets that libraries leave behind must not keep the process alive.
+    // The log and the ledger are closed by now. Exit explicitly, so that timers and sockets left behind by libraries do
+    // not keep the process alive.
     process.exit(halted ? EXIT.failed : 0)
   })

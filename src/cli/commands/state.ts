@@ -5,7 +5,7 @@ import { readHeight } from '../options/arguments.js'
 import { printResult, say, usage } from '../output.js'
 import { readerOf } from '../submit/submit-call.js'
 
-/** Reads a key of the state and verifies the proof of its presence or absence. */
+/** Reads a state key, and verifies the proof of its presence or absence. */
 export const state = reading('state')
   .argument('<key>', 'CONTRACT/KEY, e.g. identity/organizations/ptb')
   .option('--min-height <h>', 'wait until the replica has reached this height')

@@ -32,7 +32,10 @@ import { sizeText } from '../text/size-text.js'
 
 const POLL_MS = 500
 
-/** Shows the state of replicas and archives. Succeeds if all replicas answer, vote or observe, and see a quorum that votes. */
+/**
+ * Shows the status of replicas and archives. Succeeds if every replica responds, is voting or observing, and sees a
+ * quorum of voters.
+ */
 export const status = reading('status')
   .option('--wait <duration>', 'wait up to this long for all replicas to be voting, or until it is safe to stop')
   .option('--safe-to-stop', 'succeed only if the network keeps its quorum without all the replicas of --url')
@@ -83,8 +86,8 @@ export const status = reading('status')
   })
 
 /**
- * Says since when no block has become final. The replicas notice it within a second of each other. One that sees a
- * quorum is right.
+ * Reports since when the network has been stalled. Replicas notice a stall within a second of each other, so the
+ * earliest time is used. Nothing is reported if any replica sees a quorum.
  */
 function standstill(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
@@ -94,7 +97,7 @@ function standstill(rows: readonly Row[]): readonly string[] {
     : [`the network has been stalled since ${timeText(Math.min(...since))}`]
 }
 
-/** Gives the lag of each observer that was asked, and the number of observers that the others serve. */
+/** Reports the lag of each observer that responded, and how many observers are connected to the voters. */
 function observerLines(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
   const lags = states.flatMap(({ observer: { lagMs, executedFrom } = {}, organization, replica }) => {
@@ -110,7 +113,7 @@ function observerLines(rows: readonly Row[]): readonly string[] {
   return served.length === 0 ? lags : [...lags, total]
 }
 
-/** Says if a replica is behind or cut off, and which voters an observer cannot forward to. */
+/** Warns if a replica is behind or cut off, or if an observer cannot forward transactions to a voter. */
 function connectionWarnings({ observer, replica, stale }: ReplicaState): readonly string[] {
   const problems = (observer?.forwardTo ?? []).flatMap(({ problem }) => problem ?? [])
   return [
@@ -119,7 +122,7 @@ function connectionWarnings({ observer, replica, stale }: ReplicaState): readonl
   ]
 }
 
-/** Names the members with a hung disk that have no row of their own in the table. */
+/** Warns about members with a hung disk that do not have their own row in the table. */
 function hungPeerWarnings(states: readonly ReplicaState[]): ReadonlySet<string> {
   const hung = states
     .flatMap(({ silentMembers }) => silentMembers)
@@ -129,10 +132,10 @@ function hungPeerWarnings(states: readonly ReplicaState[]): ReadonlySet<string> 
   )
 }
 
-/** Organizations that the text names with their bytes. `--json` has all. */
+/** Number of organizations whose ledger usage is printed. `--json` includes them all. */
 const ADDED_SHOWN = 8
 
-/** Says who fills the disks, according to the replica that has counted the most blocks. */
+/** Reports each organization's ledger usage, according to the replica that has counted the most blocks. */
 function addedLines(rows: readonly Row[]): readonly string[] {
   const [added] = statesIn(rows)
     .flatMap((state) => state.added ?? [])
@@ -145,7 +148,10 @@ function addedLines(rows: readonly Row[]): readonly string[] {
   return [`ledger space used${part}: ${shares.join(', ')}${more}`]
 }
 
-/** Shows the daily budget. The counts differ, so each organization gets the warning of the replica with the highest one. */
+/**
+ * Reports the daily budget. Replicas' counts differ, so each organization's warning comes from the replica with the
+ * highest count.
+ */
 function budgetLines(rows: readonly Row[]): readonly string[] {
   const budgets = statesIn(rows).flatMap((state) => state.budget ?? [])
   const limits = budgets.map(({ dailyBytesMax }) => `daily budget: ${sizeText(dailyBytesMax)} per organization`)
@@ -155,7 +161,7 @@ function budgetLines(rows: readonly Row[]): readonly string[] {
   return [...new Set(limits), ...new Map(warnings.map(({ name, text }) => [name, `warning: ${text}`])).values()]
 }
 
-/** Returns the advice of the replicas. What only one of several says may be about itself. */
+/** Returns the replicas' advice. If only one of several gives it, it may concern that replica, so its name is added. */
 function adviceIn(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
   const texts = new Set(states.flatMap(({ advice }) => advice ?? []))
@@ -168,7 +174,7 @@ function adviceIn(rows: readonly Row[]): readonly string[] {
 const twinText = ({ replica, organization }: OperatedReplica): string =>
   `two processes are using the key of replica ${replica} of ${organization}: stop both, and start the one with the newest data folder`
 
-/** Says what is missing until all replicas vote. */
+/** Returns the reasons why the replicas are not all healthy yet. */
 function reasons(rows: readonly Row[]): readonly string[] {
   const all = rows
     .filter((row) => !isHealthy(row))
@@ -206,10 +212,10 @@ const HEADINGS = [
   'release',
 ]
 
-/** Members that a row names as alternatives. More would make the table too wide. */
+/** Maximum number of candidate members that an unresponsive replica's row lists. More would make the table too wide. */
 const ALTERNATIVES_SHOWN = 3
 
-/** @param unanswered the members at the addresses that do not answer, if they are known */
+/** @param unanswered the members that may be behind the unresponsive addresses, if known */
 function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly string[] {
   if ('error' in row) {
     const named = unanswered.length > ALTERNATIVES_SHOWN ? [] : unanswered
@@ -246,7 +252,7 @@ function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly strin
   ]
 }
 
-/** Formats how many members vote, how many must, and why this replica abstains. */
+/** Formats how many members are voting, how many are needed, and why this replica abstains if it does. */
 function votesText({ observer, silent, silentUntil = 0, voting, votesNeeded }: ReplicaState): string {
   const count = `${voting} (${votesNeeded} needed)`
   if (silent === undefined || observer !== undefined) return count

@@ -25,7 +25,7 @@ import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.j
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
-/** The demo needs organizations of all roles, also if only some of them run a replica. */
+/** The demo needs organizations with every role, even if only some of them run a replica. */
 const ORGANIZATIONS_MIN = 4
 /** Highest TCP port. */
 const PORT_MAX = 65_535
@@ -85,7 +85,9 @@ export const up = declared.action(async (options) => {
   }
 })
 
-/** Returns a line about each contract that is not built in. A wrong module leaves the folder as it is. */
+/**
+ * Prepares the data folder, and returns a line for each custom contract. An invalid module leaves the folder untouched.
+ */
 async function prepareFolder(
   { data, fresh, module: given }: UpOptions,
   modules?: readonly string[],

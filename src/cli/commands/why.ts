@@ -5,7 +5,7 @@ import { failUnless, printResult } from '../output.js'
 import { wrap } from '../table.js'
 import { explain } from '../text/explanation.js'
 
-/** Explains in sentences whether blocks become final, who does not vote and why, and what to do. */
+/** Explains in plain language whether blocks are being finalized, who is not voting and why, and what to do. */
 export const why = contacting('why').action(async (options) => {
   const { isWell, sentences } = explain(await Promise.all(endpointsOf(options).map(({ url }) => statusOf(url))))
   printResult(options.json, { healthy: isWell, sentences }, sentences.map((sentence) => wrap(sentence)).join('\n'))

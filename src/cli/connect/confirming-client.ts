@@ -3,7 +3,7 @@ import type { QueryArgs, QueryResult } from '../../client/calls/typed.js'
 import { EtalonClient, type ReadOptions } from '../../client/index.js'
 import { say } from '../output.js'
 
-/** The client of commands that read. f + 1 replicas confirm each query, or else the user is told. */
+/** The client for read-only commands. It has f + 1 replicas confirm each query, and tells the user if that fails. */
 export class ConfirmingClient extends EtalonClient {
   #isUnconfirmed = false
 

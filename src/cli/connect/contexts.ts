@@ -7,7 +7,7 @@ import { readTextFile } from '../../node/files/whole-file.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
 import { replaceFile } from '../../platform/replace-file.js'
 
-/** A named network, and who submits there. Paths are absolute. */
+/** A named network, and optionally the submitter to use on it. Paths are absolute. */
 export interface Context {
   readonly url: readonly string[]
   readonly genesis: string

@@ -9,8 +9,8 @@ import { staleWarner } from '../output.js'
 import { optionalReader } from '../submit/submitter.js'
 
 /**
- * Returns `askReplica` for the reader that the options name. Only a replica that demands it learns who reads, and only
- * a signature needs the genesis.
+ * Returns a version of `askReplica` that authenticates as the reader given in the options. Credentials are sent only to
+ * a replica that demands them, and the genesis is needed only to sign a request.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
@@ -31,7 +31,7 @@ export function askingAs(options: NetworkOptions, { identity, token } = optional
         if ('value' in answer) return answer.value
         throw answer.error
       }
-      // Any replica can demand a token, and could then use it.
+      // Send the token only to the first replica, because any other could demand it and then misuse it.
       if (token === undefined || url !== urls[0]) throw error
       return await askReplica(
         url,

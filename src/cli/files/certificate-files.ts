@@ -3,11 +3,14 @@ import type { NamedBytes } from '../../apps/verify/x509/trust.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
 import { readUnwrapped } from './wrapped-file.js'
 
-/** Reads a calibration certificate, also in a wrapper. @throws EtalonError `cli/unreadable`, `dcc/too-large`, `dcc/not-a-dcc` */
+/**
+ * Reads a calibration certificate, unwrapping it from a container if necessary.
+ * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `dcc/not-a-dcc`
+ */
 export const readCertificateBytes = async (path: string, part?: string): Promise<Uint8Array> =>
   (await readUnwrapped(path, { code: 'dcc/not-a-dcc', part, bytesMax: CERTIFICATE_BYTES_MAX }, certificateTooLarge))
     .bytes
 
-/** Reads the files of `--trust` or `--crl`. @throws EtalonError `cli/unreadable` */
+/** Reads the files given to `--trust` or `--crl`. @throws EtalonError `cli/unreadable` */
 export const readTrustFiles = (paths: readonly string[] | undefined): readonly NamedBytes[] | undefined =>
   paths?.map((name) => ({ name, bytes: readBinaryFile(name, FILE_BYTES_MAX.record) }))

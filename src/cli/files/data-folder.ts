@@ -9,7 +9,7 @@ export interface DataOptions extends NetworkOptions {
   readonly data?: string
 }
 
-/** Finds the data folder and its genesis. @throws EtalonError `cli/usage`, and as `checkedFolder` */
+/** Finds the data folder and its genesis. @throws EtalonError `cli/usage`, and the errors of `checkedFolder` */
 export async function dataFolderOf({ config, data, ...network }: DataOptions): Promise<DataFolder> {
   if (config !== undefined && data === undefined) {
     const read = readStoredConfig(config)

@@ -10,7 +10,7 @@ import { printResult, readInteger, say, usage, WaitText, wholeNumber } from '../
 import { card } from '../table.js'
 import { reportStaleExport } from './stale-export.js'
 
-/** `etalon export --format`. */
+/** Implements `etalon export --format`. */
 
 interface TableOptions {
   readonly out: string

@@ -5,10 +5,10 @@ import { unreadable } from '../../node/files/bounded-file.js'
 
 const POLL_MS = 500
 const CHUNK_BYTES = 64 * 1024
-/** A line that has not ended after so many characters is printed in parts. */
+/** A line longer than this many characters is printed in parts. */
 const LOG_LINE_LENGTH_MAX = 1024 * 1024
 
-/** Reads a file from a byte on, and then what is appended to it for as long as `follows` says so. */
+/** Reads a file from a byte offset, and keeps reading appended data for as long as `follows` returns true. */
 export async function* chunksOf(path: string, follows: () => boolean, from = 0): AsyncGenerator<string> {
   const file = await open(path).catch((cause: unknown) => {
     throw unreadable(path, cause)
@@ -45,7 +45,7 @@ export async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<st
 
 type Entry = Readonly<Record<string, unknown>>
 
-/** Returns the fields of a line, or `undefined` if it is not one of a replica. */
+/** Parses a log line. Returns `undefined` if it is not a replica's log entry. */
 export function entryOf(line: string): Entry | undefined {
   const entry = parseJson(line) as Entry | null | undefined
   return typeof entry?.level === 'number' && typeof entry.time === 'number' ? entry : undefined

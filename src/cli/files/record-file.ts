@@ -9,9 +9,10 @@ import { say } from '../output.js'
 import { readUnwrapped } from './wrapped-file.js'
 
 /**
- * Reads a record: a file, or the record itself. Files may have an `@` before their name, as in other commands.
- * @param hasSignature whether the signature is given separately. Any text can then be the message.
- * @throws EtalonError `cli/unreadable`, also for a missing file whose name has an extension or a folder
+ * Reads a record from an argument that is either a file name or the record itself. As in other commands, a file name
+ * may be prefixed with `@`.
+ * @param hasSignature whether the signature is given separately, in which case any text can be the message
+ * @throws EtalonError `cli/unreadable`, including for a missing file whose name has an extension or a folder
  */
 export async function recordText(text: string, part?: string, hasSignature = false): Promise<string> {
   const read = hasSignature ? messageOfFile : (path: string) => recordsOfFile(path, part)
@@ -21,9 +22,9 @@ export async function recordText(text: string, part?: string, hasSignature = fal
   return isFile ? await read(text) : text
 }
 
-/** Length from which an argument cannot be the name of a file. */
+/** An argument this long or longer cannot be a file name. */
 const PATH_LENGTH_MAX = 4_096
-/** A binary message doubles in hexadecimal. */
+/** Half the text limit, because a binary message doubles in size as hexadecimal. */
 const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)
 
 const isFileName = (text: string): boolean =>
@@ -40,14 +41,14 @@ async function recordsOfFile(path: string, part: string | undefined): Promise<st
   return text
 }
 
-/** Traces that editors leave in a payload, and that meters rarely write. */
+/** Changes that editors typically make to a payload, and that meters rarely write themselves. */
 const EDITS = [
   ['CR LF line breaks', /\r/],
   ['trailing whitespace', /[ \t]\r?\n/],
   ['no-break spaces', /\u00a0/],
 ] as const
 
-/** Returns the payloads of the records in OCMF. */
+/** Returns the payloads of the OCMF records in a text. */
 function payloadsOf(text: string): readonly string[] {
   const contained = readContainer(text) ?? [{ text }]
   if (isProblem(contained)) return []
@@ -56,7 +57,10 @@ function payloadsOf(text: string): readonly string[] {
   )
 }
 
-/** Returns a message in hexadecimal unless it is UTF-8. Its signature covers its bytes, so nothing is converted. */
+/**
+ * Reads a message file as UTF-8 text, or as hexadecimal if it is binary. Other encodings are not converted, because the
+ * signature covers the exact bytes.
+ */
 function messageOfFile(path: string): string {
   const bytes = new Uint8Array(readBinaryFile(path, MESSAGE_BYTES_MAX))
   const text = fromUtf8(bytes)

@@ -11,8 +11,9 @@ export const PART = [
 ] as const
 
 /**
- * Reads a file of evidence, which may be in a wrapper. It says on standard error what the verdict will not cover.
- * @param refusal error for a plain file above the limit
+ * Reads an evidence file, unwrapping it from a container if necessary. Prints on standard error which parts the verdict
+ * will not cover.
+ * @param refusal creates the error for a plain file that exceeds the size limit
  */
 export async function readUnwrapped(
   path: string,

@@ -8,7 +8,10 @@ import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
 import type { SeriesOptions } from '../../client/series/verdict.js'
 import { usage } from '../output.js'
 
-/** The period of a bill. A day begins at another instant in each zone, so no zone is guessed for it. */
+/**
+ * The options for a billing period. A day starts at a different instant in each time zone, so the zone is never
+ * guessed.
+ */
 
 interface PeriodOptions {
   readonly from?: string | undefined
@@ -16,7 +19,7 @@ interface PeriodOptions {
   readonly zone?: string | undefined
 }
 
-/** Returns the zone of `--zone`, or else that of the machine. @throws EtalonError `cli/usage` */
+/** Returns the time zone from `--zone`, or else the machine's. @throws EtalonError `cli/usage` */
 export function readZone(name: string | undefined): LocalZone {
   if (name === undefined) return ownZone()
   const offsetAt = zoneNamed(name)
@@ -24,11 +27,14 @@ export function readZone(name: string | undefined): LocalZone {
   throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
 }
 
-/** Only a zone that the user names is taken for that of a meter, because a server may be anywhere. */
+/**
+ * Returns the wording for reports. Only an explicit `--zone` is treated as the meter's, because a server may be
+ * anywhere.
+ */
 export const wordingOf = ({ zone }: PeriodOptions, language: Language = 'en'): Wording =>
   new Wording(language, readZone(zone), zone !== undefined)
 
-/** Returns what the options ask of a series, apart from its bill. @throws EtalonError `cli/usage` */
+/** Parses the options for checking a series, other than the billed amount. @throws EtalonError `cli/usage` */
 export function readQuestion(options: PeriodOptions & { readonly session?: string | true }): SeriesOptions {
   const { session } = options
   const zone = options.zone === undefined ? undefined : readZone(options.zone)
@@ -40,7 +46,7 @@ export function readQuestion(options: PeriodOptions & { readonly session?: strin
 }
 
 /**
- * Reads the period from `--from` until just before `--to`. A date in `--to` includes its whole day.
+ * Parses the period from `--from` up to but excluding `--to`. A date in `--to` includes that whole day.
  * @throws EtalonError `cli/usage`
  */
 export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
@@ -55,7 +61,7 @@ export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
 }
 
 function readBoundary(option: string, text: string, zone: LocalZone | undefined): number {
-  // Shorter numbers are years, dates without hyphens, or seconds.
+  // Require at least 12 digits for milliseconds, because shorter numbers are years, compact dates or seconds.
   const timeMs =
     /^\d{12,15}$/.test(text) && expandedDate(text) === undefined
       ? Number(text)

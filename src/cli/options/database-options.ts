@@ -3,7 +3,7 @@ import { type Settings, settingsOf } from '../../apps/postgres/settings.js'
 import { say, usage } from '../output.js'
 
 /**
- * Checks the URL of a database and `--schema`, and warns of weak TLS. No message repeats the URL.
+ * Validates a database URL and `--schema`, and warns about weak TLS. No message includes the URL.
  * @throws EtalonError `cli/usage`
  */
 export function checkDatabase(url: string, schema: string | undefined): void {

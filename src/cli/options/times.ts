@@ -7,14 +7,14 @@ import { usage } from '../output.js'
  * @throws EtalonError `cli/usage`
  */
 export function readTime(option: string, text: string): number {
-  // As milliseconds, 20341231235959 would be in the year 2614.
+  // Exclude compact dates. As milliseconds, 20341231235959 would be in the year 2614.
   const ms = /^[0-9]{1,15}$/.test(text) && expandedDate(text) === undefined ? Number(text) : parseTime(text)
   if (ms !== undefined && ms >= 0) return ms
   throw usage(`${option} cannot be ${text}`, 'Use a time such as 2026-03-01T12:00:00Z, or milliseconds since 1970.')
 }
 
 /**
- * Reads a time, or a date together with the part of the day that belongs to the period.
+ * Parses a period boundary. A bare date is completed with the time of day in `partOfDay`.
  * @throws EtalonError `cli/usage`
  */
 function readLimit(option: string, text: string, partOfDay: string): number {
@@ -24,8 +24,8 @@ function readLimit(option: string, text: string, partOfDay: string): number {
 }
 
 /**
- * Reads the period between `--from` and `--to`.
- * @param prefix start of the names of both options
+ * Parses the period between `--from` and `--to`.
+ * @param prefix the prefix of both option names, for error messages
  * @throws EtalonError `cli/usage`
  */
 export const readPeriod = (

@@ -9,7 +9,7 @@ import { askingAs } from '../connect/read-access.js'
 import { errorDocument } from '../output.js'
 import { columns } from '../table.js'
 
-/** The part of `etalon status` on archives. It never fails, because the command is needed when replicas do. */
+/** The archives section of `etalon status`. It never throws, because the command is needed most when replicas fail. */
 
 /**
  * Time `etalon status` spends listing archives.
@@ -17,7 +17,7 @@ import { columns } from '../table.js'
  */
 const LISTING_MS_MAX = 20_000
 
-/** Asks the replica with the highest final block. `note` says why it named no archives, if the network can have any. */
+/** Lists the archives from the replica with the highest final block. If that fails, `note` gives the reason. */
 export async function archivesOf(
   rows: readonly Row[],
   options: NetworkOptions,
@@ -35,7 +35,7 @@ export async function archivesOf(
       if (performance.now() > endMs) throw new EtalonError('client/unreachable', `${best.url} is too slow`)
       return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as QueryResult).value
     }, Date.now())
-    // Formatted here, where a malformed record cannot fail the command.
+    // Format inside the `try`, so that a malformed record cannot fail the command.
     return { archives, lines: archiveLines(archives) }
   } catch (error) {
     const { code } = errorDocument(error)

@@ -12,7 +12,7 @@ const BACKFILL: Readonly<Record<NonNullable<HistoryStatus['backfill']>, string>>
   fork: 'a peer sent a certified block that contradicts its ledger',
 }
 
-/** Says who holds the whole history, which replicas have gaps, and whose pruning is waiting. */
+/** Reports who holds the whole history, which replicas have gaps, and which are delaying their pruning. */
 export function historyLines(states: readonly State[]): readonly string[] {
   // Each replica counts only the peers that it can reach, so the one that sees the most copies is closest to the truth.
   const [best] = states.flatMap(({ history }) => history ?? []).sort((a, b) => b.holders.length - a.holders.length)

@@ -5,7 +5,7 @@ const REMEDY = 'Check the firewalls and addresses between them, with `etalon doc
 
 const nameOf = ({ replica, organization }: OperatedReplica): string => `replica ${replica} of ${organization}`
 
-/** Names the voters that do not hear each other, and then gives the remedy once. */
+/** Lists the voters that receive no messages from some of their peers, followed by a single remedy. */
 export function linkSentences(states: readonly ReplicaState[]): readonly string[] {
   const sentences = states
     .flatMap(({ missingLinks = [] }) => missingLinks)

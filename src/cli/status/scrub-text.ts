@@ -4,7 +4,7 @@ import { rangesText } from '../../protocol/types/index.js'
 
 type State = Pick<ReplicaState, 'history' | 'organization' | 'replica'> & Partial<Pick<ReplicaState, 'scrub'>>
 
-/** Ranges of damaged blocks that `etalon status` prints for each replica. */
+/** Maximum number of damaged block ranges that `etalon status` prints for each replica. */
 const SHOWN_RANGES = 8
 
 const nameOf = ({ organization, replica }: State): string => `replica ${replica} of ${organization}`
@@ -14,7 +14,7 @@ function ageText(ms: number): string {
   return ms < 2 * DAY_MS ? `${Math.floor(ms / HOUR_MS)} h` : `${Math.floor(ms / DAY_MS)} days`
 }
 
-/** Says how long ago the least recently scrubbed ledger was read, and warns of overdue scrubs and damaged blocks. */
+/** Reports the age of the oldest scrub among the replicas, and warns about overdue scrubs and damaged blocks. */
 export function scrubLines(states: readonly State[]): readonly string[] {
   // Releases up to 0.7.0 report no age.
   const scrubs = states.flatMap(({ scrub }) => (scrub?.ageMs === undefined ? [] : { ...scrub, ageMs: scrub.ageMs }))

@@ -3,7 +3,7 @@ import { sizeText } from '../text/size-text.js'
 
 const REMEDY = 'Send less, reduce other traffic on the line, or get a faster one (see docs/reference/sizing.md).'
 
-/** Names each replica whose uplink is the bottleneck, and then gives the remedy once. */
+/** Lists each replica whose uplink is the bottleneck, followed by a single remedy. */
 export function uplinkSentences(states: readonly ReplicaState[]): readonly string[] {
   const sentences = states.flatMap(({ organization, replica, uplink }) => {
     if (uplink?.limited !== true) return []

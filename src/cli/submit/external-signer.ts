@@ -12,24 +12,28 @@ import type { KeyType } from '../../protocol/types/index.js'
  */
 const SIGNER_MS_MAX = 120_000
 
-/** The last signature that was requested from each command. After a failure, it stays rejected. */
+/** The latest signing request for each command. Requests are chained, so after one failure all later ones fail too. */
 const lastSignatures = new Map<string, Promise<unknown>>()
 let reportFailure: (error: EtalonError) => void
 
-/** Resolves when the signer fails. A service must keep running then, because its supervisor would restart it. */
+/**
+ * Resolves when the signer fails. A service must keep running in that case, because its supervisor would otherwise
+ * restart it and retry the signer.
+ */
 export const signerFailed = new Promise<EtalonError>((resolve) => {
   reportFailure = resolve
 })
 
 /**
- * Returns a signer that runs a shell command, with the statement as its input and the signature as its output.
- * It runs one command at a time, and none after a failure, because a device locks after a few wrong PINs.
+ * Returns a signer that runs a shell command, passing it the statement on standard input and reading the signature from
+ * standard output. Commands run one at a time, and never after a failure, because a device locks after a few wrong
+ * PINs.
  */
 export function externalSigner(command: string, keyType: KeyType, publicKey: string): ClientSigner {
   const key = fromHex(publicKey) as Uint8Array
   const signNow = async (statement: Uint8Array): Promise<Uint8Array> => {
     const output = await outputOf(command, statement)
-    // A replica could not say that the command is at fault.
+    // Verify the signature here, because a replica's rejection would not show that the command is at fault.
     const isGood =
       keyType === 'p256'
         ? nativeSuite.verifyP256(key, statement, withLowS(output))
@@ -52,13 +56,13 @@ function outputOf(command: string, input: Uint8Array): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const child = exec(command, { encoding: 'buffer', timeout: SIGNER_MS_MAX }, (error, stdout, stderr) => {
       if (error === null) return resolve(stdout)
-      // The message of the error has the command, which may contain a PIN.
+      // Do not use the error's message. It contains the command, which may include a PIN.
       const how = error.killed
         ? `returned no signature within ${SIGNER_MS_MAX / 1_000} s`
         : `exited with ${error.signal ?? error.code}`
       reject(failed(stderr.length === 0 ? how : `${how}: ${stderr.toString().trim()}`))
     })
-    // A command that ends without reading is judged by its status and its output.
+    // Ignore write errors. If the command exits without reading its input, its status and output decide the result.
     child.stdin?.on('error', () => undefined).end(input)
   })
 }

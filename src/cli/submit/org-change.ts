@@ -6,9 +6,9 @@ import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
 import { durationText } from '../output.js'
 import { boundsText } from '../text/bounds-text.js'
 
-/** Changes that organizations vote on, formatted for people. */
+/** Formats the changes that organizations vote on for display. */
 
-/** Largest number of a proposal. */
+/** Largest proposal number. */
 export const PROPOSAL_MAX = 99_999_999
 
 /** The fields of each kind of change that this release can show. */
@@ -29,7 +29,7 @@ const FIELDS: { readonly [Kind in Change['kind']]: readonly (keyof Extract<Chang
   'keep-admins': ['organization'],
 }
 
-/** A later version of governance may add kinds of change, or fields to an existing kind. */
+/** Returns whether this release can display a change in full. A later governance version may add kinds or fields. */
 export function isKnownChange({ kind, ...fields }: Change): boolean {
   if (!Object.hasOwn(FIELDS, kind)) return false
   const known: readonly string[] = FIELDS[kind]
@@ -98,7 +98,7 @@ export function changeDetail(change: Change): string {
 }
 
 function observerText(change: Extract<Change | ProposedChange, { readonly kind: 'parameters' }>): string | undefined {
-  // The argument of `propose` has its values as text.
+  // In the arguments of `propose`, the values are still a JSON string.
   const values =
     typeof change.values === 'string' && change.contract === GOVERNANCE ? JSON.parse(change.values) : change.values
   const vote = observerChangeOf({ ...change, values })
@@ -109,7 +109,7 @@ function observerText(change: Extract<Change | ProposedChange, { readonly kind: 
 const adminText = ({ name, keyType, publicKey }: NewAdmin): string =>
   `its admin is ${name} with ${keyType} key ${publicKey}`
 
-/** Says that an organization is about to lose its keys. */
+/** Formats the warning that an organization is about to lose its keys. */
 export const takeoverText = ({ organization, proposal, dueMs, admin }: Takeover): string =>
   `warning: proposal ${proposal} retires all keys of ${organization} at ${timeText(dueMs)}; then ${adminText(admin)}`
 

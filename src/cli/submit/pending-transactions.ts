@@ -17,8 +17,8 @@ import { createPrivateFolder } from '../../platform/private-files.js'
 import { replaceFile } from '../../platform/replace-file.js'
 
 /**
- * Remembers each transaction from before it is sent until its outcome is known. A repeated command continues with the
- * same transaction, so that it cannot be executed twice, even if the first one was interrupted.
+ * Keeps each transaction on disk from before it is sent until its outcome is known. A repeated command resumes the same
+ * transaction, so that it cannot be executed twice even if the first run was interrupted.
  */
 
 /** Everything that makes two commands the same: network, submitter, contract, method and arguments. */
@@ -32,7 +32,7 @@ const hashOf = (intent: Intent): string =>
   toHex(nativeSuite.sha256(utf8(JSON.stringify(intent)))).slice(0, INTENT_LENGTH)
 const nameOf = (intent: Intent, { id }: EncodedTransaction): string => `${hashOf(intent)}-${id}.json`
 
-/** Names of all finished files, or none if there is no folder. */
+/** Returns the names of all fully written files, or an empty list if the folder does not exist. */
 function names(): readonly string[] {
   try {
     return readdirSync(folder()).filter((name) => name.endsWith('.json'))
@@ -41,11 +41,11 @@ function names(): readonly string[] {
   }
 }
 
-/** What is known of a remembered transaction. Without either field, its outcome is unknown. */
+/** A pending transaction's progress. If neither field is set, its outcome is unknown. */
 interface Progress {
-  /** The process that waits for its outcome. */
+  /** The process that is waiting for its outcome. */
   readonly pid?: number
-  /** Too few replicas refused it to rule out that a faulty one has it executed. */
+  /** Set if it was refused, but by too few replicas to rule out that a faulty one still gets it executed. */
   readonly refused?: boolean
 }
 
@@ -63,7 +63,7 @@ function read(name: string): Remembered | undefined {
     if (format !== FORMAT || decoded === undefined) return undefined
     return { transaction: { id, bytes: decoded, validUntilMs }, path, pid, refused }
   } catch (error) {
-    // Passing over a newer file could execute its command twice.
+    // Do not skip a file from a newer release, because its command could then be executed twice.
     if (error instanceof EtalonError) throw error
     return undefined
   }
@@ -76,7 +76,10 @@ const readAll = (matches: (name: string) => boolean): readonly Remembered[] =>
 export const pendingTransaction = (id: string): EncodedTransaction | undefined =>
   readAll((name) => name.endsWith(`-${id}.json`))[0]?.transaction
 
-/** Does nothing without a writable home folder, as in many containers. The error then names the transaction. */
+/**
+ * Saves a pending transaction. Does not throw if the home folder is not writable, as in many containers. An unknown
+ * outcome is still reported with the transaction id.
+ */
 function remember(intent: Intent, transaction: EncodedTransaction, progress: Progress, say?: Say): void {
   const { id, bytes, validUntilMs } = transaction
   const text = JSON.stringify({ format: FORMAT, id, validUntilMs, bytes: toBase64(bytes), ...progress })
@@ -90,10 +93,10 @@ function remember(intent: Intent, transaction: EncodedTransaction, progress: Pro
   }
 }
 
-/** Transactions for which this process waits. */
+/** Ids of the transactions that this process is waiting for. */
 const awaited = new Set<string>()
 
-/** Equal commands that run at the same time are separate intents. */
+/** Returns whether a live process is waiting for the transaction. Identical concurrent commands must not share one. */
 function isAwaited({ pid, transaction }: Remembered): boolean {
   if (pid === undefined || pid === process.pid) return awaited.has(transaction.id)
   try {
@@ -109,8 +112,8 @@ export function forget(id: string): void {
 }
 
 /**
- * Submits a call, or continues with the transaction of an earlier command with the same intent.
- * @throws EtalonError, OutcomeUnknownError as `EtalonClient.submit`
+ * Submits a call, or resumes the pending transaction of an earlier command with the same intent.
+ * @throws EtalonError, OutcomeUnknownError like `EtalonClient.submit`
  */
 export async function submitOnce(
   client: EtalonClient,
@@ -123,7 +126,7 @@ export async function submitOnce(
   return receipt ?? send(client, intent, await encode(), say)
 }
 
-/** Returns nothing if the transaction of an earlier command was not executed, and never will be. */
+/** Resumes an earlier command's transaction. Returns `undefined` if it was not executed and never will be. */
 async function continueWith(
   client: EtalonClient,
   intent: Intent,
@@ -169,10 +172,10 @@ async function send(
   }
 }
 
-/** Interval between attempts of `etalon tx wait`, ms. */
+/** Interval between attempts of `etalon tx wait`, in milliseconds. */
 const RETRY_MS = 1_000
 
-/** Asks for an outcome until it is known. @param untilMs by `performance.now` */
+/** Polls for a transaction's outcome until it is known. @param untilMs the deadline, on the `performance.now` clock */
 export async function outcomeOf(
   client: EtalonClient,
   transaction: EncodedTransaction,

@@ -32,7 +32,7 @@ export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = o
 }
 
 /**
- * Returns a client for the submitter that the options name.
+ * Returns a client for the submitter given in the options.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`, `genesis/invalid`
  */
 export function submittingClient(options: SubmitOptions) {
@@ -44,12 +44,12 @@ export function submittingClient(options: SubmitOptions) {
   return { client, endpoints, genesis, submitter, urls }
 }
 
-/** What a command adds to the JSON of its receipt. */
+/** Extra fields that a command adds to its receipt's JSON output. */
 export interface OwnFields {
   readonly fields?: Readonly<Record<string, unknown>>
 }
 
-/** How long a submission waits for the replica that later commands read from, ms. */
+/** How long a submission waits for the replica that later commands will read from, in milliseconds. */
 const REACHED_MS_MAX = 1_000
 
 /**
@@ -93,8 +93,8 @@ export function journallingSubmitter(options: SubmitOptions) {
 }
 
 /**
- * Waits until a replica has the block of a receipt. Commands that read ask the first address, and must show what was
- * written before. The receipt is final even if that replica does not answer.
+ * Waits until a replica has the receipt's block. Read commands use the first address, and should see earlier writes.
+ * Failures are ignored, because the receipt is final even if that replica does not respond.
  */
 async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: VerifiedReceipt): Promise<void> {
   const signal = AbortSignal.timeout(REACHED_MS_MAX)
@@ -102,8 +102,8 @@ async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: Ver
 }
 
 /**
- * Prints a verified receipt, and writes it to the file of `--out`.
- * @param options `cause` says why the contract failed
+ * Prints a verified receipt, and writes it to the `--out` file.
+ * @param options `cause` is the reason why the contract failed
  * @throws CheckFailed if the contract refused the transaction
  */
 export function printReceipt(
@@ -120,7 +120,7 @@ export function printReceipt(
   const summary = summarize(genesis, networkId, receipt.proven)
   const file = options.out === undefined ? {} : { file: options.out }
   const own = receipt.status === 'done' ? text(receipt) : undefined
-  // The submitter knows the data of the events. `etalon verify` shows them.
+  // Omit the events' data, which the submitter already knows. `etalon verify` shows it.
   const events = summary.events.map(({ name }) => ({ name, data: null }))
   const whole = receiptText(genesis, { ...summary, events }, anchoredRows(summary))
   printResult(options.json, { ...summary, ...file, ...options.fields }, own === undefined ? whole : `${own}\n${whole}`)
@@ -133,14 +133,17 @@ export function printReceipt(
   throw new CheckFailed()
 }
 
-/** Tells the user that the clock of this machine is wrong. The transaction has the time of the network. */
+/** Tells the user if this machine's clock is wrong. The transaction uses the network's time instead. */
 function sayClock(aheadMs: number): void {
   if (aheadMs === 0) return
   const difference = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
   say(`this machine's clock is ${difference} the network; using the network's time`)
 }
 
-/** Returns only the organization's own replica for a client with a token, because only that replica vouches for it. */
+/**
+ * Orders the URLs with the submitter's own replica first. A client with a token gets only that replica, if it is known,
+ * because no other can vouch for it.
+ */
 function urlsFor({ identity, token }: Submitter, endpoints: readonly Endpoint[]): readonly string[] {
   const own = endpoints.filter(({ organization }) => organization === identity.organization)
   const others = endpoints.filter(({ organization }) => organization !== identity.organization)

@@ -12,7 +12,7 @@ import { currentContext } from '../connect/contexts.js'
 import { usage } from '../output.js'
 import { externalSigner } from './external-signer.js'
 
-/** Identity that submits: a member with a key, or a client with a bearer token for the replica of its organization. */
+/** Who submits a transaction: a member with a key, or a client with a bearer token for its organization's replica. */
 export interface Submitter {
   readonly identity: Identity
   readonly token?: string
@@ -21,7 +21,7 @@ export interface Submitter {
 const CHOICE = 'Use --key FILE, or --organization ORG --client NAME --token-file FILE.'
 
 /**
- * Returns the submitter that the options name, or that of the context in use.
+ * Returns the submitter given in the options, or else the one in the current context.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function submitterOf(options: SubmitOptions): Submitter {
@@ -39,8 +39,8 @@ export function submitterOf(options: SubmitOptions): Submitter {
 }
 
 /**
- * Returns who reads, by the options or the context in use; nobody by default. A client without a key needs no name to
- * read.
+ * Returns the credentials for reading, from the options or the current context. Reads are anonymous by default. A token
+ * is enough on its own, without a client name.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function optionalReader(options: SubmitOptions): Partial<Submitter> {
@@ -52,7 +52,10 @@ export function optionalReader(options: SubmitOptions): Partial<Submitter> {
   return hasOptions(options) ? {} : contextReader()
 }
 
-/** Most replicas let everyone read. So the secrets of a context must not make a read fail, or ask for a passphrase. */
+/**
+ * Returns the current context's credentials. Most replicas allow anonymous reads, so loading them must not fail the
+ * read or prompt for a passphrase.
+ */
 function contextReader(): Partial<Submitter> {
   try {
     const { key, tokenFile } = currentContext() ?? {}
@@ -64,7 +67,7 @@ function contextReader(): Partial<Submitter> {
   }
 }
 
-/** Opens the key file at the first use of the key. */
+/** Returns a member key whose file is opened only on first use. */
 function lazyMember(path: string): MemberKey {
   let member: MemberKey | undefined
   const opened = (): MemberKey => {
@@ -87,24 +90,29 @@ function lazyMember(path: string): MemberKey {
   }
 }
 
-/** Like `optionalReader`, for reads that always need a reader. */
+/** Like `optionalReader`, but for reads that always require credentials. */
 export function contentReader(options: SubmitOptions): Partial<Submitter> {
   if (options.key !== undefined || options.tokenFile !== undefined) return optionalReader(options)
   if (!hasOptions(options) && currentContext() !== undefined) return submitterOf(options)
   throw usage('no reader given', 'Use --key FILE or --token-file FILE.')
 }
 
-/** An option that selects another network excludes the submitter of the context too. */
+/** Returns whether the options override the context's submitter. Selecting a different network does that too. */
 const hasOptions = ({ key, organization, client, tokenFile, url, up, genesis }: SubmitOptions): boolean =>
   [key, organization, client, tokenFile, url, up, genesis].some((option) => option !== undefined)
 
-/** OpenSSL signs a hundred times faster than JavaScript, which would take a fifth of the time of a command. */
+/**
+ * Uses OpenSSL for Ed25519. It signs a hundred times faster than JavaScript, which would take a fifth of a command's
+ * run time.
+ */
 const nativeSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
   keyType === 'ed25519'
     ? { keyType, publicKey: toHex(ed25519PublicKey(secret)), sign: createSigner(secret).sign }
     : p256Signer(secret)
 
-/** Opens a key file. With `ETALON_SIGNER`, it may be the public part of a key, which unlike the others names no format. */
+/**
+ * Opens a member's key file. With `ETALON_SIGNER`, it may be a public key file, recognized by having no `format` field.
+ */
 export function memberIdentity(path: string): MemberKey {
   const command = process.env.ETALON_SIGNER
   if (command && !readTextFile(path).includes('"format"')) {

@@ -9,7 +9,9 @@ import type { NetworkOptions } from '../command.js'
 import { askingAs } from '../connect/read-access.js'
 import { urlsOf } from '../network.js'
 
-/** The key of a file with which a replica votes now. `replica` and `key` are absent if no key of the file votes. */
+/**
+ * The key in a key file that a replica currently votes with. `replica` and `key` are absent if none of its keys votes.
+ */
 export interface VotingKey {
   readonly network: string
   readonly view: number
@@ -17,7 +19,7 @@ export interface VotingKey {
   readonly key?: string
 }
 
-/** Asks a replica which key of a file votes in the current view. Returns the reason if nobody can tell. */
+/** Asks a replica which key in a key file votes in the current view. Returns the error message if none can answer. */
 export async function votingKey(keys: ReplicaKeys, options: NetworkOptions): Promise<VotingKey | string> {
   try {
     const urls = urlsOf(options)

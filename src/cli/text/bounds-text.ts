@@ -1,6 +1,6 @@
 import type { ProposalBounds } from '../../protocol/types/index.js'
 
-/** Formats the given bounds of a proposal. */
+/** Formats the bounds on block proposals, omitting those that are not given. */
 export function boundsText({ transactionsMax, bytesMax, costMax }: Partial<ProposalBounds>): string {
   const parts = [
     [transactionsMax, 'transactions'],

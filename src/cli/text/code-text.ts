@@ -4,7 +4,7 @@ import { quantityText } from '../../metrology/formats/quantity-text.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 import { card } from '../table.js'
 
-/** What a file of code declares, formatted for its author and for voters. */
+/** Formats a code file's declaration for its author and for voters. */
 
 type Row = readonly [string, string]
 
@@ -33,7 +33,7 @@ const titleOf = (it: Declaration): string => `${it.kind} ${it.name}${it.kind ===
 export const codeCard = (file: CodeFile, ...more: readonly Row[]): string =>
   card(titleOf(file.declaration), [...codeRows(file), ...more])
 
-/** Returns the JSON of a file, without its text. */
+/** Returns the JSON description of a code file, without its source. */
 export const codeDocument = ({ text, hash, declaration }: CodeFile): object => ({
   ...declaration,
   hash,

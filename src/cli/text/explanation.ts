@@ -5,7 +5,7 @@ import type { AbstainingMember } from '../../replica/status/status-types.js'
 import { linkSentences } from '../status/link-text.js'
 import { uplinkSentences } from '../status/uplink-text.js'
 
-/** Why a member does not vote, and what ends this. */
+/** For each cause of a member not voting, the explanation and how the situation ends. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
   asking: [
     'it has just started and is asking its peers for its earlier votes',
@@ -23,14 +23,14 @@ const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> 
   twin: ['two processes are using its key', 'stop both, and start the one with the newest data folder'],
 }
 
-/** State of the network in sentences, as its replicas report it. */
+/** The network's state in plain language, as its replicas report it. */
 export interface Explanation {
-  /** Blocks can become final, and no replica has a problem. */
+  /** Whether blocks can be finalized and no replica has a problem. */
   readonly isWell: boolean
   readonly sentences: readonly string[]
 }
 
-/** Explains the state of the network from the answers of its replicas. */
+/** Explains the network's state from its replicas' status responses. */
 export function explain(rows: readonly Row[]): Explanation {
   const states = statesIn(rows)
   const twins = twinsIn(rows)
@@ -46,8 +46,8 @@ export function explain(rows: readonly Row[]): Explanation {
   const problems = states.flatMap(({ organization, health, problem }) =>
     problem === undefined ? [] : [`${organization} ${health === 'halted' ? 'halted' : 'has a problem'}: ${problem}`],
   )
-  // A replica that only follows, or that the others do not hear, knows more about itself than they do.
-  // One of two processes with the same key hears little, so its report misleads.
+  // A replica that is only following, or that its peers cannot reach, has more information about itself than they do.
+  // Skip duplicate processes with the same key: they receive few messages, so their reports are misleading.
   const reports = states.flatMap((state) =>
     state.advice === undefined ||
     newIn(state.advice, best).length === 0 ||
@@ -76,7 +76,7 @@ export function explain(rows: readonly Row[]): Explanation {
   return { isWell, sentences }
 }
 
-/** Whether silent addresses belong to members that the others do not hear either, so that these were named already. */
+/** Returns whether all unresponsive addresses belong to members that are already reported as offline. */
 function areAway(addresses: number, { peers, silentMembers }: ReplicaState, states: readonly ReplicaState[]): boolean {
   const missing = peers.filter(({ replica }) => !states.some((state) => state.replica === replica))
   const isAway = ({ replica }: OperatedReplica) =>
@@ -84,14 +84,17 @@ function areAway(addresses: number, { peers, silentMembers }: ReplicaState, stat
   return addresses === missing.length && missing.every(isAway)
 }
 
-/** How a replica begins its advice if too few members vote. Older releases say "may". */
+/** The start of a replica's advice when too few members are voting. Older releases write "may" instead of "can". */
 const SHORTAGE = /^\d+ of \d+ needed replicas (?:can|may) vote; [^.]*\. /
 
-/** Returns the part of an advice that the sentences about silent members do not contain. */
+/** Returns the part of a replica's advice that the sentences about non-voting members do not already cover. */
 const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>
   quorum === 'forming' && SHORTAGE.test(advice) ? [] : [advice.replace(SHORTAGE, '')]
 
-/** A replica that has just started or only follows hears too little, and may know an old view. */
+/**
+ * Returns whether a replica cannot judge the network. One that has just started or is only following receives too few
+ * messages, and its view may be outdated.
+ */
 const cannotTell = ({ noQuorumSinceMs, quorum }: ReplicaState): boolean =>
   quorum === 'forming' && noQuorumSinceMs === undefined
 
@@ -100,7 +103,7 @@ function uncertainty({ organization, replica, silent }: ReplicaState): string {
   return `Replica ${replica} of ${organization} ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
 }
 
-/** Adds the twins that other replicas have noticed. They do not count as voting. */
+/** Adds the duplicate processes (twins) that other replicas have detected. They do not count as voting. */
 function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): ReplicaState {
   const isTwin = ({ replica }: OperatedReplica): boolean => twins.some((twin) => twin.replica === replica)
   const others = state.silentMembers.filter((member) => !isTwin(member))
@@ -110,11 +113,14 @@ function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): Repl
   return { ...state, silentMembers, voting, quorum }
 }
 
-/** Only a replica that follows knows the reason. If it answers, its advice says it. */
+/** Returns whether a following replica has responded with its own advice. Only it can tell why it is following. */
 const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
-/** A member that other voters still hear is running, so nobody should be told to start it. */
+/**
+ * Returns whether a member that seems offline is reachable by other voters. It is running, so do not advise starting
+ * it.
+ */
 const isOnlyUnlinked = ({ replica, why }: AbstainingMember, { missingLinks = [] }: ReplicaState): boolean =>
   why === 'away' && missingLinks.some(({ unheard }) => unheard.some((peer) => peer.replica === replica))
 
@@ -135,7 +141,8 @@ function verdict(
 
 function silence({ replica, organization, why, until }: AbstainingMember, { quorum }: ReplicaState): string {
   const [reason, end] = SILENCE[why] ?? [why, 'see its status']
-  // Its votes cease to matter at a later height, which is never reached.
+  // Promise no recovery: its earlier votes stop mattering only at a later height, which the network can no longer
+  // reach.
   if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`
   const height = until === undefined ? '' : `, at the latest when height ${until + 1} is final`
   return `Replica ${replica} of ${organization} is not voting: ${reason}; ${end}${height}.`

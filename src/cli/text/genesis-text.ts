@@ -4,7 +4,7 @@ import { isFormat2 } from '../../protocol/codec/format-2.js'
 import type { Genesis, NetworkParameters, Role } from '../../protocol/types/index.js'
 import { card, columns, indent } from '../table.js'
 
-/** Contents of a genesis for scripts. The names are stable. */
+/** A genesis summary for scripts. The field names are stable. */
 export interface GenesisSummary {
   readonly network: string
   readonly networkId: string
@@ -22,9 +22,9 @@ export interface GenesisSummary {
   /** Number of Byzantine replicas that the network tolerates. */
   readonly faultsMax: number
   readonly parameters: NetworkParameters
-  /** Versions with which the contracts start. Absent if the genesis names none. */
+  /** The contracts' initial versions. Absent if the genesis lists none. */
   readonly contracts?: Genesis['contracts']
-  /** Present if the network is of a release whose protocol no longer runs. */
+  /** Present if the network belongs to a release whose protocol is no longer supported. */
   readonly release?: '138621a'
 }
 

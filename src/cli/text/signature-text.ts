@@ -1,7 +1,7 @@
 import type { Certificate } from '../../apps/verify/dcc/certificate.js'
 import type { SignatureReport, TrustReport, ValidSignature } from '../../apps/verify/x509/report.js'
 
-/** The contents of a calibration certificate in words. */
+/** Formats a calibration certificate's contents as rows. */
 export function certificateRows({
   hash,
   items,
@@ -18,7 +18,7 @@ export function certificateRows({
   ]
 }
 
-/** The findings on a signature in words, one line each: signature, signer, trust, revocation and time. */
+/** Formats a signature report as rows: signature, signer, signing time, trust and revocation. */
 export function signatureRows(report: SignatureReport): readonly (readonly [string, string])[] {
   switch (report.state) {
     case 'none':

@@ -3,7 +3,7 @@ import { columns, escaped, indent } from '../table.js'
 
 type Row = readonly [string, string]
 
-/** Names of fields that hold a time in ms since 1970, unless the number is too small for one. */
+/** Matches the names of fields that hold milliseconds since 1970, unless the number is too small to be such a time. */
 const IS_TIME = /(Ms|since|until)$/
 /** Smallest number that is shown as a time in ms: September 2001. */
 const TIME_MIN = 1e12
@@ -33,7 +33,7 @@ const rowsOf = (parts: Parts): readonly Row[] =>
     return [[name, ''] as const, ...rowsOf(below).map(([label, text]) => [indent(label), text] as const)]
   })
 
-/** Returns the parts of an object, or of a list with objects. */
+/** Returns the entries of an object, or of an array that contains objects. Returns `undefined` for any other value. */
 function partsOf(value: unknown): Parts | undefined {
   if (typeof value !== 'object' || value === null) return undefined
   if (!Array.isArray(value)) return Object.entries(value).filter(([, part]) => !isEmpty(part))

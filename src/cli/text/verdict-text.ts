@@ -4,18 +4,18 @@ import type { SignedTime } from '../../client/records/signed-time.js'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
 
-/** The three verdicts on a record in words, and what the evidence cannot show. */
+/** The three verdicts on a record. This file formats them, along with what the evidence cannot show. */
 
 interface Verdicts {
-  /** Number of the key in the record of the instrument, or what else identifies it. */
+  /** The key's number in the instrument's record, or else a description of the key. */
   readonly key: number | string
   readonly cryptographic: { readonly verdict: string; readonly problem?: string | undefined }
   /** `null`: nothing is known about the key. */
   readonly legal: BatchLegalVerdict | null
-  /** Height at which the status of the key was read. */
+  /** Height at which the key's status was read. */
   readonly knownAtHeight: number | null
   readonly quality: { readonly findings: readonly string[] }
-  /** Whether the key comes from the record itself, so a signature that matches it is not good yet. */
+  /** Whether the key comes from the record itself, in which case a matching signature is not reported as good. */
   readonly isKeyStated?: boolean
 }
 
@@ -57,10 +57,10 @@ function legalText(legal: BatchLegalVerdict): string {
   return `NOT ENTITLED to sign${at}: ${why}${since}${late}`
 }
 
-/** Returns a local time in ISO 8601, which has no zone. */
+/** Formats a local time in ISO 8601, without a time zone. */
 export const localTimeText = (localMs: number): string => timeText(localMs).replace(/Z$/, '')
 
-/** Returns the time of measurement, with what limits its meaning. */
+/** Formats the time of measurement, with any caveats about its time zone or clock. */
 export function signedTimeText(time: SignedTime | null): string {
   if (time === null) return 'no signed time'
   const text = time.isLocal ? `${localTimeText(time.timeMs)} local time, zone not signed` : timeText(time.timeMs)
@@ -75,7 +75,7 @@ function timesText({ timeMs, possibleMs }: BatchLegalVerdict): string {
 const TOO_OLD =
   'NOT DECIDED: its status is only known up to a height before the record was anchored; pass a newer proof with --proof'
 
-/** The findings in words that do not call the signature good. */
+/** Descriptions of the findings that do not claim that the signature is good. */
 const UNPROVEN_FINDINGS = {
   ...RECORD_FINDINGS,
   'signature-not-der': 'The signature is not in the DER encoding that the format requires.',

@@ -3,7 +3,7 @@ import { parseFault, scheduleOf, scheduleText } from '../../../apps/benchmark/fa
 import type { Settings } from '../../../apps/benchmark/results.js'
 import { readDuration, usage } from '../../output.js'
 
-/** Reads `--byzantine` and `--fault` of `etalon bench run`. */
+/** Parses the `--byzantine` and `--fault` options of `etalon bench run`. */
 
 export const BYZANTINE_CHOICES = [CONTROL, ...BEHAVIOURS] as const
 
@@ -29,7 +29,7 @@ export function readFaults(texts: readonly string[], forMs: number): string {
   return scheduleText(faults)
 }
 
-/** Refuses faults that could not happen in a network, or that would leave nobody to compare. */
+/** Rejects a fault schedule that is impossible, or that would leave no correct replica running at the end. */
 export function checkFaults({ faults, replicas, dead, byzantine }: Settings): void {
   const faulty = byzantine === undefined ? [] : faultyOf(replicas)
   const correct = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => !faulty.includes(id))

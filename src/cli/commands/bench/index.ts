@@ -13,7 +13,7 @@ import { run } from './run.js'
 
 /** Largest value of `--clients`. */
 const CLIENTS_MAX = 10_000
-/** Largest value of `--length`, characters. */
+/** Largest value of `--length`, in characters. */
 const PAYLOAD_LENGTH_MAX = 10_000
 
 const agent = group('agent')
@@ -23,7 +23,7 @@ const agent = group('agent')
     process.exit()
   })
 
-/** Measures the throughput and the latency that a running network offers to one client process. */
+/** Measures the throughput and latency of a running network, as seen by one client process. */
 export const bench = submittingAs('bench')
   .option('--clients <n>', 'number of transactions in flight', '20')
   .option('--for <duration>', 'how long to measure', '10s')
@@ -66,7 +66,9 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
   .addCommand(run)
   .addCommand(agent)
 
-/** Runs a closed loop. A network in use must not get more transactions after a failure, so the first one ends it. */
+/**
+ * Runs a closed-loop load. It stops at the first failure, so that a live network in trouble gets no more transactions.
+ */
 async function measure(client: EtalonClient, clients: number, forMs: number, payload: string): Promise<LoadResult> {
   const failure = new AbortController()
   const args = { category: 'bench', subject: 'bench', payload }

@@ -2,7 +2,7 @@ import { CONTROL } from '../../../apps/benchmark/behaviours.js'
 import { marksOf } from '../../../apps/benchmark/marks.js'
 import { type Figures, hasFaults, type Run, round, servedPercentOf } from '../../../apps/benchmark/results.js'
 
-/** What `etalon bench run` says about a run. */
+/** Builds the summary and remarks that `etalon bench run` prints for a run. */
 
 export const summaryOf = ({ tps, p50Ms, p99Ms }: Figures): string =>
   p50Ms === null ? `${tps} per second` : `${tps} per second, median ${p50Ms} ms, 99 % within ${p99Ms} ms`
@@ -13,7 +13,7 @@ const isIdle = ({ tps, done, queriesPerSecond = 0 }: Figures): boolean =>
 const hasIdleAttack = ({ settings, figures }: Run): boolean =>
   settings.byzantine !== undefined && settings.byzantine !== CONTROL && figures.faultActions === 0
 
-/** Returns whether the run has measured what it should, on a network that stayed correct. */
+/** Returns whether the run measured what it was meant to, and the replicas' ledgers stayed consistent. */
 export const hasPassed = (run: Run): boolean =>
   run.figures.divergent === 0 && !isIdle(run.figures) && !hasIdleAttack(run)
 
@@ -38,7 +38,7 @@ export function remarksOn(run: Run): readonly string[] {
     [typeof catchUpMs === 'number', `caught up in ${round((catchUpMs ?? 0) / 1_000)} s`],
     [catchUpMs === null, 'a replica did not catch up'],
   ] as const
-  // The counts already say what the mark of refusals would.
+  // Omit the mark for refusals, because the remarks above already count them.
   const marks = marksOf([figures]).filter(({ letter }) => letter !== 'r')
   return [...remarks.filter(([applies]) => applies).map(([, text]) => text), ...marks.map(({ text }) => text)]
 }

@@ -31,14 +31,14 @@ import { hasPassed, remarksOn, summaryOf } from './remarks.js'
  * @limit runs: `cli/usage`
  */
 const RUNS_MAX = 10_000
-/** Longest warm-up, and longest measured time of a run, ms. */
+/** Upper limit on a run's warm-up time and on its measurement time, in milliseconds. */
 const DURATION_MS_MAX = DAY_MS
 /**
  * Warm-up of `etalon bench run --warm-up steady`.
  * @limit ms: Measurement begins, and is flagged if the cost per transaction is still falling.
  */
 const STEADY_WARM_UP_MS_MAX = 900_000
-/** Largest payloads, bytes. The arguments of a transaction must also hold the other fields. */
+/** Largest payloads, in bytes. They leave room for the other fields in a transaction's arguments. */
 const PAYLOAD_BYTES_MAX = { order: 48_000, log: PAYLOAD_LENGTH_MAX } as const
 /** Exit status after Ctrl-C. */
 const INTERRUPTED = 130
@@ -157,25 +157,28 @@ export const run = declared.action(async (options) => {
 const timeLeft = (ms: number): string =>
   ms < 90_000 ? `about ${Math.ceil(ms / 5_000) * 5} s` : `about ${Math.round(ms / 60_000)} min`
 
-/** A script gets only the warning, because overload may be the point of its experiment. */
+/**
+ * Warns about overload, and asks for confirmation on a terminal. A script only gets the warning, because overload may
+ * be the point of its experiment.
+ */
 async function confirmOverload(warnings: readonly string[]): Promise<void> {
   for (const warning of warnings) say(`warning: ${warning}`)
   if (warnings.length > 0 && !(await mayContinue('Start them anyway?'))) throw new CheckFailed(INTERRUPTED)
 }
 
-/** A mistake in the module must show before a network starts. */
+/** Loads the module up front, so that a mistake in it is reported before any network starts. */
 async function checkModule(path: string): Promise<void> {
   await loadContracts([path])
   await readWorkload(path)
 }
 
-/** Names a module by its file and content, in characters that are harmless in a spreadsheet. */
+/** Identifies a module by its file name and content hash, using only characters that are safe in a spreadsheet. */
 function moduleName(path: string): string {
   const hash = createHash('sha256').update(readTextFile(path)).digest('hex').slice(0, 8)
   return `${basename(path).replace(/[^\w.]/g, '_')}#${hash}`
 }
 
-/** Reads a square matrix, whose rows end with a semicolon, a slash or a line break. */
+/** Parses a square matrix whose rows are separated by semicolons, slashes or line breaks. */
 function readDelays(text: string): string {
   const lines = text.split(/[;/\n]/).filter((line) => line.trim() !== '')
   const rows = lines.map((line) =>
@@ -203,7 +206,7 @@ function sweepOf(options: Options, generators: number): Sweep {
   ]
   const forMs = durationOf('--for', options.for, 500, DURATION_MS_MAX)
   const closed = rate === undefined ? list('--clients', clients, 1, 50_000) : []
-  // Two readings of one meter must not be in flight together.
+  // Two readings from the same meter must not be in flight at once.
   const metersMin = 2 * Math.max(...closed, USUAL_CLIENTS * generators)
   return {
     replicas: list('--replicas', options.replicas, 1, LIMITS.replicasMax),
@@ -233,7 +236,7 @@ function sweepOf(options: Options, generators: number): Sweep {
     observers: options.observers === undefined ? undefined : list('--observers', options.observers, 0, OBSERVERS_MAX),
     bandwidthMbit: options.bandwidth === undefined ? undefined : list('--bandwidth', options.bandwidth, 1, 100_000),
     faults: options.fault === undefined ? undefined : [readFaults(options.fault, forMs)],
-    // Last, so that the runs that are compared with each other follow each other.
+    // This setting comes last, so that the runs that are compared with each other run consecutively.
     byzantine: options.byzantine === undefined ? undefined : readBehaviours(options.byzantine),
   }
 }

@@ -58,7 +58,7 @@ export const importRegister = submittingAs('import')
     if (missing.length > closed.length) say('the missing stations stay listed; --close-missing marks them as closed')
   })
 
-/** The first import finds no list. */
+/** Returns a region's listed stations, or an empty list before the first import. */
 async function listed(client: EtalonClient, region: string): Promise<readonly StationListing[]> {
   await surveyRules(client)
   try {

@@ -8,7 +8,7 @@ import { collect, command } from '../../command.js'
 import { printResult, say } from '../../output.js'
 import { card, columns, escaped } from '../../table.js'
 
-/** Unmatched names that are printed. `--json` has all. */
+/** Maximum number of unmatched names to print. `--json` includes them all. */
 const NAMES_MAX = 20
 
 export const pool = command('pool')

@@ -26,7 +26,7 @@ import { columns, escaped } from '../../table.js'
 /** Maximum number of entries in a ranking. */
 const LIMIT_MAX = 100
 
-/** Version 1.0.0 of the contract does not know the query. */
+/** Errors that mean there are no listed stations. Version 1.0.0 of the contract does not have the query. */
 const NO_STATIONS = ['fuel/unknown-register', 'runtime/unknown-query']
 const NO_DISPENSERS = ['fuel/unknown-region', 'fuel/not-analysed']
 
@@ -124,7 +124,10 @@ function dispensersText(region: string, { analysis, dispensers }: QueryResult<'f
   return `${title}\n${columns([head, ...rows])}`
 }
 
-/** In JSON, `regions` has only those for dispensers, because programs pass them to the queries on dispensers. */
+/**
+ * Lists all regions. In JSON, `regions` has only the dispenser regions, because programs pass them to dispenser
+ * queries.
+ */
 async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
   const [url = ''] = urlsOf(options)
   const ask = askingAs(options)

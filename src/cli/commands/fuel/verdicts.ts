@@ -57,7 +57,9 @@ async function printDispenser(client: EtalonClient, dispenser: string, json: boo
 
 const powerText = (milli: number): string => `e^${(milli / 1_000).toFixed(2)}`
 
-/** Returns the proof of the findings on a dispenser. They are stored together with those on its neighbours. */
+/**
+ * Returns a proof file for a dispenser's finding. Findings are stored in groups, so it marks this dispenser's position.
+ */
 async function findingsFile(client: EtalonClient, dispenser: string): Promise<string> {
   const { value } = await client.state(`fuel/dispensers/${dispenser}`)
   const { region, number } = value as DispenserRecord

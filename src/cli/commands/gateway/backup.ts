@@ -6,7 +6,7 @@ import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
-/** Copies the data folder of a gateway. */
+/** Backs up a gateway's archive. */
 export const backup = command('backup')
   .description("back up a gateway's archive, even while it runs")
   .requiredOption('--data <dir>', "the gateway's data folder or database URL")
@@ -21,7 +21,7 @@ export const backup = command('backup')
     say('the backup contains customer records, and later erasures do not apply to it')
   })
 
-/** Checks a backup, and makes a data folder of it. */
+/** Verifies a backup, and restores it as a data folder. */
 export const restore = command('restore')
   .description("restore a gateway's data folder from a backup")
   .argument('<backup>', 'folder written by `etalon gateway backup`')

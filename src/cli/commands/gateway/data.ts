@@ -4,7 +4,7 @@ import { backupDamage } from '../../../apps/operations/backup/manifest-check.js'
 import { checkDatabase } from '../../options/database-options.js'
 import { say, usage } from '../../output.js'
 
-/** The options that say where the archive of a gateway is. */
+/** The options that locate a gateway's archive. */
 
 export const SCHEMA_OPTION = ['--schema <name>', "database schema (default: the role's)"] as const
 
@@ -13,7 +13,7 @@ interface DataOptions {
   readonly schema?: string | undefined
 }
 
-/** Returns nothing for a folder. */
+/** Returns the database address, or `undefined` if `--data` is a folder. */
 export function addressOf({ data, schema }: DataOptions): Address | undefined {
   if (!isDatabase(data)) {
     if (schema === undefined) return undefined
@@ -23,7 +23,10 @@ export function addressOf({ data, schema }: DataOptions): Address | undefined {
   return { url: data, schema }
 }
 
-/** A gateway can run in a backup's folder, which outdates the manifest. So a difference is only a warning. */
+/**
+ * Warns if a backup does not match its manifest. That is not an error, because a gateway may have run in the backup's
+ * folder and made the manifest stale.
+ */
 export function warnOfDamagedBackup(data: string): void {
   const damage = isDatabase(data) ? undefined : backupDamage(data)
   if (damage !== undefined)

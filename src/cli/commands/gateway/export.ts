@@ -9,7 +9,7 @@ import { printResult, say } from '../../output.js'
 import { onceStopped } from '../../signals.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
-/** Adds the records of a gateway's batches to the table `readings`. */
+/** Exports the records in a gateway's batches to the `readings` table. */
 export const exportReadings = command('export')
   .description("export a gateway's batch-anchored records as Parquet files for the readings table")
   .requiredOption('--data <dir>', "the gateway's data folder or database URL; the gateway may keep running")
@@ -27,7 +27,7 @@ archive, for which the temporary folder (TMPDIR) needs room.`,
     const { fromMs = 0, toMs = SERIES_TIME_MS_MAX } = readPeriod(options)
     warnOfDamagedBackup(options.data)
     const work = mkdtempSync(join(tmpdir(), 'etalon-gateway-export-'))
-    // The copy has personal data, so it must not outlive the command.
+    // The copy contains personal data, so it must not outlive the command.
     const remove = (): void => rmSync(work, { recursive: true, force: true })
     const unlisten = onceStopped(() => {
       remove()

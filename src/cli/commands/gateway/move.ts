@@ -4,10 +4,10 @@ import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
-/** Time between two lines on the progress, ms. */
+/** Interval between progress lines, in milliseconds. */
 const REPORT_MS = 10_000
 
-/** Moves the archive of a stopped gateway into PostgreSQL. */
+/** Moves a stopped gateway's archive into PostgreSQL. */
 export const move = command('move')
   .description("move a stopped gateway's archive from its folder to PostgreSQL")
   .requiredOption('--data <dir>', 'data folder of the gateway')

@@ -21,12 +21,12 @@ import { submittingClient } from '../../submit/submit-call.js'
 import { readToken } from '../../submit/submitter.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
-/** Removes all rights of others from new files. */
+/** A umask that makes new files accessible only to their owner. */
 const OWNER_ONLY = 0o077
 const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
 
 const declared = submittingAs('gateway')
-  // A required option would be required of the subcommands too.
+  // Not declared with `requiredOption`, because the subcommands would then require it too.
   .option(
     '--data <dir>',
     'folder that holds the records and their proofs, or postgres://USER@HOST/DATABASE to share them with other gateways (required)',
@@ -76,7 +76,7 @@ export const run = declared
     const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
     const network = { client, organization: submitter.identity.organization, urls: [...distinct], signerFailed }
     resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
-    // LevelDB has no option for the mode of its files.
+    // Use the umask, because LevelDB has no option for its files' mode.
     const mask = process.umask(OWNER_ONLY)
     const running = await startGateway(own, network, createLogger('info')).catch((error: unknown) => {
       process.umask(mask)
@@ -90,7 +90,8 @@ export const run = declared
     const failure = await Promise.race([stopped, running.failed])
     if (failure !== undefined) sayError(failure)
     await running.stop()
-    // The store is closed. Requests to replicas that do not answer must not keep the process alive.
+    // The store is closed by now. Exit explicitly, so that requests to unresponsive replicas do not keep the process
+    // alive.
     process.exit(failure === undefined ? EXIT.ok : EXIT.failed)
   })
 
@@ -121,7 +122,7 @@ function closingInterval(text: string): number {
   throw usage(`--close-every cannot be ${text}`, 'Use a time from 1s to 1d, or 0d to close only on request.')
 }
 
-/** The gateway moves the files of its folder, which must not happen to those of its store. */
+/** Rejects a `--folder` that is the gateway's own storage, because the gateway moves the files that it ingests. */
 function ownFolder(folder: string, data: string): string {
   if (![resolve(data), resolve(data, 'store')].includes(resolve(folder))) return folder
   throw usage("--folder is the gateway's own storage folder", 'Use a folder that holds only incoming records.')

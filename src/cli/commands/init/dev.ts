@@ -7,7 +7,7 @@ import { printResult, readInteger, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
 import { genesisSummary } from '../../text/genesis-text.js'
 
-/** Most replicas of a network for development. */
+/** Maximum number of replicas in a development network. */
 const REPLICAS_MAX = 31
 
 /** Creates all files of a development network, including all private keys. */

@@ -30,8 +30,7 @@ const declared = command('genesis')
 type Options = OptionsOf<typeof declared>
 
 /**
- * Creates the genesis document from the public files of the founders. Its bytes do not depend on the order of the
- * files.
+ * Creates the genesis document from the founders' public files. The output does not depend on the order of the files.
  */
 export const genesis = declared.action(async (paths, options) => {
   checkName('--network', options.network)
@@ -53,10 +52,13 @@ export const genesis = declared.action(async (paths, options) => {
   say(`other founders on the same release can reproduce this file with: --created ${summary.created}`)
 })
 
-/** The fewest voting organizations among which one may be faulty. */
+/** The smallest number of voting organizations that can tolerate a faulty one. */
 const FOUNDERS_MIN = 4
 
-/** Every proof starts from the genesis, so the founders' keys matter however far the network grows. */
+/**
+ * Warns about too few founders. Every proof starts from the genesis, so their keys matter however large the network
+ * grows.
+ */
 function warnOfFewFounders({ replicas }: Genesis): void {
   // A genesis has at most one replica per organization.
   const size = replicas.length

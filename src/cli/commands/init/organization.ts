@@ -80,7 +80,7 @@ export function readApi({
   if (reads !== undefined && reads !== 'members' && reads !== 'open') {
     throw usage(`--api-reads ${reads} is not known`, 'Use members or open.')
   }
-  // URLs put an IPv6 address in brackets, sockets do not.
+  // Strip the brackets that a URL puts around an IPv6 address, because sockets do not accept them.
   const host = apiHost.replace(/^\[(.*)\]$/, '$1')
   return { host, port: readInteger('--api-port', apiPort, 1, 65_535), ...(reads === undefined ? {} : { reads }) }
 }

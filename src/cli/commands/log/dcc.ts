@@ -16,7 +16,7 @@ import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { certificateRows, signatureRows } from '../../text/signature-text.js'
 
-/** State in the record for each finding on the signature. */
+/** Maps each result of the signature check to the state that is stored on the ledger. */
 const SIGNATURE_STATES = {
   valid: 'valid',
   none: 'none',
@@ -59,7 +59,7 @@ const revoke = submitting('revoke')
     return submitCall('logbook', 'revokeDcc', { identifier, ...issuer, reason }, options)
   })
 
-/** Reads the records with proof and judges them here, without trusting a replica. */
+/** Reads the records with proofs and evaluates them locally, without trusting any replica. */
 const check = reading('check')
   .description('check whether a certificate is valid, superseded, revoked, altered or unknown, and check its signature')
   .argument('<file>', "the certificate's XML file, or a signed container (.p7m), PDF or ZIP that holds it")

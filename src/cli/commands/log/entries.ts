@@ -46,7 +46,7 @@ export const append = submitting('append')
     await submitCall('logbook', unlisted === true ? 'append' : 'record', args, options)
   })
 
-/** Reads a list, wrapped in the object that `readArguments` expects. */
+/** Parses a JSON list, by wrapping it in the object that `readArguments` expects. */
 function readQuantities(text: string): unknown {
   const json = text.startsWith('@') ? readTextFile(text.slice(1)) : text
   return readArguments(`{"list":${json}}`).list
@@ -135,7 +135,7 @@ export const verifyExport = checking('verify-export')
     printLogExport(options.json, verifyLogExport(light, readTextFile(path)))
   })
 
-/** @param more further fields of the JSON result */
+/** @param more extra fields for the JSON result */
 export function printLogExport(json: boolean | undefined, log: LogExport, more: object = {}): void {
   const { chain, filter, entries, height } = log
   printEntries(json, chain, entries, { period: periodOf(filter), height, ...more })

@@ -31,7 +31,7 @@ import { card, escaped } from '../../table.js'
 import { signedTimeText, verdictRows } from '../../text/verdict-text.js'
 import { keyNumber, NUMBER } from './options.js'
 
-/** Commands that anchor many records with one transaction, and prove single ones of them. */
+/** Commands that anchor many records in one transaction, and prove individual records from such a batch. */
 
 export const anchorBatch = submitting('anchor-batch')
   .description('check a file of signed records, and anchor them with one transaction')
@@ -88,13 +88,13 @@ export const extract = reading('extract')
       instrument,
     }
     const text = `${JSON.stringify(file)}\n`
-    // The recipient runs the same check. It refuses, for example, the proof of another instrument.
+    // Run the check that the recipient will run. It rejects, for example, a proof for a different instrument.
     readBatchRecord(light, nativeSuite, text)
     writeNewFile(options.out, text)
     say(`written to ${options.out}; anyone can verify it with \`etalon meter check-record\``)
   })
 
-/** Verifies a record of a batch against the genesis. */
+/** Verifies a record from a batch against the genesis. */
 export const checkRecord = checking('check-record')
   .description('verify a record from an anchored batch offline: its signature, its key and the batch')
   .argument('<file>', 'file written by `etalon meter extract`')
@@ -102,7 +102,7 @@ export const checkRecord = checking('check-record')
   .option('--page <file>', 'also write a web page that verifies the record offline, in any browser')
   .action((path, options) => printBatchRecord(readTextFile(path), options))
 
-/** Verifies the file of a record, and prints the verdicts. */
+/** Verifies an extracted record file, and prints the verdicts. */
 export function printBatchRecord(
   text: string,
   options: CheckOptions,
@@ -137,7 +137,7 @@ export function printBatchRecord(
 
 type CheckOptions = OptionsOf<ReturnType<typeof checking>> & { readonly proof?: string; readonly page?: string }
 
-/** Returns a message as one line. One that could pass for a row of the verdict is quoted. */
+/** Formats a message as one line. It is quoted if it could be mistaken for a line of the verdict. */
 const messageText = (message: string): string =>
   escaped(/^[^!-~]|\s\s|^valid/.test(message) ? JSON.stringify(message) : message)
 

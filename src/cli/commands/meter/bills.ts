@@ -21,7 +21,7 @@ import { LIST_OPTIONS } from './list-options.js'
 
 const PROGRESS_MS = 5_000
 
-/** Checks all bills of a run before any is sent, and saves their series. */
+/** Checks all bills in a billing run before they are sent, and saves their series. */
 export const bills = checking('bills')
   .description('check a table of bills: save a series for each row, and list the mismatches')
   .argument(

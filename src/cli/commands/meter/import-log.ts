@@ -9,7 +9,7 @@ import { writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { printResult, say, usage } from '../../output.js'
 
-/** Lets `etalon meter import` take the log of an OCPP backend in place of a list. */
+/** Lets `etalon meter import` accept an OCPP backend's log instead of a list. */
 
 /**
  * Leading part of a file that `etalon meter import` searches for an OCPP message.
@@ -21,7 +21,7 @@ async function isLog(path: string): Promise<boolean> {
   // A pipe can be read only once.
   if (!(await stat(path)).isFile()) return false
   const text = fileText(await buffer(createReadStream(path, { end: LOG_HEAD_BYTES_MAX - 1 })))
-  // A list may have a whole message in its column of records.
+  // A list's record column may contain whole OCPP messages, so treat a file with a public key header as a list.
   return isOcppLog(text) && !/^[^[{\n]*(?:public.?key|schl.ssel|chave)/i.test(text)
 }
 
@@ -39,9 +39,9 @@ export function prepareList(path: string, out: string, json: boolean | undefined
   printResult(json, { file: out, keys: count }, `${count} ${count === 1 ? 'key' : 'keys'} written to ${out}`)
 }
 
-/** Calls `use` with the path of a table: the file itself, or the list of the keys in it if it is a log. */
+/** Calls `use` with the path of a table: the file itself or, if it is a log, a temporary list of the keys in it. */
 export async function asList(path: string, use: (list: string) => Promise<void>): Promise<void> {
-  // The reader of tables explains a file that cannot be read.
+  // If the file cannot be read, let the table reader report the error.
   if (!(await isLog(path).catch(() => false))) return await use(path)
   const { list } = readLog(path)
   say(`${path} was read as an OCPP log; line numbers refer to the list that --prepare writes`)

@@ -9,7 +9,7 @@ import { say, usage } from '../../output.js'
 import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.js'
 import { keyNumber } from './options.js'
 
-/** Commands that take a list of instruments. An option gives the value for rows whose cell is empty or missing. */
+/** Commands that take a list of instruments. An option supplies the default for rows whose cell is empty or missing. */
 
 const REGISTERING = ['type', 'operator', 'approval', 'usage', 'validUntil', 'format'] as const
 const ENDORSING = ['since', 'number'] as const
@@ -87,12 +87,14 @@ async function submitEvents(method: EventMethod | LifeMethod, path: string, opti
   await submitList(path, { ...KEY_ACTIONS, ...LIFE_ACTIONS }[method], defaults, options)
 }
 
-/** A compact date such as 20341231 is read as in a cell, and not as milliseconds. */
+/**
+ * Normalizes a time option. A compact date such as 20341231 is read as a date, as in a table cell, not as milliseconds.
+ */
 function isoTime(option: string, text: string | undefined): string | undefined {
   return text === undefined || expandedDate(text) !== undefined ? text : timeText(readTime(option, text))
 }
 
-/** Begins a command for one instrument or for a list of them. */
+/** Creates a command that accepts either one instrument or a list. */
 export const forOneOrList = (name: string) =>
   withListOptions(
     submitting(name)
@@ -100,7 +102,7 @@ export const forOneOrList = (name: string) =>
       .option('--list <file>', 'table of instruments, or one id per line; run it again to resume'),
   )
 
-/** Returns the action of such a command. @param one submits the call for one instrument */
+/** Builds the action for a `forOneOrList` command. @param one submits the call for a single instrument */
 export const oneOrList =
   <Options extends EventOptions>(
     method: EventMethod | LifeMethod,
@@ -123,7 +125,7 @@ export const oneOrList =
 
 export const NEEDED = 'required, unless the list has it'
 
-/** Returns an option that only a list can do without. @throws EtalonError `cli/usage` */
+/** Returns the value of an option that is required unless `--list` is used. @throws EtalonError `cli/usage` */
 export function demanded(flag: string, value: string | undefined): string {
   if (value !== undefined) return value
   throw usage(`required option ${flag} not specified`, `Add ${flag}.`)

@@ -5,7 +5,7 @@ import { submitCall } from '../../submit/submit-call.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { keyNumber, REASON } from './options.js'
 
-/** Commands for the legal life of instruments. They need pki 2.2.0. */
+/** Commands for an instrument's legal lifecycle. They require pki 2.2.0. */
 
 const NEEDED_REASON = ['--reason <text>', `reason, in free text (${NEEDED})`] as const
 
@@ -33,7 +33,7 @@ export const transfer = forOneOrList('transfer')
     }),
   )
 
-/** An option that no two rows of a list can share. */
+/** Rejects an option together with `--list` if its value must differ for every row. */
 function refuseForList(flag: string, value: string | undefined, list: string | undefined): void {
   if (value === undefined || list === undefined) return
   throw usage(`--list cannot be used with ${flag}`, `Add the column ${flag.slice(2)} to the list.`)

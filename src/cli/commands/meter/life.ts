@@ -29,7 +29,7 @@ const USAGE = [
   collect,
 ] as const
 
-/** A command that submits a new key of an instrument. */
+/** Creates a command that submits a new key for an instrument. */
 const withNewKey = (name: string) =>
   submitting(name)
     .argument(...INSTRUMENT)
@@ -46,7 +46,10 @@ interface NewKeyOptions extends OptionsOf<ReturnType<typeof withNewKey>> {
   readonly usage?: readonly string[]
 }
 
-/** Returns a new key with a proof of possession, if there is one: signed here, signed elsewhere, or a record. */
+/**
+ * Returns the arguments for a new key, including any proof of possession: a signature made here, one made elsewhere, or
+ * a signed record.
+ */
 async function newKeyOf(instrument: string, options: NewKeyOptions) {
   const { instrumentKey, publicKey: path, curve, possession, record, validUntil, usage: usages } = options
   const more = defined({ validUntilMs: optionalTime('--valid-until', validUntil), usages })
@@ -133,7 +136,7 @@ function noteUnproven(args: object): void {
   if (!('possession' in args) && !('record' in args)) say(UNPROVEN)
 }
 
-/** Submits an event of a key, or of an instrument. */
+/** Submits a lifecycle event for a key or an instrument. */
 function submitEvent(
   method: 'endorse' | 'suspend' | 'resume' | 'retire' | 'breakSeal',
   instrument: string,

@@ -85,7 +85,9 @@ const TITLES = {
 
 const isBatch = ({ data }: JudgedRecord): boolean => data.count !== undefined
 
-/** Returns the first records that can have been measured in a period, and how many did not tell their time. */
+/**
+ * Returns up to `limit` records that may have been measured in a period, and how many were skipped for lack of a time.
+ */
 async function select(all: AsyncIterable<JudgedRecord>, period: ReturnType<typeof readPeriod>, limit: number) {
   const hasPeriod = Object.keys(period).length > 0
   const records: JudgedRecord[] = []
@@ -114,7 +116,7 @@ function documentOf(record: JudgedRecord) {
   }
 }
 
-/** A local time has a field of its own, so that no program takes it for UTC. */
+/** A local time gets a separate field, so that no program mistakes it for UTC. */
 const timeFields = (time: SignedTime | null) => ({
   signedTime: time === null || time.isLocal ? null : timeText(time.timeMs),
   signedLocalTime: time?.isLocal === true ? localTimeText(time.timeMs) : null,
@@ -141,7 +143,7 @@ function rowOf(record: JudgedRecord): readonly string[] {
   ]
 }
 
-/** Batches have no common verdict. */
+/** Formats a key verdict. It is `null` for a batch, whose records are judged individually. */
 function keyText(legal: LegalVerdict | null): string {
   if (legal === null) return 'see check-record'
   if (legal.verdict === 'undecided') return 'NOT DECIDED: zone not signed'

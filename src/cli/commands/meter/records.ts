@@ -53,7 +53,7 @@ const withRecord = <Options extends OptionValues>(command: Command<[], Options>)
     .argument(...INSTRUMENT)
     .argument('<message>', 'message or @FILE; for embedded signatures, the whole record or a container of records')
 
-/** Reads the records that an argument holds or names. Only a container has several. */
+/** Reads the records from an argument, or from the file that it names. Only a container can hold more than one. */
 async function recordsOf(
   instrument: string,
   message: string,
@@ -71,7 +71,7 @@ async function recordsOf(
 const hasSignature = ({ signature, instrumentKey }: RecordOptions): boolean =>
   signature !== undefined || instrumentKey !== undefined
 
-/** Returns the record with a message, and signs it if the private key is given. */
+/** Builds a record from a message and the options, and signs it if a private key is given. */
 function recordWith(instrument: string, text: string, options: RecordOptions): Given {
   const { format, signature, instrumentKey } = options
   const timeMs = optionalTime('--time', options.time)
@@ -116,7 +116,7 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
     warnOfUsers(records)
     let refused = 0
     for (const record of records) {
-      // A refused record, such as one that was anchored before, does not hold back the others.
+      // Continue with the other records if one is refused, for example because it is already anchored.
       await explainingFormat(record.format, () => submitCall('pki', 'anchor', { ...named, ...record }, options)).catch(
         (error: unknown) => {
           if (!(error instanceof CheckFailed)) throw error
@@ -128,7 +128,7 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
     failUnless(refused === 0)
   })
 
-/** The warning leaves out the id, because it may end up in a log. */
+/** Warns about records that contain a user id. The warning omits the id itself, because it may end up in a log. */
 function warnOfUsers(records: readonly Given[]): void {
   const { length } = records.filter(namesUser)
   if (length === 0) return
@@ -141,14 +141,16 @@ function warnOfUsers(records: readonly Given[]): void {
   )
 }
 
-/** Signs a record and prints it as one line of a file of records. */
+/** Signs a record, and prints it as one line for a records file. */
 export const signRecord = withRecord(command('sign'))
   .description('sign a record, and print it as a line for a file of records')
   .action(async (instrument, message, options) => {
     for (const record of await recordsOf(instrument, message, options)) printJson(record)
   })
 
-/** Reads a record to be verified offline. Its content shows the format, unless its signature is given separately. */
+/**
+ * Reads a record for offline verification. The format is detected from the content, unless the signature is separate.
+ */
 async function offlineRecord(
   record: string,
   options: RecordOptions & { readonly publicKey?: string | undefined },
@@ -205,7 +207,7 @@ export const verifyRecord = withRecordOptions(
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
 
-/** Runs a call with a record, and explains the refusal by a network that does not read its format yet. */
+/** Runs a call with a record, and adds a hint if the network refuses it because it does not support the format yet. */
 export async function explainingFormat<T>(format: string | undefined, call: () => Promise<T>): Promise<T> {
   try {
     return await call()

@@ -24,7 +24,7 @@ const declared = checking('series')
   .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
   .option('--token-file <file>', "file with the gateway's operator token")
 
-/** Saves a series, and verifies it if a genesis is at hand. */
+/** Saves a series, and verifies it if a genesis file is available. */
 export const series = declared.action(async (instrument, options) => {
   const { out, user, counter, zone, json } = options
   const { fromMs = 0, toMs = 0 } = readBillPeriod(options)

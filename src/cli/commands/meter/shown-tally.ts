@@ -7,19 +7,19 @@ const BAR_WIDTH = 20
 
 export const grouped = (count: number): string => count.toLocaleString('en-US')
 
-/** The numbers of a run in words. */
+/** A tally that can format its counts for display. */
 export class ShownTally extends Tally {
   readonly #verb: string
   readonly #isDry: boolean
 
-  /** @param verb what a run does to a row, as a past participle */
+  /** @param verb the action applied to each row, as a past participle */
   constructor(verb: string, isDry: boolean) {
     super()
     this.#verb = verb
     this.#isDry = isDry
   }
 
-  /** Returns the line of progress, which has a bar on a terminal. */
+  /** Returns the progress line. On a terminal, it includes a progress bar. */
   progress(elapsedMs: number, hasBar: boolean): string {
     const { rows, settled, refused } = this
     const filled = Math.floor((BAR_WIDTH * settled) / rows)

@@ -21,7 +21,7 @@ import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
-/** Commands that read the record of an instrument with proof and judge it here. */
+/** Commands that read an instrument's record with its proof, and evaluate it locally. */
 
 /** Adds the options that select a key, a time, and the height up to which events count. */
 const withTime = <Options extends OptionValues>(command: Command<[], Options>) =>
@@ -49,7 +49,7 @@ export const status = withTime(reading('status'))
     tell(entitlementOf({ key, value, height }, questionOf(options)), options.json)
   })
 
-/** Writes the record of an instrument with its proof to a file. */
+/** Saves an instrument's record and its proof to a file. */
 export const proof = reading('proof')
   .description("save an instrument's record with its proof")
   .argument(...INSTRUMENT)
@@ -61,7 +61,7 @@ export const proof = reading('proof')
     say(`proof written to ${options.out}; anyone can verify it with \`etalon meter check\``)
   })
 
-/** Checks the same offline, with a proof file and the genesis. */
+/** Like `status`, but offline, using a proof file and the genesis. */
 export const check = withTime(checking('check'))
   .description('check offline, with a proof file, whether a key was entitled to sign at a time')
   .argument('<file>', 'file written by `etalon meter proof`')
@@ -93,7 +93,7 @@ function verifiedRows(untilMs: number | undefined, isOver: boolean): readonly (r
   return [['verified', `until ${timeText(untilMs)}${note}`]]
 }
 
-/** Shows the record of an instrument. */
+/** Shows an instrument's record. */
 export const show = reading('show')
   .description('show an instrument, its keys and its history')
   .argument(...INSTRUMENT)
@@ -140,7 +140,7 @@ function shownRecord(record: InstrumentRecord): string {
   return [head, indent(columns(keys)), indent(columns(history))].join('\n')
 }
 
-/** Returns what an event says besides its time. */
+/** Formats the details specific to a history entry's kind of event. */
 function detailOf(it: HistoryEntry): string {
   if (it.untilMs !== undefined) return `until ${timeText(it.untilMs)}`
   if (it.to !== undefined) return `from ${it.from} to ${it.to}`

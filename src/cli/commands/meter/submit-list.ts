@@ -18,12 +18,12 @@ import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import type { ListOptions } from './list-options.js'
 import { grouped, ShownTally } from './shown-tally.js'
 
-/** Time between two lines of progress on a terminal, and elsewhere, ms. */
+/** Interval between progress lines in milliseconds, on a terminal and elsewhere. */
 const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const
 
 /**
- * Reads a list twice: first to find its duplicates, and then to send its rows. Prints the result.
- * @throws CheckFailed unless every row is done. Any other error comes before the first transaction.
+ * Submits a list, and prints the result. The list is read twice: first to find duplicates, then to send the rows.
+ * @throws CheckFailed unless every row succeeds. Any other error is thrown before the first transaction is sent.
  */
 export async function submitList(
   path: string,
@@ -75,7 +75,7 @@ export async function submitList(
   if (tally.done + tally.already < tally.rows) throw new CheckFailed()
 }
 
-/** Most of a registration cannot be corrected, so the user must see which columns count. */
+/** Prints which columns are used and which are ignored, because most of a registration cannot be corrected later. */
 function sayColumns({ columns, titles }: ListFile): void {
   const used = [...columns].map(([field, i]) =>
     titles[i] === field ? field : `${quoted(titles[i] ?? '')} as ${field}`,
@@ -101,7 +101,7 @@ function senderOf(
   })
 }
 
-/** Shows a text from time to time, until the returned function is called. */
+/** Periodically displays a status line, until the returned function is called. */
 function showing(text: (isTerminal: boolean) => string): () => void {
   const wait = new WaitText()
   const isTerminal = process.stderr.isTTY === true
@@ -120,7 +120,7 @@ interface Watched {
   obstacle(): string | undefined
 }
 
-/** Shows the progress, and stops the run on a signal or without progress. Returns the function that ends this. */
+/** Shows progress, and stops the run on a signal or if it stalls. Returns a function that stops watching. */
 function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => void {
   const startMs = performance.now()
   const hide = showing((isTerminal) => {
@@ -129,7 +129,7 @@ function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => vo
       ? `stopping at ${tally.settled} rows; press Ctrl-C again to stop waiting for pending rows`
       : line
   })
-  // Time is counted in checks, so that a process that was paused does not blame the network.
+  // Count timer ticks instead of elapsed time, so that a paused process is not mistaken for a stalled network.
   const checks = 10
   let [settled, idle] = [0, 0]
   const timer = setInterval(() => {

@@ -14,7 +14,7 @@ import { failUnless, printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
 import { verdictRows } from '../../text/verdict-text.js'
 
-/** Verification by a public key alone. It needs neither a network nor a genesis file. */
+/** Verifies records with just a public key. This needs neither a network nor a genesis file. */
 
 /** A public key on the command line: its file, and the curve if the file contains only a point. */
 interface KeyFile {
@@ -23,8 +23,8 @@ interface KeyFile {
 }
 
 /**
- * Verifies a record, or all records of a container, and prints the verdicts.
- * @param file public key; without it, the key that the record states is used
+ * Verifies a record, or all records in a container, and prints the verdicts.
+ * @param file the public key. If omitted, the key embedded in the record is used
  */
 export function printOffline(file: KeyFile | undefined, record: BareRecord, json: boolean | undefined): void {
   const given: GivenKey | undefined =
@@ -58,7 +58,9 @@ export function textOf(it: OfflineVerdict, path: string | undefined): string {
   ])
 }
 
-/** Shows a local time as signed, because anyone can have changed its zone. */
+/**
+ * Formats a reading's time. A local time is shown exactly as signed, because anyone could have changed its time zone.
+ */
 function readingTime({ timeMs, localMs }: Pick<Reading, 'timeMs' | 'localMs'>): string {
   if (localMs !== undefined) return `${timeText(localMs).replace('Z', '')} local time`
   return timeMs === undefined ? 'unknown time' : timeText(timeMs)
@@ -100,7 +102,7 @@ export const verifyFile = command('verify-file')
     failUnless(isGood)
   })
 
-/** Reads a signature: its text, or a file with the text or the bytes. */
+/** Reads a signature, given either as hexadecimal or base64, or as a file that holds such text or the raw bytes. */
 function signatureBytes(text: string): Uint8Array {
   const ofText = (it: string) => fromHex(it.trim().toLowerCase()) ?? fromBase64(it.trim())
   const own = ofText(text)

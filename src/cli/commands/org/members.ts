@@ -6,7 +6,7 @@ import { submitCall } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
 import { checkNewKey } from './new-key-check.js'
 
-/** Commands for the members of the organization of the signer. */
+/** Commands that manage the members of the signer's organization. */
 
 const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
 

@@ -16,7 +16,7 @@ interface RotateOptions extends SubmitOptions {
 
 /**
  * Guards against giving the only admin a key that nobody holds, after which only a vote could appoint a new admin.
- * @throws EtalonError `org/bad-public` if `--new-key` is another key; CheckFailed if the user declines
+ * @throws EtalonError `org/bad-public` if `--new-key` is a different key; CheckFailed if the user declines
  */
 export async function checkNewKey(name: string, publicKey: string, options: RotateOptions): Promise<void> {
   if (options.newKey !== undefined) {
@@ -35,7 +35,9 @@ export async function checkNewKey(name: string, publicKey: string, options: Rota
   throw new CheckFailed()
 }
 
-/** The user has not named this file, so it must cause neither an error nor a prompt. */
+/**
+ * Returns whether a key file holds this key. The path is only a guess, so it must cause neither an error nor a prompt.
+ */
 async function holdsKey(path: string, publicKey: string): Promise<boolean> {
   try {
     return !isEncrypted(parseSecret(path)) && (await publicPart(path)).publicKey === publicKey

@@ -40,9 +40,9 @@ const proposing = (name: string) =>
     .option('--title <text>', 'title for the voters (default: a summary of the change)')
     .option('--expires <duration>', 'voting period, up to 90d', '7d')
 
-/** Largest id of a replica in a proposal. */
+/** Largest replica id in a proposal. */
 const REPLICA_MAX = 99_999_999
-/** Characters after which a generated title is cut. */
+/** A generated title is truncated to this many characters. */
 const TITLE_LENGTH_MAX = 200
 
 type ProposalOptions = OptionsOf<ReturnType<typeof proposing>> & OwnFields
@@ -73,7 +73,7 @@ const admit = proposing('admit')
       )
   })
 
-/** Proposes to remove the replica of the organization as well. */
+/** Proposes expelling an organization, and removing its replica in the same proposal. */
 const expel = proposing('expel')
   .description('propose expelling an organization and removing its replica')
   .argument('<organization>', 'organization id')
@@ -172,7 +172,10 @@ const keepAdmins = proposing('keep-admins')
   .argument('<organization>', 'organization id')
   .action((organization, options) => proposeUndoing({ kind: 'keep-admins', organization }, options))
 
-/** An earlier version of governance would only say that the arguments do not match. */
+/**
+ * Submits a change that requires governance 2.4.0. The version is checked first, because an older one would only report
+ * invalid arguments.
+ */
 async function proposeUndoing(change: ProposedChange, options: ProposalOptions): Promise<void> {
   if (!(await runsGovernance(readerOf(options), '2.4.0')))
     throw new EtalonError('org/needs-governance', `${change.kind} needs governance 2.4.0`)
@@ -184,7 +187,7 @@ const code = proposing('code')
   .argument('<file>', 'file written by `etalon code build`')
   .action(async (path, options) => {
     const file = readBuiltFile(path, 'contract')
-    // A wrong option must fail before the upload.
+    // Validate the options first, so that a mistake fails before the upload.
     readDuration(options.expires)
     refuseExisting(options.out)
     await warnOfMissingSandbox(urlsOf(options), say)
@@ -266,7 +269,7 @@ function readConsensusKey(text: string | undefined): string {
   throw usage(`--consensus-key cannot be ${text}: ${problem}`, 'Use the key that `etalon keys add` printed.')
 }
 
-/** Returns the consensus key of a public part, which must belong to the key file of the replica. */
+/** Reads the consensus key from a public key file, and checks that the file belongs to the given replica. */
 async function keyInFile(path: string, replica: number, options: NetworkOptions): Promise<string> {
   const { consensusKey, peerId } = readReplicaPart(path)
   const { replicas } = await readerOf(options).query('governance', 'view', {})

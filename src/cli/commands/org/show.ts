@@ -74,7 +74,7 @@ function membersText(members: readonly MemberRecord[]): string {
   return columns([['member', 'kind', 'key', 'status'], ...rows])
 }
 
-/** Says what votes have decided against an organization. */
+/** Describes an organization's expulsion or pending takeover, if any. */
 function standing({ ended, frozen }: OrganizationRecord): readonly string[] {
   if (ended !== undefined) return [`expelled at height ${ended.height}, ${timeText(ended.timeMs)}`]
   if (frozen === undefined) return []
@@ -97,7 +97,7 @@ export const did = reading('did')
 
 const LOGS = ['identity', 'governance'] as const
 
-/** Lists changes of rights and parameters, oldest first. */
+/** Lists changes to permissions and settings, oldest first. */
 export const audit = reading('audit')
   .description('list changes to rights and parameters, oldest first')
   .argument('[contract]', 'identity or governance (default: both)')
@@ -123,12 +123,12 @@ const auditRow = ({ height, timeMs, organization, member, event, data }: AuditEn
   dataText(organization, member, data),
 ]
 
-/** Characters after which a shown value is cut. */
+/** Displayed values are truncated to this many characters. */
 const VALUE_LENGTH_MAX = 24
 
 /**
- * Formats the simple values of an event that the row does not show yet. Long values are cut, and only `--json` shows
- * lists.
+ * Formats an event's scalar values, except those that the row already shows. Long values are truncated, and lists
+ * appear only with `--json`.
  */
 function dataText(organization: string, member: string, data: AuditEntry['data']): string {
   return Object.entries((data ?? {}) as Readonly<Record<string, unknown>>)

@@ -40,7 +40,7 @@ export const seal = submitting('seal')
     const recipients = await recipientsOf(client, options.to ?? [])
     const place = { networkId: toHex(client.light.networkId), document }
     const { envelope, commitment, ciphertext } = sealDocument(place, fields, recipients)
-    // The envelope is saved first, because nobody could open a commitment without its envelope.
+    // Save the envelope first, because a published commitment cannot be opened without it.
     writeNewFile(options.envelope, envelope)
     say(`envelope saved to ${options.envelope}; send it to the recipients`)
     const args = { ...commitment, ...(options.onLedger === true ? { ciphertext } : {}) }

@@ -8,7 +8,8 @@ import { CheckFailed, say } from '../../output.js'
 import { printStatement } from './text.js'
 
 /**
- * Step 4 at each stopped replica: checks a recovery against genesis, ledger and key file, and records it in the ledger.
+ * Step 4, at each stopped replica: checks a recovery against the genesis, the ledger and the key file, and records it
+ * in the ledger.
  */
 export const apply = command('apply')
   .description('step 4, at each stopped replica: apply the recovery to its ledger')

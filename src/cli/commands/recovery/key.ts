@@ -8,8 +8,7 @@ import { printResult, say } from '../../output.js'
 import { card } from '../../table.js'
 
 /**
- * Step 1 at each organization: creates the key of its replica in the new view, and proves the newest block of its
- * ledger.
+ * Step 1, at each organization: creates its replica's key for the new view, and proves the newest block in its ledger.
  */
 export const key = command('key')
   .description("step 1, at each organization: create the replica's key for the new view, and prove its newest block")

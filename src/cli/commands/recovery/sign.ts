@@ -12,7 +12,7 @@ import { failUnless, say } from '../../output.js'
 import { memberIdentity } from '../../submit/submitter.js'
 import { printStatement } from './text.js'
 
-/** Step 3 by an administrator of each organization: adds a signature to a statement. */
+/** Step 3, by an administrator of each organization: adds a signature to the statement. */
 export const sign = checking('sign')
   .description('step 3, by an administrator of each organization: sign the statement')
   .argument('<file>', 'statement file; other signatures in it are kept')

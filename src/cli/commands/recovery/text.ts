@@ -2,7 +2,7 @@ import type { Statement } from '../../../apps/operations/recovery/statement.js'
 import { printResult } from '../../output.js'
 import { card } from '../../table.js'
 
-/** Returns the rows of a statement for people. */
+/** Formats a recovery statement as rows for display. */
 function statementRows({ document, old, signatures, needed, digest }: Statement) {
   const { base, newView, reason, time, oldView } = document
   const left = old.replicas.filter(({ id }) => !newView.replicas.some((replica) => replica.id === id))
@@ -23,7 +23,7 @@ function statementRows({ document, old, signatures, needed, digest }: Statement)
   ] as const
 }
 
-/** @param more further members of the result in JSON */
+/** @param more extra fields for the JSON result */
 export function printStatement(
   json: boolean | undefined,
   statement: Statement,

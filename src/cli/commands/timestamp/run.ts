@@ -73,7 +73,7 @@ export const run = reading('timestamp')
       )
       if (flags.once === true) return await stamper.pass(network, true)
       guardStandardStreams()
-      // The folder is consistent between any two steps.
+      // It is safe to exit at any time, because the folder is consistent between any two steps.
       void handleSignals()().then(() => process.exit(EXIT.ok))
       if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
       else say(`stamping into ${data}${metrics === null ? '' : `, metrics at ${metrics}`}`)
@@ -109,12 +109,12 @@ function stamperOptions({ tsa, tsaTrust, crl, every = '1d', renewBefore }: Flags
   if (everyMs < 100) throw usage(`--every cannot be ${every}`, 'Use a duration such as 1h or 1d.')
   const trust = (): TrustStore =>
     trustStoreOf(readTrustFiles(tsaTrust), readTrustFiles(crl)) ?? { anchors: [], revocationLists: [] }
-  // A wrong file ends the command at once.
+  // Read the files once now, so that an invalid one fails the command immediately.
   trust()
   return { authorities, trust, everyMs, renewBeforeMs: readDuration(renewBefore) }
 }
 
-/** Runs a task as the only writer of the folder, and prints where its stamps stand. */
+/** Runs a task while holding the folder's lock, and then prints the status of its time stamps. */
 async function withStamper(
   folder: StampFolder,
   options: StamperOptions,

@@ -14,12 +14,12 @@ import { optionalTime } from '../../options/times.js'
 import { card } from '../../table.js'
 import type { VerifyOptions } from './options.js'
 
-/** Judges the time stamps of the headers that the verification of a file has accepted. */
+/** Checks the time stamps on the block headers that were accepted while verifying a file. */
 export class AgeCheck implements Check {
   readonly light: NotingClient
   readonly #options: VerifyOptions
   readonly #distrustAfterMs: number | undefined
-  /** The age in words, after `finish`. */
+  /** The result formatted for display. It is set by `finish`. */
   text = ''
 
   constructor(options: VerifyOptions) {
@@ -50,10 +50,10 @@ export class AgeCheck implements Check {
   }
 }
 
-/** Each file is read when it is used. */
+/** Returns a folder's files by name. Each one is read lazily, on access. */
 function filesIn(folder: string): Readonly<Record<string, Uint8Array>> {
   try {
-    // macOS adds a file `._NAME` for each one on a memory stick.
+    // Skip the `._NAME` companion files that macOS creates on USB drives.
     const names = readdirSync(folder).filter((it) => !it.startsWith('._'))
     const files = names.map((name) => [
       name,

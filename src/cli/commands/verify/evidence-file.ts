@@ -9,7 +9,7 @@ import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.j
 import { readCertificateBytes } from '../../files/certificate-files.js'
 import { readUnwrapped } from '../../files/wrapped-file.js'
 
-/** A file whose kind is known. An export of blocks may be larger than the memory, so it is read line by line later. */
+/** A file whose kind has been detected. A block export may not fit in memory, so it is streamed line by line later. */
 export type Evidence =
   | { readonly kind: 'ledger'; readonly data: string }
   | { readonly kind: 'block-export'; readonly bytes?: undefined }
@@ -22,8 +22,8 @@ export type Evidence =
     }[EvidenceKind]
 
 /**
- * Finds out what a path is. The first bytes of a file decide which limit applies before the rest is read.
- * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `proof/too-large`, and those of `kindOf`
+ * Detects the kind of evidence at a path. A file's first bytes determine the size limit before the rest is read.
+ * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `proof/too-large`, and the errors of `kindOf`
  */
 export async function openEvidence(path: string, part?: string): Promise<Evidence> {
   if (existsSync(join(path, 'ledger', 'CURRENT'))) return { kind: 'ledger', data: path }
@@ -51,7 +51,7 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
     return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
   }
-  // Only the JSON files of etalon may be larger than a file of records.
+  // Only etalon's own JSON files may exceed the size limit for record files.
   const mayBeJson = /^\s*(?:\{|$)/.test(fileText(head))
   const bytes = readBinaryFile(path, mayBeJson ? FILE_BYTES_MAX.text : FILE_BYTES_MAX.record)
   return { kind: await kindOf(bytes, path), bytes }

@@ -7,7 +7,7 @@ import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sa
 import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
 
-/** Finds out what a file is, and verifies it without a network. */
+/** Detects a file's kind, and verifies it offline. */
 export const verify = declared.action(async (path, further, options) => {
   try {
     if (options.language !== undefined && options.page === undefined)
@@ -40,7 +40,7 @@ const ALL_KINDS = {
   ledger: { name: "a replica's data folder", options: ['genesis'] },
 } as const
 
-/** Options that only the command has, and the option of the library that has the same kinds of files. */
+/** Maps each CLI-only option to a library option that applies to the same kinds of file. */
 const APPLIES_LIKE: Readonly<Record<string, string>> = {
   up: 'genesis',
   page: 'proof',
@@ -51,17 +51,20 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
   distrustAfter: 'distrustAfterMs',
 }
 
-/** Returns whether the flags ask for the age of the file. @throws EtalonError `verify/bad-option` */
+/**
+ * Checks that the flags apply to this kind of file, and returns whether they ask for its age.
+ * @throws EtalonError `verify/bad-option`
+ */
 function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, ...flags }: VerifyOptions): boolean {
   const { name, options } = ALL_KINDS[kind]
   const flagOf = (key: string): string => declared.options.find((it) => it.attributeName() === key)?.long ?? key
-  // Whether a proof of the state has a page depends on its key.
+  // Allow `--page` for any state proof here, because whether it applies depends on the key, which is checked later.
   const like: typeof APPLIES_LIKE = kind === 'state' ? { ...APPLIES_LIKE, page: 'genesis' } : APPLIES_LIKE
   const given = Object.keys(flags).map((key) => [like[key] ?? key, flagOf(key)] as const)
   return checkOptions({ name: `${path}, which is ${name}`, options }, given, flagOf)
 }
 
-/** Verifies the files of one bill: exports of one gateway, or series that add up. */
+/** Verifies several files for one bill: exports from one smart meter gateway, or series to be added up. */
 async function printSeveral(
   first: Evidence,
   path: string,
@@ -74,7 +77,10 @@ async function printSeveral(
   await (await import('./smart-meter.js')).printSmartMeter(first, options, further)
 }
 
-/** Loads only what the kind needs, which takes longer than most verifications. */
+/**
+ * Verifies a file and prints the verdict. Each verifier is imported lazily, because loading takes longer than most
+ * verifications.
+ */
 async function print(evidence: Evidence, path: string, options: VerifyOptions, check?: Check): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':

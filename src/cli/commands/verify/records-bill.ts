@@ -6,7 +6,7 @@ import { billText, rangeText } from '../../../apps/verify/bill/sentence.js'
 import { ENGLISH } from '../../../apps/verify/bill/wording.js'
 import { card } from '../../table.js'
 
-/** The comparison of a bill with a file of signed records, in words. */
+/** Formats the comparison between a bill and a file of signed records. */
 
 type Row = readonly [string, string]
 

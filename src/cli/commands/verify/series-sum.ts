@@ -14,7 +14,10 @@ import { reportText, seriesJson, seriesText } from './series.js'
 
 const OPTIONS = ['billed', 'register', 'user', 'from', 'to', 'zone', 'page', 'language', 'genesis', 'up', 'json']
 
-/** Verifies the series of one bill, adds them up, and prints the verdict on the sum before those on each. */
+/**
+ * Verifies the series for one bill and adds them up. Prints the verdict on the sum, followed by the verdict on each
+ * series.
+ */
 export async function printSum(first: Evidence, paths: readonly string[], flags: VerifyOptions): Promise<void> {
   if (Object.keys(flags).some((name) => !OPTIONS.includes(name))) {
     throw usage(

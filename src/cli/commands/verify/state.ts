@@ -14,7 +14,9 @@ import { fuelText } from '../../text/fuel-text.js'
 import { valueText } from '../../text/value-text.js'
 import type { VerifyOptions } from './options.js'
 
-/** Prints a value of the state, or the verdict that it holds. @throws EtalonError if its proof is invalid */
+/**
+ * Verifies a state proof, and prints its value or the fuel verdict in it. @throws EtalonError if the proof is invalid
+ */
 export function printState(check: Check, text: string, { json, page }: VerifyOptions): void {
   const state = readStateFile(check.light, nativeSuite.sha256, text)
   const { key, value, height } = state
