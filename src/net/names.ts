@@ -1,9 +1,9 @@
 import { DAY_MS } from '../base/units.js'
 import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lookup.js'
 
-/** Time for which the result of a lookup is used without a new one, ms. */
+/** How long a lookup's result is reused before the name is looked up again, in milliseconds. */
 const FRESH_MS = 1_000
-/** The same for a name that is avoided, because it does not resolve, ms. */
+/** Like `FRESH_MS`, for a name that is being avoided because it does not resolve. */
 const AVOIDED_MS = 10_000
 /**
  * Wait for a lookup when there is a fallback: the name's last addresses, or another replica.
@@ -34,15 +34,15 @@ interface Entry {
   /** Result of the last lookup that succeeded. */
   addresses: readonly string[]
   foundMs: number
-  /** The last lookup, which says whether it succeeded. */
+  /** The latest lookup. It resolves to whether it succeeded. */
   lookup: Promise<boolean>
   isFirst: boolean
   startedMs: number
-  /** Absent while the lookup runs. */
+  /** `undefined` while the lookup is running. */
   endedMs: number | undefined
 }
 
-/** The option `lookup` of Node's sockets. */
+/** The type of the `lookup` option of Node's sockets. */
 export type Lookup = (
   name: string,
   options: { readonly all?: boolean | undefined; readonly family?: number | string | undefined },
@@ -50,8 +50,9 @@ export type Lookup = (
 ) => void
 
 /**
- * The addresses of DNS names. Each name has at most one lookup under way, and no name waits for another. Waits count from
- * the start of that lookup, so a silent name delays its first callers only. They do not keep the process running.
+ * A cache of DNS lookups. Each name has at most one lookup in flight, and no name waits for another. Timeouts are
+ * measured from the start of that lookup, so an unresponsive name delays only its first callers. Waiting does not keep
+ * the process alive.
  */
 export class Names {
   readonly #entries = new Map<string, Entry>()
@@ -63,7 +64,7 @@ export class Names {
     this.#nowMs = nowMs
   }
 
-  /** Returns the addresses that a name had last, without a lookup. Returns nothing if it was never looked up. */
+  /** Returns a name's last known addresses, without a lookup. Returns `undefined` if it was never looked up. */
   known(name: string): readonly string[] | undefined {
     const entry = this.#entries.get(name)
     if (entry === undefined) return undefined
@@ -83,7 +84,10 @@ export class Names {
     return this.known(name) ?? []
   }
 
-  /** Returns whether a name has addresses. It waits only for its first lookup, and keeps trying a name without any. */
+  /**
+   * Returns whether a name has addresses. Waits only for the name's first lookup. A name without addresses is retried
+   * in the background.
+   */
   async hasAddresses(name: string): Promise<boolean> {
     if (this.known(name)?.length) return true
     const { isFirst, endedMs } = this.#started(name, AVOIDED_MS)
@@ -96,7 +100,7 @@ export class Names {
     return (await entry.lookup) ? entry.addresses : []
   }
 
-  /** Returns the options with which a socket of Node connects to a name. */
+  /** Returns the options that make a Node socket resolve names through this cache. */
   socketOptions(waitMs = UNKNOWN_NAME_MS_MAX): { lookup: Lookup; autoSelectFamilyAttemptTimeout: number } {
     const lookup: Lookup = (name, { all, family }, callback) => {
       void this.find(name, waitMs).then((addresses) => {
@@ -114,7 +118,7 @@ export class Names {
     return { lookup, autoSelectFamilyAttemptTimeout: ADDRESS_MS_MAX }
   }
 
-  /** Starts a lookup, unless one is under way or has just ended. */
+  /** Starts a lookup, unless one is in flight or ended recently. */
   #started(name: string, freshMs = FRESH_MS): Entry {
     const last = this.#entries.get(name)
     const startedMs = this.#nowMs()
@@ -133,18 +137,18 @@ export class Names {
   }
 }
 
-/** The names of this process. */
+/** The cache shared by this whole process. */
 export const names = new Names()
 
 /** @param family 4 or 6. Any other value allows both. */
 export const ofFamily = (addresses: readonly string[], family: unknown): readonly string[] =>
   family === 4 || family === 6 ? addresses.filter((address) => familyOf(address) === family) : addresses
 
-/** The code is the one with which Node says the same. */
+/** Uses the same error code as Node does for an unresolvable name. */
 export const unresolved = (name: string): Error =>
   Object.assign(new Error(`the name ${name} does not resolve`), { code: 'ENOTFOUND', hostname: name })
 
-/** Keeps the process running until a promise settles, which may depend on nothing but a lookup. */
+/** Keeps the process alive until a promise settles. A lookup on its own does not. */
 export function inForeground<T>(promise: Promise<T>): Promise<T> {
   const timer = setTimeout(() => undefined, LOOKUP_MS_MAX)
   return promise.finally(() => clearTimeout(timer))

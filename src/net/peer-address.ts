@@ -16,7 +16,7 @@ export function parsePeerAddress(text: string): PeerAddress | undefined {
   return { protocol, host, port: Number(port), scheme: suffix === undefined ? 'tcp' : suffix === 'ws' ? 'ws' : 'wss' }
 }
 
-/** Parses a WebSocket address, which may end with a peer id. Returns nothing for any other. */
+/** Parses a WebSocket address, which may end with a peer id. Returns `undefined` for any other address. */
 export function webSocketAddress(address: { toString(): string }): PeerAddress | undefined {
   const parsed = parsePeerAddress(String(address).replace(/\/p2p\/\w+$/, ''))
   return parsed?.scheme === 'tcp' ? undefined : parsed

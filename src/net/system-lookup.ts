@@ -6,26 +6,26 @@ import { type ChildProcess, nodeProcess } from '../base/node-process.js'
  */
 export const LOOKUP_MS_MAX = 60_000
 
-/** Exit status with which `getent` says that it found nothing. */
+/** The exit status of `getent` when the name is not found. */
 const NOT_FOUND = 2
 
-/** Whether `getent` finds `localhost`. If not, its "not found" says nothing about a name. */
+/** Whether `getent` can resolve `localhost`. If it cannot, its "not found" results are meaningless. */
 let isGetentSound: Promise<boolean> | undefined
 let running: Set<ChildProcess> | undefined
 
 /**
- * Returns the IP addresses of a name as the operating system sees them, or none. It never rejects.
+ * Resolves a name with the operating system's resolver. Returns an empty list on failure, and never rejects.
  *
- * Node runs two lookups at a time, cannot cancel one, and waits for them before it exits. So two names whose servers are
- * silent would block all others. `getent` asks the same C library in a process of its own, which can be killed. It
- * does not say why it found nothing, so callers keep a name's last addresses after any failure.
+ * Node runs two lookups at a time, cannot cancel them, and waits for them before it exits. Two names with unresponsive
+ * servers would therefore block all others. `getent` calls the same C library in a separate process, which can be
+ * killed. It does not report why it found nothing, so callers keep a name's last addresses after any failure.
  *
  * A library cannot raise `UV_THREADPOOL_SIZE`, and a hanging lookup would still delay the exit. `dns.resolve` needs no
  * thread, but ignores `/etc/hosts` and `nsswitch.conf`. The library passes this lookup to each socket, and changes
- * nothing global. Only the command line replaces `dns.lookup`, which covers its PostgreSQL and MQTT sockets.
+ * nothing global. Only the CLI replaces `dns.lookup`, which covers its PostgreSQL and MQTT sockets.
  */
 export async function systemLookup(name: string): Promise<readonly string[]> {
-  // No host name starts with a hyphen. `getent` would take it for an option, and Alpine's does not know `--`.
+  // No host name starts with a hyphen. `getent` would treat it as an option, and Alpine's does not support `--`.
   if (nodeProcess === undefined || name.startsWith('-')) return []
   const dns = nodeProcess.getBuiltinModule('node:dns')
   const found = name === 'localhost' ? undefined : await trustedAnswer(name).catch(() => undefined)
@@ -39,14 +39,14 @@ export async function systemLookup(name: string): Promise<readonly string[]> {
 
 export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4)
 
-/** Returns nothing if Node must look the name up itself. */
+/** Returns the result from `getent`, or `undefined` if it cannot be trusted and Node must do the lookup itself. */
 async function trustedAnswer(name: string): Promise<string[] | undefined> {
   const found = await getent(name)
   if (found.length > 0) return found
   isGetentSound ??= getent('localhost').then(
     (addresses) => addresses.length > 0,
     (error: unknown) => {
-      // The system may be out of processes only for now.
+      // Do not cache the failure, because the system may only be out of processes temporarily.
       isGetentSound = undefined
       throw error
     },
@@ -60,7 +60,7 @@ function absolutePath(path = ''): string {
   return folders.length > 0 ? folders.join(':') : '/usr/bin:/bin'
 }
 
-/** Rejects if this system has no such program, or if it fails. It does not keep this process running. */
+/** Runs `getent ahosts`. Rejects if the program is missing or fails. The child does not keep this process alive. */
 function getent(name: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
     // Windows has no getent of its own, and would search the current folder for one.
