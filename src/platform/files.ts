@@ -3,7 +3,10 @@ import { open } from 'node:fs/promises'
 import { dirname, relative, sep } from 'node:path'
 import { IS_WINDOWS } from './system.js'
 
-/** Makes the name of a new file survive a loss of power. Syncing the file covers only its content. Windows cannot do it. */
+/**
+ * Syncs a file's folder, so that a new name survives a power loss. Syncing the file covers only its contents. Does
+ * nothing on Windows, which does not support it.
+ */
 export function syncFolderOf(path: string): void {
   if (IS_WINDOWS) return
   const folder = openSync(dirname(path), 'r')
@@ -25,7 +28,10 @@ export async function syncFolderInBackground(path: string): Promise<void> {
   }
 }
 
-/** Gives a file a second name, also on another disk. On Windows, a symbolic link would need the rights of an administrator. */
+/**
+ * Links a file under a second name, even on another disk. Windows gets a hard link or a copy, because a symbolic link
+ * would require administrator rights.
+ */
 export function linkFile(file: string, link: string): void {
   try {
     if (IS_WINDOWS) linkSync(file, link)
@@ -36,5 +42,5 @@ export function linkFile(file: string, link: string): void {
   }
 }
 
-/** Returns a relative path with `/` between its names, as URLs and manifests have it on every system. */
+/** Returns a relative path with `/` separators, as URLs and manifests use on every system. */
 export const portablePath = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/')

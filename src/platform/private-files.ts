@@ -2,12 +2,15 @@ import { closeSync, fsyncSync, mkdirSync, openSync, rmSync, type Stats, statSync
 import { IS_WINDOWS } from './system.js'
 import { isSharedOnWindows, restrictOnWindows, windowsRemedy } from './windows-acl.js'
 
-/** Keeps secrets from the other users of a machine: by the mode of a file, or on Windows by its access control list. */
+/** Protects secrets from a machine's other users, using the file mode or, on Windows, an access control list. */
 
 /** The mode of a file that only its owner can read. */
 export const OWNER_ONLY = 0o600
 
-/** Writes a new file and syncs it. With `OWNER_ONLY`, it is private before it has content. A failure removes it. */
+/**
+ * Writes a new file and syncs it. With `OWNER_ONLY`, the file is made private before anything is written. It is removed
+ * on failure.
+ */
 export function writeNewSynced(path: string, content: string | Uint8Array, mode = OWNER_ONLY): void {
   const file = openSync(path, 'wx', mode)
   try {
@@ -22,13 +25,13 @@ export function writeNewSynced(path: string, content: string | Uint8Array, mode 
   }
 }
 
-/** Creates a folder that only its owner can enter, with its parents. An existing folder keeps its rights. */
+/** Creates a folder that only its owner can access, including its parents. An existing folder keeps its permissions. */
 export function createPrivateFolder(path: string): void {
   const first = mkdirSync(path, { recursive: true, mode: 0o700 })
   if (IS_WINDOWS && first !== undefined) restrictOnWindows(path)
 }
 
-/** Returns the command that closes a file to other users, or nothing if it is closed. */
+/** Returns the command that makes a file private, or `undefined` if it already is. */
 export function remedyIfShared(path: string): string | undefined {
   const stats = statSync(path)
   if (IS_WINDOWS) return isSharedOnWindows(path) ? windowsRemedy(path) : undefined
@@ -37,13 +40,14 @@ export function remedyIfShared(path: string): string | undefined {
   return `chmod 600 ${path}${stats.uid === 0 ? mounted : ''}`
 }
 
-/** Returns whether a file belongs to the user of this process. Windows does not tell. */
+/** Returns whether this process's user owns a file. Always true on Windows, where Node does not report the owner. */
 export const isOwnFile = (path: string): boolean => IS_WINDOWS || statSync(path).uid === process.getuid?.()
 
 /**
- * Returns whether a secret file is closed to other users. Kubernetes and systemd hand a secret to a service as a file of
- * root that a group of the service can read. Only root can set this up, so it is no oversight of a user.
- * @param user effective user id and all group ids of the process
+ * Returns whether a secret file is inaccessible to other users. Kubernetes and systemd pass a secret to a service as a
+ * root-owned file that one of the service's groups can read. That is accepted, because only root can set it up, so it
+ * cannot be a user's oversight.
+ * @param user the process's effective user id and all its group ids
  */
 export function isPrivate(
   { mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>,
@@ -51,6 +55,6 @@ export function isPrivate(
 ): boolean {
   if ((mode & 0o077) === 0) return true
   const isReadOnly = user.uid !== 0 || (mode & 0o200) === 0
-  // The group is root if an access control list names the user, as for credentials of systemd.
+  // The group is root if an access control list grants the user access instead, as with systemd credentials.
   return (mode & 0o077) === 0o040 && uid === 0 && isReadOnly && (gid === 0 || user.groups.includes(gid))
 }

@@ -3,13 +3,16 @@ import { writeFileSync } from 'node:fs'
 import { constants, setPriority } from 'node:os'
 import { IS_LINUX, IS_WINDOWS } from './system.js'
 
-/** Asks a forked command to stop in order. On Windows every signal kills at once, so it gets the end of its channel. */
+/**
+ * Asks a forked command to shut down gracefully. On Windows, every signal kills immediately, so the IPC channel is
+ * closed instead.
+ */
 export function askToStop(child: ChildProcess): void {
   if (!IS_WINDOWS) child.kill('SIGTERM')
   else if (child.connected) child.disconnect()
 }
 
-/** Makes a child yield the CPU to its parent, and on Linux be the first victim when memory runs out. */
+/** Lowers a child's CPU priority and, on Linux, makes it the first to be killed when memory runs out. */
 export function makeExpendable({ pid }: ChildProcess): void {
   if (pid === undefined) return
   try {
@@ -20,7 +23,7 @@ export function makeExpendable({ pid }: ChildProcess): void {
   }
 }
 
-/** Without an output, `readline` shows nothing that is typed. */
+/** Without an output stream, `readline` does not echo what is typed. */
 const READ_HIDDEN_LINE = `
   const lines = require('node:readline').createInterface({ input: process.stdin, terminal: true })
   process.stderr.write(process.argv[1])
@@ -31,8 +34,8 @@ const READ_HIDDEN_LINE = `
   lines.once('close', () => process.stderr.write('\\n'))`
 
 /**
- * Waits for a line from the terminal, and does not show it. It is empty after Ctrl-C. Node reads terminals alike on all
- * systems, but never synchronously, so a second process does it.
+ * Reads a line from the terminal without echoing it. Returns an empty string after Ctrl-C. Node's terminal handling is
+ * portable but only asynchronous, so a child process does the reading.
  */
 export const readHiddenLine = (prompt: string): string =>
   spawnSync(process.execPath, ['--input-type=commonjs', '--eval', READ_HIDDEN_LINE, prompt], {

@@ -1,9 +1,9 @@
-/** The operating system. No code outside this folder asks for it. */
+/** Operating system detection. Code outside this folder does not read `process.platform`. */
 
 export const IS_WINDOWS: boolean = process.platform === 'win32'
 export const IS_LINUX: boolean = process.platform === 'linux'
 
-/** Returns why a replica with real records must not run on a system, or nothing for Linux. */
+/** Returns the reason why a production replica must not run on this system, or `undefined` on Linux. */
 export function whyOnlyForTrials(platform: NodeJS.Platform = process.platform): string | undefined {
   if (platform === 'linux') return undefined
   if (platform === 'darwin') {

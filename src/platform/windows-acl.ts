@@ -5,7 +5,7 @@ import { join, sep } from 'node:path'
 
 /** Sets and reads access control lists with `icacls`, because Node ignores modes on Windows. */
 
-/** The full path keeps a program of the same name in the current folder from running. */
+/** Runs a system program by its full path, so that one with the same name in the current folder cannot run instead. */
 function run(program: string, ...args: readonly string[]): string {
   const path = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', `${program}.exe`)
   return spawnSync(path, args, { encoding: 'latin1', windowsHide: true }).stdout ?? ''
@@ -13,7 +13,10 @@ function run(program: string, ...args: readonly string[]): string {
 
 let knownUser: string | undefined
 
-/** Prefers the security identifier, because a name may also be that of the computer or of a domain. */
+/**
+ * Returns the current user for `icacls`. Prefers the security identifier, because the user's name may also be the name
+ * of the computer or a domain.
+ */
 function currentUser(): string {
   if (knownUser !== undefined) return knownUser
   const [identifier] = /S-1(-\d+)+/.exec(run('whoami', '/user', '/fo', 'csv', '/nh')) ?? []
@@ -21,25 +24,31 @@ function currentUser(): string {
   return knownUser
 }
 
-/** Replaces the inherited rights by those of the user. If the drive has no such lists, `isSharedOnWindows` says so later. */
+/**
+ * Replaces inherited permissions with full access for the current user only. If the drive does not support access
+ * control lists, `isSharedOnWindows` detects that later.
+ */
 export function restrictOnWindows(path: string): void {
   const inherited = statSync(path).isDirectory() ? '(OI)(CI)' : ''
   run('icacls', path, '/inheritance:r', '/grant:r', `${currentUser()}:${inherited}F`)
 }
 
 /**
- * The groups that contain strangers: everyone, anonymous, authenticated, interactive and network users, and the users
- * and guests of the computer and of its domain.
+ * Groups that include other people: Everyone; anonymous, authenticated, interactive and network users; and the users
+ * and guests of the computer and its domain.
  */
 const BROAD_GROUP = /^(WD|AN|AU|IU|NU|BU|BG|DU|DG|S-1-5-21-[\d-]+-51[34])$/
 
-/** Returns whether a list in the security descriptor definition language (SDDL) grants a right to such a group. */
+/**
+ * Returns whether an access control list in SDDL (security descriptor definition language) grants access to such a
+ * group.
+ */
 export function grantsToStrangers(list: string): boolean {
   const grants = [...list.matchAll(/\(A;[^()]*;([^;()]+)\)/g)]
   return list.includes('NO_ACCESS_CONTROL') || grants.some(([, group = '']) => BROAD_GROUP.test(group))
 }
 
-/** Reads the list from a file that `icacls` saves, because its printed names depend on the language. */
+/** Reads a file's access control list through `icacls /save`, because the names that `icacls` prints are localized. */
 function listOf(path: string): string | undefined {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-acl-'))
   try {
@@ -51,7 +60,10 @@ function listOf(path: string): string | undefined {
   }
 }
 
-/** A file without a readable list is private only in the user's profile, which Windows closes to others. */
+/**
+ * Returns whether other users can access a file. If its access control list cannot be read, the file counts as private
+ * only inside the user's profile, which Windows protects.
+ */
 export function isSharedOnWindows(path: string): boolean {
   const list = listOf(path)
   if (list !== undefined) return grantsToStrangers(list)
