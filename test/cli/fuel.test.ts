@@ -52,7 +52,7 @@ describe('etalon fuel', () => {
     expect(() => readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '0-2,4-5' })).toThrow(
       'the header is row 0 (line 1)',
     )
-    expect(() => readLevels(table, readFileSync(table, 'utf8'), { rows: 'all' })).toThrow('--rows cannot be all')
+    expect(() => readLevels(table, readFileSync(table, 'utf8'), { rows: 'all' })).toThrow('invalid --rows "all"')
   })
 
   it('refuses a refuel across which the level sensor was stuck', () => {
@@ -70,7 +70,7 @@ describe('etalon fuel', () => {
     // Without a distance, a constant level may belong to a standing vehicle.
     expect(levelsOf('SPEED (km/h)', before)).not.toThrow()
     expect(levelsOf('way', before, 'other')).toThrow('no column other')
-    expect(levelsOf('way', log(100), 'way')).toThrow('has no distance')
+    expect(levelsOf('way', log(100), 'way')).toThrow('is not a distance')
     const frozen = ['0,1,30.0', '1,2,30.4', '2,3,30.2', '3,3,80.0', '4,20,80.0', '5,90,80.0']
     expect(levelsOf('distance in km', frozen)).toThrow('showed 80.0 over 87 km (rows 4 to 6)')
   })

@@ -91,7 +91,7 @@ describe('the evidence in interval data', () => {
   })
 
   it.each<[RegExp, string, IntervalOptions?]>([
-    [/may be readings of a register.*--values register/, AT_REST],
+    [/may be register readings.*--values register/, AT_REST],
     [/line 11: .*register falls to 8352/, day('Zeit;Import kWh', (i) => (i === 9 ? 8352 : 8350.25 + i / 4))],
     [/line 11: the jump .* exchanged/, day('Zeit;Zählerstand kWh', (i) => (i < 9 ? 12 : 8350) + i)],
     [/line 11: the jump .*--values intervals/, day('Zeit;kWh', (i) => (i === 9 ? '999,9' : `0,${1 + (i % 2)}`))],
@@ -111,7 +111,7 @@ describe('the evidence in interval data', () => {
     [/feed-in.*line 1 says "Einspeisung"/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4')],
     [/which is not consumption/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4'), { direction: 'import' }],
     [/may be consumption or feed-in: line 2 says "Z7"/, day('Zeit;kWh;Direction', '0,4;Z7')],
-    [/46036,25 is a day number/, 'Zeit;kWh\n46036,25;0,4\n46036,5;0,4'],
+    [/46036,25 is a spreadsheet serial date/, 'Zeit;kWh\n46036,25;0,4\n46036,5;0,4'],
     [
       /is repeated or follows a gap/,
       table('Start;Wh', 5, (i) => `25.10.2026 ${['1:30', '2:00', '2:00', '2:30', '3:00'][i]};5`),

@@ -79,7 +79,7 @@ describe('a register of stations', () => {
         'repeats a station 3',
         'repeats an id with another address 4',
         'no id 5',
-        'the id is too long, or has other signs than . _ : - 6',
+        'the id is too long, or contains punctuation other than . _ : - 6',
         'fewer cells than the header 7',
       ],
     })

@@ -367,8 +367,8 @@ describe('a file that cannot be surveyed', () => {
     ],
     ['Vehicle,Date,Station,Product,Litres\na,2026-01-01,x,Diesel,31', [], 'no column for odometer or counter'],
     [`${HEADER}a,03/04/2026,x,Diesel,31,500`, [], '"03/04/2026" is ambiguous: the day or the month could come first'],
-    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], '--column cannot be plate=1'],
-    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], '--product cannot be water'],
+    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], 'invalid --column "plate=1"'],
+    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], 'invalid --product "water"'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], '--from cannot be 2026-13'],
     [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
   ])('gets a message that names the cause, case %#', async (content, options, cause) => {
@@ -377,7 +377,7 @@ describe('a file that cannot be surveyed', () => {
   })
 
   it.each([
-    [3, 'has more than 2 GiB'],
+    [3, 'is larger than 2 GiB'],
     [1.9, 'the file is not text'],
   ])('is rejected without being read if it has %s GiB and little text', async (size, cause) => {
     const path = file(HEADER)

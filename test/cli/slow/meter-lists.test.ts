@@ -348,7 +348,7 @@ describe('events for a list', () => {
     ['revoke m-1 --reason r', 'required option --since'],
     ['revoke --list LIST --reason r', 'has no column since'],
     ['retire --list LIST --out receipt.json', '--list cannot be used with --out'],
-    ['retire --list LIST --column colour=x', '--column cannot be'],
+    ['retire --list LIST --column colour=x', 'invalid --column'],
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],
     ['import LIST --attest hearsay', '--attest cannot be'],

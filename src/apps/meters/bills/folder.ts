@@ -100,7 +100,7 @@ export class BillFolder {
   }
 }
 
-const ANOTHER_FOLDER = 'Name a new folder with --out.'
+const ANOTHER_FOLDER = 'Choose a new folder with --out.'
 
 const fileName = (part: string | number): string => `${part}`.replaceAll(/[^\w.-]/g, '-').slice(0, 96)
 

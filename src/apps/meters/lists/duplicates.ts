@@ -39,7 +39,7 @@ export class Duplicates {
     const other = this.#found.get(line)
     if (other === undefined) return undefined
     if (other === 0) return 'repeated'
-    const what = other > 0 ? 'the same instrument with other values' : 'the same public key'
+    const what = other > 0 ? 'the same instrument with different values' : 'the same public key'
     return { code: 'list/duplicate', reason: `line ${Math.abs(other)} has ${what}` }
   }
 

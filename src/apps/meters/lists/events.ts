@@ -64,7 +64,7 @@ export function event(
       if (key === undefined) return plan({ args, record, named: args.key, organization })
       const candidates = record.keys.filter(({ number }) => number === (args.key ?? number))
       const named = candidates.findLast((it) => it.key === key.key && it.curve === key.curve)?.number
-      if (named === undefined) return conflict(`${instrument} is registered with another key`)
+      if (named === undefined) return conflict(`${instrument} is registered with a different key`)
       return plan({ args, record, named, organization })
     },
   }
@@ -108,7 +108,7 @@ const suspend = event(
     if (isSuspended(history, key)) {
       const known = history.findLast((it) => it.event === 'suspended' && it.key === key)?.sinceMs ?? 0
       if (known <= sinceMs) return 'already'
-      return refusal('pki/already-suspended', `${instrument} is suspended only since ${timeText(known)}`)
+      return refusal('pki/already-suspended', `${instrument} has only been suspended since ${timeText(known)}`)
     }
     const keys = record.keys.filter(({ number }) => number === (key ?? number))
     const standings = keys.map(({ number }) => standingOf(record, number))
@@ -127,7 +127,7 @@ const resume = event(
     const other = (key === null ? keys.map(({ number }) => number) : [null]).find((it) => isSuspended(history, it))
     if (other === undefined) return 'already'
     const what = other === null ? `${instrument} as a whole` : `key ${other} of ${instrument}`
-    return refusal('pki/not-suspended', `the suspension is that of ${what}`)
+    return refusal('pki/not-suspended', `the suspension applies to ${what}`)
   },
 )
 

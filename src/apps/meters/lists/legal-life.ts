@@ -30,7 +30,9 @@ const setVerification = event(
     if (untilMs <= (sinceMs ?? Date.now()))
       return refusal(
         'pki/bad-period',
-        sinceMs === undefined ? 'until has passed, so the row needs since' : 'until is not after since',
+        sinceMs === undefined
+          ? '"until" is in the past, so the row needs "since"'
+          : '"until" must be later than "since"',
       )
     return ownProposal(record, organization) ?? { send: args }
   },

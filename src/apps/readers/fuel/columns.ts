@@ -101,7 +101,7 @@ function chosenTitles<Role extends string>(titles: Titles<Role>, named: readonly
   const pairs = named.map((option): [Role, string] => {
     const [, role = '', title = ''] = /^([^=]*)=(.*)$/s.exec(option) ?? []
     if (Object.hasOwn(titles, role)) return [role as Role, title]
-    throw usage(`--column cannot be ${option}`, `Write NAME=TITLE, with one of: ${Object.keys(titles).join(', ')}.`)
+    throw usage(`invalid --column "${option}"`, `Write NAME=TITLE, with one of: ${Object.keys(titles).join(', ')}.`)
   })
   return new Map(pairs)
 }

@@ -53,7 +53,7 @@ const ROUNDED = /^(?:\d(?:[.,]\d+)?E\+\d\d|[1-9]\d{4,6}0{7,})$/i
 export function refuseRounded(number: string, line: number): void {
   if (!ROUNDED.test(number)) return
   const remedy = 'Use the original file, or import that column into the spreadsheet as text.'
-  throw badTable(`a spreadsheet has rounded the number ${quoted(number)} of a station`, remedy, line)
+  throw badTable(`a spreadsheet has rounded the station number ${quoted(number)}`, remedy, line)
 }
 
 /**

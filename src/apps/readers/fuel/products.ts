@@ -48,7 +48,7 @@ export function namedProducts(named: readonly string[]): ReadonlyMap<string, Pro
     const split = option.lastIndexOf('=')
     const product = option.slice(split + 1) as Product
     if (!products.has(product)) {
-      throw usage(`--product cannot be ${option}`, `Write NAME=KIND or KIND, with one of: ${[...products].join(', ')}.`)
+      throw usage(`invalid --product "${option}"`, `Write NAME=KIND or KIND, with one of: ${[...products].join(', ')}.`)
     }
     known.set(plainText(option.slice(0, Math.max(split, 0))), product)
   }

@@ -106,7 +106,8 @@ function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly 
     if (widthOf(row) > header.cells.length) return 'more cells than the header'
     if (row.cells.length <= columns.indexOf('address')) return 'fewer cells than the header'
     if (plainNumber(id) === '') return columns.has('id') ? 'no id' : 'no address'
-    if (!ID.test(id) || id.length > (Id.maxLength ?? 0)) return 'the id is too long, or has other signs than . _ : -'
+    if (!ID.test(id) || id.length > (Id.maxLength ?? 0))
+      return 'the id is too long, or contains punctuation other than . _ : -'
     const first = entries.get(plainNumber(id))
     if (first === undefined) return undefined
     return first.address === address && first.city === city ? 'repeats a station' : 'repeats an id with another address'

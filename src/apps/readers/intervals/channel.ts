@@ -140,7 +140,7 @@ function bestColumn({ header, headerLine }: Layout, candidates: readonly Candida
       : preferences.reduce<readonly Candidate[]>(prefer, own)
   const [best, second] = fitting
   if (best === undefined) {
-    const why = `no column is named as the ${wanted === 'import' ? 'consumed' : 'fed-in'} energy`
+    const why = `no column title indicates the ${wanted === 'import' ? 'consumed' : 'fed-in'} energy`
     if (metered.length === 0)
       throw badTable(
         `${why}; the table has ${titleList(header)}`,

@@ -66,7 +66,7 @@ export function valuesOf(
   }
   throw badTable(
     `the value ${negative.text} is negative`,
-    'Export consumption and feed-in apart, and not their balance.',
+    'Export consumption and feed-in separately, not as a net value.',
     negative.line,
   )
 }
@@ -132,7 +132,7 @@ export function wattHoursOf(
     if (energy > WATT_HOURS_MAX)
       throw badTable(
         `${text} ${unit} is more than 1 GWh`,
-        'The contract takes no more for one interval. Check the value and its unit.',
+        "That is the contract's limit for one interval. Check the value and its unit.",
         line || undefined,
       )
     wattHoursSoFar += energy

@@ -91,7 +91,7 @@ export function intervalsOf(text: string, rawOptions: IntervalOptions): Interval
   }
   // These two errors ask the user for an option. They come last, because no such option would fix the faults above.
   if (rows[0]?.end !== undefined && edge !== 'start') {
-    const why = isRegister ? 'a reading of a register has one time, not two' : 'the table has starts and ends'
+    const why = isRegister ? 'a register reading has one time, not two' : 'the table has starts and ends'
     throw badTable(why, 'Choose the time with --time-column.', headerLine || undefined)
   }
   if (edge === undefined) {
@@ -172,11 +172,11 @@ function refuseRegister(
     'Find out their kind, and state it: --values register if they are readings, or "intervals" if each is the energy of its own interval.'
   if (fall !== undefined)
     throw badTable(
-      `the values look like readings of a register, but the register falls to ${fall.text}`,
+      `the values look like register readings, but the register falls to ${fall.text}`,
       `${remedy} ${READ_PARTS}`,
       fall.line,
     )
-  const why = `the values never fall${named === undefined ? '' : ` and ${cited(named)}`}, so they may be readings of a register`
+  const why = `the values never fall${named === undefined ? '' : ` and ${cited(named)}`}, so they may be register readings`
   throw badTable(why, remedy, values[0]?.line)
 }
 

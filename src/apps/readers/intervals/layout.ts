@@ -29,7 +29,7 @@ export function layoutOf(text: string, notes: string[]): Layout {
   const head = all.slice(0, HEAD_LINES_MAX)
   if (all.length === 0) throw badTable('the file is empty', 'Use a table with a header and rows.')
   if (head.some(({ cells }, i) => cells[0] === '200' && cells.length > 8 && head[i + 1]?.cells[0] === '300')) {
-    throw badTable('the file is in the format NEM12, which is not read', 'Export a table with a header.')
+    throw badTable('the file is in NEM12 format, which is not supported', 'Export a table with a header.')
   }
   const days = head.find(isDayHeader)
   const { headerRow, parts } = days === undefined ? headerIn(head) : { headerRow: days, parts: [] }
@@ -182,7 +182,7 @@ function refuseShifted(headerRow: Row, rows: readonly Row[]): void {
     throw badTable(
       widthOf(long) > width
         ? `the row is longer than the header (${widthOf(long)} cells, not ${width})`
-        : 'a number seems to continue in the column of remarks',
+        : 'a number seems to continue in the remarks column',
       'Give every column a title. Put numbers that contain the separator in quotes, or export with semicolons.',
       long.line,
     )

@@ -54,7 +54,7 @@ export function unitOf({ titles, rows, remarks }: ValueDescription, given: Unit 
     const own = unitNamed(text)
     if (own === undefined)
       throw badTable(
-        `the unit ${quoted(text)} is not known`,
+        `unknown unit ${quoted(text)}`,
         `Export the values in one of ${UNITS.join(', ')}, or check --column.`,
         line,
       )
@@ -95,7 +95,7 @@ export function refuseOtherQuantity({ titles, rows, remarks }: ValueDescription,
   )
   if (stated === undefined || factor !== undefined) return
   const remedy =
-    'Ask the issuer of the file. State with --factor by what the values must still be multiplied, which may be 1.'
+    'Ask the issuer of the file. Pass the multiplier that still has to be applied as --factor, or 1 if there is none.'
   throw badTable(`the values may or may not include the factor ${quoted(stated.text)}`, remedy, stated.line)
 }
 
@@ -150,7 +150,7 @@ export function directionOf(
   if (column !== undefined && titles.every(({ text }) => directionsIn(text).join() === 'export')) return 'export'
   if (exported !== undefined && explicit.has(exported) && imported === undefined) {
     throw badTable(
-      `the values are feed-in and no consumption: ${cited(exported)}`,
+      `the values are feed-in, not consumption: ${cited(exported)}`,
       'Use --direction export to read the feed-in.',
     )
   }
@@ -184,7 +184,7 @@ export function statedClock(
   })
   // Several offsets, such as summer and winter time, do not identify a zone. A zone is used only if it is the only one.
   const [only] = zones.length === 1 ? zones : []
-  if (only !== undefined) notes.push(`the time zone is that of the file: ${cited(only.it)}`)
+  if (only !== undefined) notes.push(`the time zone is taken from the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')
   return {
     zone: only?.zone,

@@ -36,7 +36,7 @@ export function numberedTimes(
   for (const [i, { cells, line }] of rows.entries()) {
     const number = numberIn(cells[index])
     if (number === undefined)
-      throw badTable(`${quoted(cells[index] ?? '')} is not the number of an interval`, 'Correct the row.', line)
+      throw badTable(`${quoted(cells[index] ?? '')} is not an interval number`, 'Correct the row.', line)
     const day = days[i]?.local
     lastOfDay.set(day, Math.max(number, lastOfDay.get(day) ?? 0))
     numbers.push(number)

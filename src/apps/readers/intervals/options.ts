@@ -65,12 +65,12 @@ export function parseOptions(options: IntervalOptions): ParsedOptions {
   const checked = <T>(name: Name, read: (text: string) => T | undefined, remedy: string): T | undefined => {
     const text = options[name]?.toString()
     const value = text === undefined ? undefined : read(text)
-    if (text !== undefined && value === undefined) throw usage(`--${name} cannot be ${quoted(text)}`, remedy)
+    if (text !== undefined && value === undefined) throw usage(`invalid --${name} ${quoted(text)}`, remedy)
     return value
   }
   const oneOf = <const T>(name: Name, all: readonly T[]): T | undefined =>
     checked(name, (text) => all.find((it) => String(it) === text), `Use one of: ${all.join(', ')}.`)
-  const time = 'Write 2026-03-01 or 2026-03-01T06:00, by the clock of the table.'
+  const time = "Write 2026-03-01 or 2026-03-01T06:00, in the table's local time."
   const decimal = oneOf('decimal', ['point', 'comma'])
   return {
     ...options,

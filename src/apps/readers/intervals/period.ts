@@ -39,8 +39,9 @@ export function startOf(
   const startMs = firstInstant([first, ...others], { zone, stepMs, edge: edge === 'end' ? edge : 'start' }) - shift
   if (startMs < 0) throw badTable('the time is before 1970', 'Correct the date.', first.line)
   const lastLocal = (others.at(-1) ?? first).time.local + (edge === 'start' ? stepMs : 0)
-  if (from !== undefined && first.time.local - shift > from) notes.push('the table lacks the start of the period')
-  if (until !== undefined && lastLocal < until) notes.push('the table lacks the end of the period')
+  if (from !== undefined && first.time.local - shift > from)
+    notes.push('the table does not cover the start of the period')
+  if (until !== undefined && lastLocal < until) notes.push('the table does not cover the end of the period')
   return startMs
 }
 

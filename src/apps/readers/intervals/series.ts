@@ -45,9 +45,9 @@ export async function seriesIntervals(text: string, genesis: Genesis, rawOptions
       `no single register fits; the series has ${verdict.registers.map((it) => it.register).join(', ') || 'none'}`,
       'Choose one with --column.',
     )
-  if (energy.basis === 'transactions') throw badTable('the series has transactions, and no intervals', VERIFY)
+  if (energy.basis === 'transactions') throw badTable('the series has transactions, not intervals', VERIFY)
   if (energy.first === null)
-    throw badTable(`the series does not decide the energy: ${energy.undecided ?? 'it has no interval'}`, VERIFY)
+    throw badTable(`the series does not determine the energy: ${energy.undecided ?? 'it has no interval'}`, VERIFY)
   const [direction = wanted ?? null] = directionsIn(energy.register)
   if (direction !== null && direction !== (wanted ?? (column === undefined ? 'import' : direction))) {
     throw badTable(

@@ -143,7 +143,7 @@ function noTimes(table: Table): Error {
   const number = row?.cells.find((it, i) => /^[3-5]\d{4}(?:[.,]\d+)?$/.test(it) && says(TIME, table.header[i] ?? ''))
   if (number !== undefined)
     return badTable(
-      `the time ${number} is a day number of a spreadsheet`,
+      `the time ${number} is a spreadsheet serial date`,
       'Format the column as a date with a time.',
       row?.line,
     )

@@ -87,7 +87,8 @@ export function stepOf(rows: readonly TimedRow[]): number {
   const known = STEP_MINUTES.find((it) => it === minutes)
   if (known !== undefined) return known
   const line = rows[0]?.line
-  if (minutes === undefined) throw badTable('one time does not show the length of an interval', 'Use --minutes.', line)
+  if (minutes === undefined)
+    throw badTable('the interval length cannot be inferred from a single time', 'Use --minutes.', line)
   throw badTable(`the intervals last ${minutes} minutes`, 'Export intervals of 5, 15, 30 or 60 minutes.', line)
 }
 

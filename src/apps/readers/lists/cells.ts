@@ -64,10 +64,10 @@ export function cellsReader(
 ): (row: Row) => Cells {
   const zone = name === undefined ? undefined : zoneNamed(name)
   if (name !== undefined && zone === undefined) {
-    throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
+    throw usage(`unknown time zone "${name}"`, 'Write it like Europe/Berlin, UTC or +01:00.')
   }
   const other = verbatim.find((it) => !NEW_NAMES.includes(it))
-  if (other !== undefined) throw usage(`--verbatim cannot be ${other}`, `Use one of: ${NEW_NAMES.join(', ')}.`)
+  if (other !== undefined) throw usage(`invalid --verbatim "${other}"`, `Use one of: ${NEW_NAMES.join(', ')}.`)
   return (row) => new Cells(list, row, { defaults, zone, verbatim })
 }
 
@@ -128,7 +128,7 @@ export class Cells {
       ? undefined
       : conversionOf(text, this.#list.keepsDigits.has(field))
     if (why === undefined) return
-    const option = `; only if every such value is printed so on its instrument, use --verbatim ${field}`
+    const option = `; only if every such value is printed that way on its instrument, use --verbatim ${field}`
     throw bad(field, text, MAY_BE_PRINTED.test(text) ? why + option : why)
   }
 
@@ -154,7 +154,7 @@ export class Cells {
     const text = this.text('key-number')
     if (text === undefined) return undefined
     if (/^\d{1,2}$/.test(text)) return Number(text)
-    throw bad('key-number', text, 'is not the number of a key')
+    throw bad('key-number', text, 'is not a key number')
   }
 
   key(): CurveKey | undefined {
@@ -162,7 +162,7 @@ export class Cells {
     if (text === undefined) return undefined
     const name = this.text('curve')
     const curve = name === undefined ? undefined : curveNamed(name)
-    if (name !== undefined && curve === undefined) throw bad('curve', name, `is none of ${KEY_CURVES.join(', ')}`)
+    if (name !== undefined && curve === undefined) throw bad('curve', name, `is not one of ${KEY_CURVES.join(', ')}`)
     const key = readListKey(text, curve)
     if (isProblem(key)) throw new BadRow(`public-key: ${hiddenDamage(text.replace(/\s/g, '')) ?? key.problem}`)
     return key

@@ -6,7 +6,7 @@ import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
  * user to enter it again instead of converting the cell back.
  */
 
-const RESTORE = 'take the value from its source again, into a column of text'
+const RESTORE = 'copy the value from its source again, into a column formatted as text'
 
 /**
  * Returns whether a cell holds an error value. Unlike `isSpreadsheetError`, it also recognizes `#Н/Д`, `#YOK` and
@@ -22,7 +22,7 @@ export const isErrorCell = (cell: string): boolean =>
  */
 export function lostValue(cell: string): string | undefined {
   if (cell === MERGED_NUMBER) return 'is a number that is merged over several rows; write it into each row'
-  if (isErrorCell(cell)) return `is an error of a spreadsheet; ${RESTORE}`
+  if (isErrorCell(cell)) return `is a spreadsheet error; ${RESTORE}`
   const isRounded = /^-?\d+(?:[.,]\d+E[+-]?|E\+)\d+$/i.test(cell)
   return isRounded ? `is a number that a spreadsheet has rounded; ${RESTORE}` : undefined
 }
@@ -33,19 +33,19 @@ export const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800
 export function hiddenDamage(cell: string): string | undefined {
   const code = cell.match(INVISIBLE)?.[0]?.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')
   if (code !== undefined) return `has the invisible character U+${code}; type the value again`
-  return /\uFFFD|[ÂÃ][\u00A1-\u00BF]|\dÂ$|â€|ï»¿/.test(cell) ? `was saved in a wrong encoding; ${RESTORE}` : undefined
+  return /\uFFFD|[ÂÃ][\u00A1-\u00BF]|\dÂ$|â€|ï»¿/.test(cell) ? `was saved in the wrong encoding; ${RESTORE}` : undefined
 }
 
 const MONTH = '(?:jan|fe[bv]|m[aä]r|mrz|a[pb]r|ma[yi]|ju[nl]|aug|ago|se[pt]|o[cku]t|nov|de[cz])'
 const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
   [/^\d+[.,]0+$/, 'a number to which a spreadsheet has added decimals'],
-  [/^[1-9]\d{0,2}([.,'’])\d{3}(?:\1\d{3})*(?:[.,]0+)?$/, 'a number with separators of thousands'],
+  [/^[1-9]\d{0,2}([.,'’])\d{3}(?:\1\d{3})*(?:[.,]0+)?$/, 'a number with thousands separators'],
   [/^(?:[0-3]?\d([./])[0-3]?\d\1(?:19|20)?\d\d|(?:19|20)\d\d-[01]\d-[0-3]\d)(?:[ T][\d:]+)?$/, 'a date'],
   [new RegExp(String.raw`^(?:\d\d?[-./] ?${MONTH}(?:[- /]\d\d)?|${MONTH}[- /]\d\d)$`, 'i'), 'a date'],
   [/^(?:[=']|#\p{L}+$|(?:true|false|wahr|falsch|verdadeiro|falso)$)/iu, 'the remainder of a formula'],
   [/^(?:undefined|-?inf|-?Infinity|<NA>|\(null\)|\\N|\[object Object\])$/, 'a missing value'],
-  [/[\u2010-\u2015\u2212]/, 'a text in which a dash has replaced a hyphen'],
-  [/[\uFF01-\uFF5E]/, 'a text that was typed in full-width characters'],
+  [/[\u2010-\u2015\u2212]/, 'text in which a dash has replaced a hyphen'],
+  [/[\uFF01-\uFF5E]/, 'text typed in full-width characters'],
 ]
 
 /** Returns whether a cell is a number with more digits than the 15 that a spreadsheet keeps. */

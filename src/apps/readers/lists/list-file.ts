@@ -209,7 +209,7 @@ function readMapping(mapping: string, { found, named = [] }: Fields): readonly [
   const all = [...found, ...named]
   const field = all.find((it) => mapping.startsWith(`${it}=`))
   if (field !== undefined) return [field, mapping.slice(field.length + 1)]
-  throw usage(`--column cannot be ${mapping}`, `Write FIELD=TITLE, with one of these fields: ${all.join(', ')}.`)
+  throw usage(`invalid --column "${mapping}"`, `Write FIELD=TITLE, with one of these fields: ${all.join(', ')}.`)
 }
 
 /** Returns the indexes of the cells that match a field's titles. The field's own name wins over alternative titles. */

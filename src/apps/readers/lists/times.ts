@@ -30,14 +30,14 @@ export function readListTime(cell: string, zone: Zone | undefined): number | Pro
   // Spreadsheets count from 1900 or from 1904.
   if (/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(text)) {
     return {
-      problem: 'is not a time, but a day number of a spreadsheet; format the column as a date in the original file',
+      problem: 'is not a time, but a spreadsheet serial date; format the column as a date in the original file',
     }
   }
   if (/^\d+(?:[.,]\d+)?$/.test(text)) return timeProblem('is not a time, but a number')
   const [dayFirst, monthFirst] = [readDate(text, 'dmy'), readDate(text, 'mdy')]
   const moment = dayFirst ?? monthFirst
   if (moment === undefined) return timeProblem('is not a time')
-  if (moment.ms < 0) return timeProblem('is before 1970, as an empty date of a spreadsheet is')
+  if (moment.ms < 0) return timeProblem('is before 1970, like an empty date in a spreadsheet')
   if (moment.ms !== (monthFirst ?? moment).ms) return timeProblem('can have the day or the month first')
   if (/T.*[Z+-]/.test(moment.iso)) return moment.ms
   if (zone === undefined) return { problem: `has no time zone; use --zone, or ${ISO}` }

@@ -9,7 +9,7 @@ export type DateOrder = 'dmy' | 'mdy'
 /** Reads the `--dates` flag. @throws EtalonError `cli/usage` */
 export function dateOrderOption(text: string | undefined): DateOrder | undefined {
   if (text === undefined || text === 'dmy' || text === 'mdy') return text
-  throw usage(`--dates cannot be ${text}`, 'Use dmy or mdy.')
+  throw usage(`invalid --dates "${text}"`, 'Use dmy or mdy.')
 }
 
 export interface Moment {

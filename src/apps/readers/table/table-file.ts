@@ -47,7 +47,7 @@ export class TableFile {
   /** Finds the encoding and the separator. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   static async open(path: string, { part }: PartOptions = {}, bytesMax = Number.POSITIVE_INFINITY): Promise<TableFile> {
     const file = new TableFile(path, statsOf(path))
-    if (file.#stats.size > bytesMax) throw badTable(`the file has more than ${bytesMax / 2 ** 30} GiB`, 'Split it.')
+    if (file.#stats.size > bytesMax) throw badTable(`the file is larger than ${bytesMax / 2 ** 30} GiB`, 'Split it.')
     if (part !== undefined || isWrapperFile(path)) {
       file.#unwrapped = await unwrapTable(readBinaryFile(path, WRAPPER_BYTES_MAX), path, part, WRAPPER_BYTES_MAX)
     }

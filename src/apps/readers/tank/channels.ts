@@ -59,7 +59,7 @@ const GALLONS = { us: 'US gal', imperial: 'imp gal' } as const
  */
 export function gallonOf({ name, unit }: Channel, option: string | undefined): LevelUnit | undefined {
   if (option !== undefined && option !== 'us' && option !== 'imperial') {
-    throw usage(`--gallon cannot be ${option}`, 'Use us or imperial.')
+    throw usage(`invalid --gallon "${option}"`, 'Use us or imperial.')
   }
   const given = option && GALLONS[option]
   const words = plainTitle(`${name} ${unit}`)
@@ -156,7 +156,7 @@ export function lastChannel(channels: readonly Channel[]): Channel | undefined {
 }
 
 export const noLevelChannel = (channels: readonly Channel[]): Error =>
-  badTable(`no column is named as the fuel level; the table has ${listOf(channels)}`, 'Choose one with --column.')
+  badTable(`no column title indicates the fuel level; the table has ${listOf(channels)}`, 'Choose one with --column.')
 
 /** Titles that name a vehicle, or the tracker in it. */
 const VEHICLE =

@@ -27,7 +27,7 @@ const ROWS = /^(\d{1,9})-(\d{1,9}),(\d{1,9})-(\d{1,9})$/
  */
 export function refuelInRows(text: string, rows: string, options: TankLogOptions): RefuelLevels {
   const bad = (why: string, remedy = 'Write two ranges of rows, such as 1-60,300-360.') =>
-    usage(`--rows cannot be ${rows}${why}`, remedy)
+    usage(`invalid --rows "${rows}"${why}`, remedy)
   const match = ROWS.exec(rows)
   if (match === null) throw bad('')
   const rowZeroLine = rowZeroLineOf(text)

@@ -42,7 +42,7 @@ export function distancesOf({ channels, samples }: Log, name: string | undefined
     if (text === undefined) return undefined
     // If `48.030` is ambiguous, the larger value is used. At worst, that drops a good refuel.
     const value = possibleNumbersWith(text, mark).at(-1)
-    if (value === undefined) throw badTable(`the row has no distance, but ${quoted(text)}`, 'Correct the cell.', line)
+    if (value === undefined) throw badTable(`${quoted(text)} is not a distance`, 'Correct the cell.', line)
     return value * factor
   }
   const below = (line: number) => reading(firstFrom(cells, line))

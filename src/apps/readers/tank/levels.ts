@@ -38,7 +38,7 @@ export function toPpmOfTank(path: string, levels: RefuelLevels, tankMicrolitre: 
   if (!isVolume(levels.unit)) return levels
   const inPpm = (level: number) => {
     if (level <= tankMicrolitre) return Math.round((level * FULL_PPM) / tankMicrolitre)
-    const why = `${path}: the level ${level / 1e6} L is above the tank of ${tankMicrolitre / 1e6} L`
+    const why = `${path}: the level ${level / 1e6} L exceeds the tank capacity of ${tankMicrolitre / 1e6} L`
     throw new EtalonError('cli/bad-arguments', why, { remedy: 'Check the vehicle and the unit of the levels.' })
   }
   return { before: levels.before.map(inPpm), after: levels.after.map(inPpm) }

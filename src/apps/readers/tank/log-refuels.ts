@@ -27,7 +27,7 @@ export interface LogRefuels extends Pick<Log, 'column' | 'unit' | 'samples' | 'd
 export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolitre?: number): LogRefuels {
   const { dates } = options
   if (dates !== undefined && dates !== 'dmy' && dates !== 'mdy') {
-    throw usage(`--dates cannot be ${dates}`, 'Use dmy for the day first, or mdy for the month first.')
+    throw usage(`invalid --dates "${dates}"`, 'Use dmy for the day first, or mdy for the month first.')
   }
   const whole = parseLog(text, options)
   const wholeTimeline = timelineOf(whole, dates)
@@ -93,7 +93,7 @@ function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): 
   const over = samples.find(({ level }) => level > full)
   if (over === undefined) return full
   throw badTable(
-    `the level ${over.text} ${unit} is above the tank of ${full / 1e6} L`,
+    `the level ${over.text} ${unit} exceeds the tank capacity of ${full / 1e6} L`,
     'Check --tank-litres.',
     over.line,
   )

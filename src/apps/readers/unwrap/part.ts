@@ -49,7 +49,7 @@ export class Budget {
 
   spend(bytes: number): void {
     this.left -= bytes
-    if (this.left <= 0) throw overLimit(UNPACKED_BYTES_MAX, 'bytes when it is unpacked')
+    if (this.left <= 0) throw overLimit(UNPACKED_BYTES_MAX, 'bytes when unpacked')
   }
 }
 

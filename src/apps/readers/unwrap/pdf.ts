@@ -113,11 +113,12 @@ function checkStream(stream: PdfStream, budget: Budget): void {
     const name = filter instanceof PdfName ? filter.value : filter.type
     if (name === 'FlateDecode') data = inflated(data, budget)
     else if (name.startsWith('ASCII')) data = getDecodedData.call(new PdfStream([['Filter', filter]], data))
-    else throw new Refusal(`it uses the filter ${name}, which is not read`, 'Save the attachment with a PDF viewer.')
+    else
+      throw new Refusal(`it uses the filter ${name}, which is not supported`, 'Save the attachment with a PDF viewer.')
     budget.spend(data.length)
     // A predictor between two filters would change what the second one unpacks.
     if (name === 'FlateDecode' && filters instanceof PdfArray && [...filters].indexOf(filter) < filters.length - 1) {
-      throw new Refusal('it has a stream that is packed twice', 'Save the attachment with a PDF viewer.')
+      throw new Refusal('it has a stream that is compressed twice', 'Save the attachment with a PDF viewer.')
     }
   }
 }

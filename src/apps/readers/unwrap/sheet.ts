@@ -80,7 +80,7 @@ function rangeOf(reference: string): Range {
   const rowOf = (cell: string): number => Number(cell.replace(/^[A-Z]+/, '')) - 1
   const range = { top: rowOf(first), left: columnOf(first) - 1, bottom: rowOf(last), right: columnOf(last) - 1 }
   if (range.top >= 0 && range.left >= 0 && range.bottom >= range.top && range.right >= range.left) return range
-  throw new Error(`${reference} is no range of merged cells`)
+  throw new Error(`${reference} is not a valid range of merged cells`)
 }
 
 /** Returns the number of the next row or column. It must increase, or a later cell could replace an earlier one. */

@@ -66,7 +66,8 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
       wrappers.push({ format, part: part.name, notChecked: others.length > 0 ? [...rest, listOf(others)] : rest })
       wanted = inner
     }
-    if (wanted !== undefined) throw new Refusal('it is no workbook, ZIP archive or PDF document', 'Leave out --part.')
+    if (wanted !== undefined)
+      throw new Refusal('it is not a workbook, ZIP archive or PDF document', 'Leave out --part.')
     if (wrappers.length > 0 && bytes.length > options.bytesMax) throw overLimit(options.bytesMax, 'bytes')
     return { bytes, wrappers }
   } catch (cause) {
@@ -86,7 +87,7 @@ interface Opened extends Pick<Wrapper, 'format'> {
 }
 
 const otherOffice = (what: string): Refusal =>
-  new Refusal(`it is ${what}, which is not read`, 'Save it as xlsx or CSV.')
+  new Refusal(`it is ${what}, which is not supported`, 'Save it as xlsx or CSV.')
 
 /** Other office documents that are ZIP archives, each with two files that identify it. */
 const OTHER_OFFICE = [
@@ -104,7 +105,7 @@ async function open(
   const format = wrapperFormatOf(bytes)
   if (format === 'ole') {
     if (bufferOf(bytes).includes(Buffer.from('EncryptedPackage', 'utf16le'))) throw encrypted()
-    throw otherOffice('in an old format of office documents (xls)')
+    throw otherOffice('in a legacy Office format (xls)')
   }
   if (format === 'pdf') {
     const { parts, isSigned } = await (await import('./pdf.js')).pdfParts(bytes, budget)

@@ -136,7 +136,7 @@ describe('a join', () => {
       /only 300 of 720 .* "T-106" here and "106"/,
     ],
     [{ Date: shifted(24) }, /the times do not match/],
-    [{ Date: shifted(24 * 365) }, /another period/],
+    [{ Date: shifted(24 * 365) }, /does not cover the same period/],
   ])('stops and names the cause, unless it is forced, case %#', async (changes, cause) => {
     const paths = [file(ROWS, CARD), file(ROWS, { ...COUNTERS, ...changes })]
     await expect(readStatement(paths)).rejects.toThrow(cause)

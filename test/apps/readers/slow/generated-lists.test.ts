@@ -24,7 +24,7 @@ const NAMES = [0, 1, 2]
 const DAMAGES = (
   [
     [
-      'error of a spreadsheet',
+      'spreadsheet error',
       [0, 1, 2, 3, 4, 5, 6, 7],
       '#REF! #BEZUG! #N/A #NV #NOME? #¡VALOR! #DIV/0! #ССЫЛКА! #Н/Д #YOK ######## Err:502',
     ],
@@ -38,7 +38,7 @@ const DAMAGES = (
     ['invisible', [0, 1, 2, 3, 4, 5, 6], '45\u200b \u200e45 4\u00ad5 4\u00a05 4\u20605 4\ufeff5 45\u3164 4\t5'],
     ['encoding', [0, 1, 2, 3], 'ZÃ¤hler 4\ufffd5 45â€‹'],
     ['EVSE id as DEABCE121', [0], 'DE*ABC*E12*1'],
-    ['day number', [6], '49309 49309,5'],
+    ['serial date', [6], '49309 49309,5'],
     ['but a number', [6], '2051222399 31122034 20341331235959 311220342399 0'],
     ['the year', [6], '341231235959 30-12-31'],
     ['the month first', [6], '03/04/2034'],

@@ -105,7 +105,7 @@ describe('a workbook', () => {
     expect(await tableTextOf(zip({ book }), { part: 'b' })).toBe('2\n')
     expect(await tableTextOf(zip({ book, other: '3' }), { part: 'book/b' })).toBe('2\n')
     await expect(tableTextOf(workbook({ a: numberRow(1) }), { part: 'b' })).rejects.toThrow('no sheet "b", only "a"')
-    await expect(tableTextOf(Buffer.from('1'), { part: 'b' })).rejects.toThrow('it is no workbook')
+    await expect(tableTextOf(Buffer.from('1'), { part: 'b' })).rejects.toThrow('it is not a workbook')
   })
 })
 
@@ -212,7 +212,7 @@ it.each<[string, Uint8Array]>([
   ['damaged or cut off', zip({ a: '1' }).subarray(0, 50)],
   ['checksum of a is wrong', withField(16, 1)],
   ['too many bytes', withField(24, 10)],
-  ['bytes when it is unpacked', withField(24, UNPACKED_BYTES_MAX + 1)],
+  ['bytes when unpacked', withField(24, UNPACKED_BYTES_MAX + 1)],
   ['4096 entries', zip(Object.fromEntries(Array.from({ length: PARTS_MAX + 1 }, (_, i) => [i, ''])), 0)],
   ['3 wrappers', zip({ a: zip({ a: zip({ a: zip({ a: '1' }) }) }) })],
   ['bytes as text', workbook({ a: '<row r="1000000"><c r="XFD1000000"><v>1</v></c></row>' })],
@@ -264,7 +264,7 @@ describe('evidence in a wrapper', () => {
     await expect(verify(pdf(''))).rejects.toThrow('without attachments')
     await expect(verify(pdf(NAMED, deflateSync(record).subarray(0, -8)))).rejects.toThrow('damaged or cut off')
     const { parts } = await pdfParts(pdf(NAMED), Object.assign(new Budget(), { left: 100 }))
-    await expect(parts[0]?.read()).rejects.toThrow('bytes when it is unpacked')
+    await expect(parts[0]?.read()).rejects.toThrow('bytes when unpacked')
   })
 
   it('refuses a PDF that is cut off anywhere before its end', async () => {

@@ -104,7 +104,7 @@ export function refuseFewPartners(
   const { file } = stranger ?? (measurements[0] as FileRefuels)
   if (expected.length === 0) {
     const why = [
-      measured.length === 0 ? 'it shows no refuel' : 'it covers another period than the statement',
+      measured.length === 0 ? 'it shows no refuel' : 'it does not cover the same period as the statement',
       ...file.notes,
     ]
     throw badTable(
@@ -117,7 +117,7 @@ export function refuseFewPartners(
     stranger !== undefined && 2 * unmeasured.length > missing.length
       ? otherNames(stranger.vehicle, unmeasured, spellings)
       : otherTimes(measured.length, expected)
-  const found = `only ${expected.length - missing.length} of ${expected.length} billed refuels in the shared period have a partner`
+  const found = `only ${expected.length - missing.length} of ${expected.length} billed refuels in the shared period have a match`
   throw badTable(`${fileName(file)}: ${[found, cause, ...file.notes].join('; ')}`, `${remedy} ${FORCE}`)
 }
 
@@ -150,6 +150,6 @@ function otherTimes(measured: number, expected: readonly Entry[]): Diagnosis {
   }
   return [
     'the times do not match',
-    'Check that both files have the time of the refuel, and not that of its booking or upload.',
+    'Check that both files have the time of the refuel, not the booking or upload time.',
   ]
 }
