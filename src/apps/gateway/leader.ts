@@ -100,5 +100,5 @@ function unavailable(cause: Error): never {
     throw new EtalonError('gateway/not-closed', 'closings need pki 2.2.0, which the network does not run yet')
   }
   const reason = cause instanceof EtalonError ? `${cause.code}: ${cause.message}` : cause.message
-  throw new EtalonError('gateway/busy', `the ledger has not taken it yet: ${reason}`, { cause })
+  throw new EtalonError('gateway/busy', `the ledger has not accepted it yet: ${reason}`, { cause })
 }

@@ -87,7 +87,10 @@ export class Trimmer {
     const [newest] = anchors.toSorted((a, b) => b.height - a.height)
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {
-      health.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
+      health.warn(
+        'held',
+        'a held record is not in any closing, so --keep cannot delete records anchored with it or later',
+      )
       return false
     }
     await store.update((change) => {

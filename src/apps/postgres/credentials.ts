@@ -37,16 +37,16 @@ function atHome(name: string): string | undefined {
 export function passwordOf({ parameters, database, user }: Settings, { name, port }: Host): string {
   const { password, passfile = atHome('.pgpass') } = parameters
   if (password !== undefined) return password
-  if (passfile === undefined) throw new Refused('the server asks for a password, and none is given')
+  if (passfile === undefined) throw new Refused('the server requires a password, but none was given')
   const lines = read(passfile).split(/\r?\n/)
   const remedy = remedyIfShared(passfile)
-  if (remedy !== undefined) throw new Refused(`${passfile} is open to others: ${remedy}`)
+  if (remedy !== undefined) throw new Refused(`${passfile} is accessible to other users: ${remedy}`)
   const wanted = [name === SOCKET_FOLDER ? 'localhost' : name, String(port), database, user]
   const plain = (field = ''): string => field.replace(/\\(.)/g, '$1')
   const found = lines
     .map((line) => [...`:${line}`.matchAll(/:((?:\\.?|[^:\\])*)/g)].map(([, field]) => field))
     .find((fields) => fields[4] && wanted.every((it, i) => fields[i] === '*' || plain(fields[i]) === it))
-  if (found === undefined) throw new Refused(`the server asks for a password, and ${passfile} has none for it`)
+  if (found === undefined) throw new Refused(`the server requires a password, but ${passfile} has no matching entry`)
   return plain(found[4])
 }
 

@@ -65,7 +65,7 @@ export class Pool {
       timer = setTimeout(() => {
         // Drop the idle connections too. A vanished machine does not close them, and each would cost another timeout.
         for (const client of this.#idle) this.#drop(client)
-        this.#fail(loan, new Error(`no answer from PostgreSQL within ${timeoutMs / 1_000} s`))
+        this.#fail(loan, new Error(`no response from PostgreSQL within ${timeoutMs / 1_000} s`))
       }, timeoutMs)
       this.#waiting.add(loan)
       this.#dispatch()

@@ -115,7 +115,7 @@ function parametersOf(url: string): Parameters {
     (user === '' && list.includes(':') ? /@/ : /@.*[/:]/).test(dbname) ||
     query.split('&').some((it) => dbname === '' && it.includes('@') && !Object.hasOwn(VARIABLES, it.replace(/=.*/, '')))
   if (all === undefined || hosts.includes(null) || isCutInPassword)
-    throw new Refused('the database is not named by a URL of PostgreSQL')
+    throw new Refused('the database address is not a valid PostgreSQL URL')
   const host = hosts.map((it) => it?.[1] ?? it?.[2]).join()
   const port = hosts.map((it) => it?.[3]).join()
   const named = Object.entries({ user, password, host, port, dbname }).map(([name, text]) => [name, decode(text)])
@@ -147,6 +147,6 @@ function usualSslMode(given: Parameters, all: Parameters): string {
 }
 
 function oneOf<const T extends string>(name: string, value: string, allowed: readonly T[]): T {
-  if (!allowed.includes(value as T)) throw new Refused(`${name} is none of ${allowed.join(', ')}`)
+  if (!allowed.includes(value as T)) throw new Refused(`${name} must be one of ${allowed.join(', ')}`)
   return value as T
 }

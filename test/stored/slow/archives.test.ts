@@ -107,7 +107,7 @@ describe.each(RELEASES)('the archives of %s', (release) => {
 
         // Since 0.5.0, an archive is written with the new index.
         const logged = (text: string): boolean => textOf(at('replicas.log')).includes(text)
-        if (releasesSince('7129efe').includes(release)) expect(logged('began to index')).toBe(false)
+        if (releasesSince('7129efe').includes(release)) expect(logged('started indexing')).toBe(false)
         else await eventually(() => logged('indexed the closings'), 'the new index')
         await outcomeOf(sixth)
         await gateway.drained()

@@ -44,7 +44,7 @@ export class BudgetWait {
     } catch (error) {
       const refusal = error instanceof OutcomeUnknownError ? error.cause : error
       if (!(refusal instanceof EtalonError) || refusal.code !== OVER_BUDGET) throw error
-      this.reason = `records are kept, and wait to be anchored: ${refusal.message}`
+      this.reason = `records are stored and waiting to be anchored: ${refusal.message}`
       this.#nextTryMs = performance.now() + this.#retryMs
       this.#health.warn('over-budget', this.reason)
       return false

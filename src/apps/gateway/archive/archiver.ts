@@ -131,7 +131,7 @@ export class Archiver {
     const signal = this.#signal
     const { indexed, books } = store.counts
     if (indexed >= books.closed) return
-    logger.info({ closings: books.closed - indexed }, 'began to index the closings of an earlier release')
+    logger.info({ closings: books.closed - indexed }, 'started indexing the closings of an earlier release')
     while (!signal.aborted) {
       try {
         await this.#store.reindex(signal)
@@ -289,7 +289,7 @@ export class Archiver {
       const { expired, dropped, trimmed = 0 } = await store.state()
       if (!isHeld) await store.saveState({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))
-      this.#modules.logger.info({ ...hold }, isHeld ? 'began a hold' : 'released a hold')
+      this.#modules.logger.info({ ...hold }, isHeld ? 'placed a hold' : 'released a hold')
       return true
     })
   }

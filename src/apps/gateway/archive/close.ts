@@ -110,7 +110,10 @@ async function chainsOf(
   for (let prefix = Math.floor(shard * buckets); prefix < (shard + 1) * buckets; prefix++) {
     const bucket = await store.bucket(previous.sequence, prefix)
     if (bucket === undefined) {
-      throw new EtalonError('gateway/store-failed', `the store lacks a part of the tree of closing ${previous.closing}`)
+      throw new EtalonError(
+        'gateway/store-failed',
+        `the store is missing part of the tree of closing ${previous.closing}`,
+      )
     }
     for (const chain of chainsIn(bucket.chains)) {
       if (prefixOf(chain[0], shardBits) === shard) chains.set(nameOf(chain[0]), chain)

@@ -120,7 +120,7 @@ export class Follower {
       events = []
       while (changed.length > 0) {
         const found = await this.#ask('lookUp', { instruments: changed.slice(0, PAGE_MAX) }, height)
-        if (found.length === 0) throw new EtalonError('client/unproven', `the answer lacks ${changed[0]}`)
+        if (found.length === 0) throw new EtalonError('client/unproven', `the response is missing ${changed[0]}`)
         await this.#copy(found.filter((record) => record !== null))
         changed.splice(0, found.length)
       }

@@ -22,7 +22,7 @@ export function demandAccess({ operator, sender }: Tokens, request: FastifyReque
     if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return
     throw new EtalonError(
       'gateway/unauthorized',
-      'without a token, the gateway serves neither web pages nor host names',
+      'without a token, the gateway rejects requests from web pages and requests that use a host name',
     )
   }
   const given = digestOf(/^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? '')

@@ -30,7 +30,7 @@ export async function callGateway(
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
   const sent = { headers, signal: AbortSignal.timeout(GATEWAY_CALL_MS_MAX), redirect: 'manual' } as const
   const noAnswer = (cause: string): EtalonError =>
-    new EtalonError('gateway/no-answer', `no usable answer from ${gateway}: ${cause}`)
+    new EtalonError('gateway/no-answer', `no usable response from ${gateway}: ${cause}`)
   const { ok, status, text } = await fetch(url, sent)
     .then(async (answer) => ({ ok: answer.ok, status: answer.status, text: await textOf(answer) }))
     .catch((error: Error) => {
@@ -39,7 +39,7 @@ export async function callGateway(
     })
   if (ok) return text
   const { code, detail, remedy } = (parseJson(text) ?? {}) as Readonly<Record<string, unknown>>
-  if (typeof code !== 'string' || typeof detail !== 'string') throw noAnswer(`it has the status ${status}`)
+  if (typeof code !== 'string' || typeof detail !== 'string') throw noAnswer(`HTTP status ${status}`)
   const advice = code === 'gateway/unauthorized' ? "Pass the gateway's operator token with --token-file." : remedy
   throw EtalonError.reported(code, detail, typeof advice === 'string' ? advice : undefined)
 }

@@ -22,7 +22,7 @@ export function findingRoutes(app: FastifyInstance, store: Store): void {
     demandOnly(query, ['instrument', 'code', 'after'])
     const { instrument, code, after = '' } = query
     if (code !== undefined && !FINDING_CODES.some((it) => it === code)) {
-      throw new EtalonError('gateway/invalid-request', `the code is none of ${FINDING_CODES.join(', ')}`)
+      throw new EtalonError('gateway/invalid-request', `the code must be one of ${FINDING_CODES.join(', ')}`)
     }
     const range = RANGES.findings(instrument)
     const last = Buffer.from(after, 'base64url').toString()

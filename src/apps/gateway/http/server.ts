@@ -57,7 +57,7 @@ export async function listen(app: FastifyInstance, { host, port, tls }: HttpOpti
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw cause
     const remedy = 'Stop that process, or choose another port with --port.'
-    throw new EtalonError('api/port-in-use', `port ${port} of ${host} is in use`, { cause, remedy })
+    throw new EtalonError('api/port-in-use', `port ${port} on ${host} is in use`, { cause, remedy })
   }
 }
 

@@ -42,11 +42,11 @@ export function selectionOf(
 ): Selection {
   demandOnly(query, ['from', 'to', ...others])
   if (!/^[A-Za-z0-9][\w.:-]{0,95}$/.test(instrument)) {
-    throw new EtalonError('gateway/invalid-request', 'no instrument has such an id')
+    throw new EtalonError('gateway/invalid-request', 'invalid instrument id')
   }
   const fromMs = timeIn('from', query.from)
   const toMs = timeIn('to', query.to)
-  if (fromMs >= toMs) throw new EtalonError('gateway/invalid-request', 'from is not before to')
+  if (fromMs >= toMs) throw new EtalonError('gateway/invalid-request', 'from must be earlier than to')
   return { instrument, fromMs, toMs }
 }
 

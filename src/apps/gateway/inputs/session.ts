@@ -119,7 +119,7 @@ export class Session {
     const known = (await store.get(clientId.noteKey))?.clientId
     logger.info({ clientId: id, resumed: sessionPresent }, 'connected to the broker')
     if (known !== undefined && known !== id && !clientId.isProvisional) {
-      health.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
+      health.warn('client-id', `the client id is now ${id}, so no gateway consumes the queue of session ${known}`)
     }
     const expectsSession = known === undefined ? clientId.mayHaveHadSession : known === id
     if (expectsSession && !sessionPresent) {
@@ -152,7 +152,7 @@ export class Session {
     const isInherited = sessionPresent && known?.clientId !== clientId.value && !clientId.isProvisional
     if (isInherited && topics.unshared.length > 0) {
       const doubt = `the session ${clientId.value} may have an earlier subscription such as ${topics.unshared[0]}`
-      health.warn('old-topic', `${doubt}, which would bring the messages of other gateways too; ${HOW_TO_END}`)
+      health.warn('old-topic', `${doubt}, which would also deliver messages meant for other gateways; ${HOW_TO_END}`)
     }
     const earlier = sessionPresent ? (known?.filters ?? []) : []
     const old = earlier.filter((filter) => !topics.filters.includes(filter))
@@ -164,7 +164,7 @@ export class Session {
     await note([...topics.filters, ...staying])
     if (staying.length === 0) return
     const refusals = staying.map((filter) => `${filter} (${this.#refused.get(filter)})`).join(', ')
-    const remedy = 'let it allow that, and restart the gateway'
+    const remedy = 'configure the broker to allow unsubscribing, and restart the gateway'
     health.warn('old-topic', `the broker has not ended the subscription to ${refusals}; ${remedy}`)
   }
 
@@ -189,7 +189,7 @@ export class Session {
   async #unsubscribe(filter: string, missing: Set<string>, signal: AbortSignal): Promise<void> {
     try {
       await this.#client.unsubscribeAsync(filter)
-      this.#modules.logger.info({ filters: filter }, 'ended the subscriptions of an earlier start')
+      this.#modules.logger.info({ filters: filter }, 'removed the subscriptions of an earlier run')
     } catch (error) {
       this.#refused.set(filter, (error as Error).message)
     }
@@ -204,7 +204,7 @@ export class Session {
     const nowMs = performance.now()
     if (nowMs < this.#quietUntilMs) return
     this.#quietUntilMs = nowMs + WARNING_PAUSE_MS
-    this.#modules.health.warn('old-topic', `an earlier subscription brought a message on ${topic}; ${HOW_TO_END}`)
+    this.#modules.health.warn('old-topic', `an earlier subscription delivered a message on ${topic}; ${HOW_TO_END}`)
   }
 
   /**

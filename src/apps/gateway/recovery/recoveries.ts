@@ -85,7 +85,7 @@ export class Recoveries {
    */
   demandSameViews(): void {
     if (this.#conflict === undefined) return
-    const cause = `a recovery has left a view behind that the gateway had followed (${this.#conflict})`
+    const cause = `a recovery has left behind a view that the gateway was following (${this.#conflict})`
     throw new EtalonError('gateway/busy', `${cause}; restart the gateway, which then anchors the lost records again`)
   }
 

@@ -40,7 +40,7 @@ export class Repair {
     const { proven } = this.#recoveries
     logger.info(
       { view: proven.at(-1)?.view, base: proven.at(-1)?.height },
-      'began to check the records against the recoveries of the network',
+      'started checking the records against network recoveries',
     )
     await this.#follower.startOver()
     let lost = 0
@@ -63,7 +63,9 @@ export class Repair {
       (it) => it.height < trimmedHeight && !repaired.some((old) => isSameJson(it, old)),
     )
     if (lost > 0 || isBeyondRepair) {
-      const deleted = isBeyondRepair ? '; --keep has deleted others of these blocks, which are not' : ''
+      const deleted = isBeyondRepair
+        ? '; other records from those blocks were deleted by --keep and cannot be anchored again'
+        : ''
       const text = `a recovery to view ${proven.at(-1)?.view} left ${lost} records behind, which are anchored again`
       health.warn('left-behind', text + deleted)
     }

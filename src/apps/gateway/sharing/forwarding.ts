@@ -44,7 +44,7 @@ export class RequestForwarder {
         if (error !== undefined) throw EtalonError.reported(error.code, error.detail)
         if (request?.answer !== undefined) return value as never
         if (request === undefined || this.#signal.aborted || health.problems.has('database')) {
-          throw busy('this gateway has lost touch with the leader, which may still carry out the request')
+          throw busy('this gateway has lost contact with the leader, which may still carry out the request')
         }
         await pause(this.#pollMs, this.#signal)
       }

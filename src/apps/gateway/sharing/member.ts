@@ -82,7 +82,7 @@ export class Member implements Leadership {
     const { store, health } = this.#modules
     const signal = this.#signal
     const beatMs = Math.max(this.#passMs, BEAT_MS_MIN)
-    const slow = `PostgreSQL has not answered for ${SLOW_MS / 1_000} s; it may wait for a lock or for its standby`
+    const slow = `PostgreSQL has not responded for ${SLOW_MS / 1_000} s; it may be waiting for a lock or for its standby`
     const pollMs = this.#passMs / READS_PER_PASS
     let beatDueMs = 0
     while (!signal.aborted) {
@@ -119,7 +119,8 @@ export class Member implements Leadership {
       this.#watched.set(member, { version, beats: last?.version === version ? last.beats + 1 : 1 })
     }
     const members = [...this.#watched.keys()].join(' ')
-    if (members !== [...before.keys()].join(' ')) logger.info({ member: this.#id, members }, 'the gateways changed')
+    if (members !== [...before.keys()].join(' '))
+      logger.info({ member: this.#id, members }, 'the set of gateways changed')
     if (sharing.leader?.token === token) this.#lead(new Term(store.engine, token))
     else if (sharing.leader?.member !== this.#id) this.#leading?.term.end()
     warnOfLosses(sharing, health)
@@ -169,11 +170,11 @@ export class Member implements Leadership {
     if (this.#signal.aborted) return
     const modules = { ...this.#modules, store: term, archive: new RowArchive(term, spillFolder) }
     const leader = new Leader(this.#options, modules, term.signal)
-    logger.info({ member: this.#id }, 'began to lead')
+    logger.info({ member: this.#id }, 'became the leader')
     this.#leading = { term, leader, running: leader.run() }
     term.signal.addEventListener('abort', () => {
       if (this.#signal.aborted) return
-      logger.warn({ member: this.#id }, 'ceased to lead')
+      logger.warn({ member: this.#id }, 'stepped down as leader')
       health.withdraw('not-deleting')
       this.#leading = undefined
     })

@@ -37,6 +37,6 @@ export function warnOfKeep({ disputedKeep }: Sharing, health: Health): void {
   const kept = keepMs === 0 ? 'for ever' : `for ${Number((keepMs / DAY_MS).toFixed(2))} days`
   health.warn(
     'keep-differs',
-    `gateways of this archive have run with different --keep, so records stay ${kept} until ${members} run with the same`,
+    `gateways of this archive have run with different --keep values, so records stay ${kept} until ${members} run with the same value`,
   )
 }

@@ -58,7 +58,7 @@ export class SharedSessions implements Input {
     this.#claim(wanted, member)
     if (!isSameJson(wanted.sessions, store.counts.sharing.sessions)) {
       const orphaned = await store.update(({ counts }) => this.#claim(counts.sharing, member))
-      const text = `no gateway has the broker and the topics of ${orphaned.join(', ')}, so nobody takes that queue`
+      const text = `no gateway has the broker and the topics of ${orphaned.join(', ')}, so that queue is not being consumed`
       if (orphaned.length > 0) health.warn('client-id', text)
     }
     if (this.#stop.signal.aborted) return

@@ -24,7 +24,7 @@ export class Term extends Store {
   }
 
   end(): void {
-    this.#ended.abort(new EtalonError('gateway/busy', 'the gateways are changing their leader'))
+    this.#ended.abort(new EtalonError('gateway/busy', 'the gateways are switching to a new leader'))
   }
 
   /** Checks the leadership first, because rows deleted by the next leader must not look like a damaged store. */

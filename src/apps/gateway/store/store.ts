@@ -15,7 +15,7 @@ export interface Rows {
 /** Returns a row that must exist, because another row refers to it. @throws EtalonError `gateway/store-failed` */
 export function need<T>(rows: Rows, key: Key<T>): T {
   const value = rows.get(key)
-  if (value === undefined) throw new EtalonError('gateway/store-failed', `the store lacks the row ${key}`)
+  if (value === undefined) throw new EtalonError('gateway/store-failed', `the store is missing row ${key}`)
   return value
 }
 

@@ -26,7 +26,7 @@ it.each(MODES)(
     await vote(65_536)
     const gateway = await world.start({ mode })
     await gateway.deliver(reading(meter, 1))
-    expect(await gateway.warning('over-budget')).toMatch(/records are kept.*utility .* may continue at/)
+    expect(await gateway.warning('over-budget')).toMatch(/records are stored.*utility .* may continue at/)
     expect(outcomes(await gateway.deliver(reading(meter, 2)))).toEqual(['accepted'])
     expect(await gateway.health()).toMatchObject({ healthy: true, backlog: 2, aside: 0 })
     expect(await gateway.json('/v1/closings', 'POST')).toMatchObject({

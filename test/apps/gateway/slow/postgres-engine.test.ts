@@ -141,7 +141,7 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     const { name, url } = await newDatabase()
     const store = await open(url)
     await postgres.query('DELETE FROM etalon_gateway_current', name)
-    await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('lacks the row counts')
+    await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('row counts are missing')
   })
 
   it('does not read more row versions when an old snapshot retains more of them', async () => {
@@ -271,7 +271,7 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
   it('are not migrated by a rejected move', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
-    await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('has an archive already')
+    await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')
     expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])
   })
 

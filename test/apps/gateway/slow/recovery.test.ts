@@ -145,7 +145,7 @@ describe('after a recovery, a gateway', () => {
     expect(outcomes(await gateway.deliver(reading(lost, 1)))).toEqual(['accepted'])
     await eventually(async () => (await gateway.metric('deleted_total{kind="record"}')) === 2, 'the trim')
     await recover()
-    expect(await gateway.warning('left-behind')).toContain('--keep has deleted')
+    expect(await gateway.warning('left-behind')).toContain('deleted by --keep')
     await gateway.drained()
     expect(await gateway.aside()).toMatchObject([{ code: 'gateway/unknown-instrument' }])
   })

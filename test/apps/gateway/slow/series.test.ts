@@ -227,7 +227,7 @@ describe('a series from a gateway', () => {
 
   it.each([
     ['series?from=2025-01-01&to=2025-02-01', 'with its zone'],
-    ['series?from=2&to=1', 'not before'],
+    ['series?from=2&to=1', 'must be earlier than'],
     ['series?from=1&to=2&usr=ann', 'unknown parameter usr'],
     ['series?from=1&to=2&user=a&user=b', 'repeated'],
     ['series?from=1&to=2&counters=1,x', 'whole number'],

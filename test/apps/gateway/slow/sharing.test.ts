@@ -163,7 +163,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect([idsOf(third), broker.sessions.size]).toEqual([idsOf(second), 2])
     await Promise.all([first.stop(), third.stop()])
     const changed = await world.start({ ...options, mqtt: { ...mqtt, topics: new Topics(['other']) } })
-    expect(await changed.warning('client-id')).toContain('nobody takes that queue')
+    expect(await changed.warning('client-id')).toContain('that queue is not being consumed')
   })
 
   it('acknowledge nothing while the database is down, report it, and resume afterwards', async () => {
@@ -321,11 +321,11 @@ describe.skipIf(!hasPostgres)('etalon gateway move', () => {
     })
     expect(await move()).toMatchObject(refused('PostgreSQL'))
     spy.mockRestore()
-    await expect(world.start(place)).rejects.toThrow('is not complete')
+    await expect(world.start(place)).rejects.toThrow('partially moved archive')
     await (await world.start({ data, waitMs: 3_600_000 })).stop()
     expect(await move()).toMatchObject({ exit: 0, closings: 1 })
     expect([await move(), await move('second')]).toMatchObject([
-      refused('has an archive already'),
+      refused('already has an archive'),
       refused('was moved'),
     ])
     await expect(world.start({ data })).rejects.toThrow('was moved')
@@ -433,7 +433,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
         )
         await expect(count()).rejects.toThrow('lost')
       }
-      await expect(count()).rejects.toThrow('changing their leader')
+      await expect(count()).rejects.toThrow('switching to a new leader')
       expect([term.signal.aborted, (await store.currentCounts()).instruments]).toEqual([true, 1])
     },
   )

@@ -14,9 +14,9 @@ import { relationOf, Statements } from './statements.js'
  */
 export function countsIn({ counts, moving }: Header): Counts {
   if (moving !== null) {
-    throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
+    throw refused('this database holds a partially moved archive', 'Run `etalon gateway move` again.')
   }
-  if (counts === null) throw refused('the archive lacks the row counts', 'Restore the database from a backup.')
+  if (counts === null) throw refused("the archive's row counts are missing", 'Restore the database from a backup.')
   return { ...initialCounts(), ...JSON.parse(counts) }
 }
 

@@ -122,7 +122,7 @@ export async function setUp(
     (await client.query(`SELECT WHERE ${condition}`, [value])).rowCount === 1
   await client.query(`SELECT pg_advisory_xact_lock(${LOCK_CLASS}, 0)`)
   if (!(await holds("current_setting('server_encoding') = $1", 'UTF8'))) {
-    throw refused('the database does not have the encoding UTF8', 'Create it with ENCODING UTF8.')
+    throw refused('the database encoding is not UTF8', 'Create it with ENCODING UTF8.')
   }
   const exists = await holds('to_regclass($1) IS NOT NULL', named())
   const header = exists
@@ -131,7 +131,7 @@ export async function setUp(
   if (owner.network === undefined) {
     // A backup or an export never migrates, because that would lock out gateways of an earlier release.
     if (exists) return
-    throw refused('the database has no archive of a gateway', 'Pass the --data and --schema of the gateways.')
+    throw refused('the database has no gateway archive', 'Pass the --data and --schema of the gateways.')
   }
   // IF NOT EXISTS would need the right to create a schema even if it exists.
   if (schema !== undefined && (await holds('to_regnamespace($1) IS NULL', pg.escapeIdentifier(schema)))) {
@@ -162,11 +162,11 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
   if (header === undefined) throw refused('the table etalon_gateway is empty', 'Restore the database from a backup.')
   const { schema_version: version, network, organization } = header
   if (version > migrations.length) {
-    const message = `the tables of the archive have version ${version}, and this release knows up to ${migrations.length}`
+    const message = `the archive tables have version ${version}, but this release only supports up to ${migrations.length}`
     throw new EtalonError('release/newer', message)
   }
   if (owner.network !== undefined && network !== owner.network) {
-    throw new EtalonError('gateway/other-network', `the database names network ${network}, not ${owner.network}`)
+    throw new EtalonError('gateway/other-network', `the database belongs to network ${network}, not ${owner.network}`)
   }
   // The contract accepts a root once per organization, so two organizations could anchor the same batch twice.
   if (organization !== null && organization !== (owner.organization ?? organization)) {
@@ -180,4 +180,4 @@ export const refused = (message: string, remedy: string): EtalonError =>
   new EtalonError('gateway/store-failed', message, { remedy })
 
 export const usedAlready = (): EtalonError =>
-  refused('the database has an archive already, or a gateway uses it', 'Name an empty database or --schema.')
+  refused('the database already has an archive, or a gateway is using it', 'Use an empty database or --schema.')
