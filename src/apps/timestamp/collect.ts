@@ -59,7 +59,7 @@ async function keepHeaders(
   const next = nextHeight(last, links, logger)
   if (oldest > next && doubt !== undefined) {
     throw new EtalonError('client/unreachable', doubt.message, {
-      remedy: 'Wait for that replica, or leave out its --url to do without those blocks.',
+      remedy: 'Wait for that replica, or leave out its --url to skip those blocks.',
     })
   }
   const from = Math.max(next, oldest)

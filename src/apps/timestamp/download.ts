@@ -72,9 +72,9 @@ async function bodyOf(response: Response): Promise<Buffer> {
   let size = 0
   for await (const chunk of response.body ?? []) {
     size += chunk.length
-    if (size > ANSWER_BYTES_MAX) throw new Error(`the answer has more than ${ANSWER_BYTES_MAX} bytes`)
+    if (size > ANSWER_BYTES_MAX) throw new Error(`the response has more than ${ANSWER_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
-  if (!response.ok) throw new Error(`the answer has the HTTP status ${response.status}`)
+  if (!response.ok) throw new Error(`the response has HTTP status ${response.status}`)
   return Buffer.concat(chunks)
 }

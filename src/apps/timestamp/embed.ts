@@ -35,7 +35,7 @@ const ADDRESSES_MAX = 3
  */
 export class Embedder {
   /** The reasons why tokens completed so far cannot prove that their chains are not revoked. */
-  readonly lacks = new Set<string>()
+  readonly missingData = new Set<string>()
   readonly #given: TrustStore
   readonly #downloads = new Map<string, Promise<unknown>>()
 
@@ -54,7 +54,7 @@ export class Embedder {
       const certificate = chain[i] as Profile
       const fetched = await this.#first(
         addressesOf(certificate).lists,
-        (it) => readRevocationLists('the answer', it),
+        (it) => readRevocationLists('the response', it),
         failures,
       )
       lists.push(
@@ -75,8 +75,8 @@ export class Embedder {
     )
     const times = { atMs: nowMs, nowMs, stampedMs: token.latestMs }
     const { state, why } = revocationOf(chain, lists, times)
-    const lack = lackOf(chain, lists, anchors, times)
-    if (lack !== undefined) this.lacks.add([lack, ...failures].join('; '))
+    const missing = missingDataOf(chain, lists, anchors, times)
+    if (missing !== undefined) this.missingData.add([missing, ...failures].join('; '))
     return {
       bytes: openToken(bytes).embedding({
         certificates: certificates.map(({ raw }) => raw),
@@ -84,7 +84,7 @@ export class Embedder {
       }),
       expiresMs: Math.min(...chain.map(({ toMs }) => toMs)),
       distrust: state === 'revoked' ? why : trust.state === 'trusted' ? undefined : trust.why,
-      awaitsList: lack !== undefined && failures.length > 0,
+      awaitsList: missing !== undefined && failures.length > 0,
     }
   }
 
@@ -96,7 +96,7 @@ export class Embedder {
     for (let length = 0; length < chain.length && isOpen(chain); ) {
       length = chain.length
       const { issuers } = addressesOf(chain.at(-1) as Profile)
-      const fetched = await this.#first(issuers, (it) => readCertificates('the answer', it), failures)
+      const fetched = await this.#first(issuers, (it) => readCertificates('the response', it), failures)
       certificates.push(...(fetched ?? []))
       chain = chainIn({ ...token, certificates }, anchors)
     }
@@ -121,13 +121,13 @@ export class Embedder {
  * Returns the reason why a stored token cannot prove on its own that its chain was unrevoked at `atMs`, or `undefined`
  * if it can.
  */
-export function storedLackOf(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
+export function missingDataInToken(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
   const token = readToken(bytes)
   const times = { atMs, nowMs: Math.max(Date.now(), atMs), stampedMs: token.latestMs }
-  return lackOf(chainIn(token, anchors), token.lists, anchors, times)
+  return missingDataOf(chainIn(token, anchors), token.lists, anchors, times)
 }
 
-function lackOf(
+function missingDataOf(
   chain: Chain,
   lists: readonly RevocationList[],
   anchors: TrustStore['anchors'],

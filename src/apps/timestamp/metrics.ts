@@ -50,12 +50,12 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
     name: 'etalon_timestamp_revocation_data_missing',
     help: "1 if an authority's last stamp, or the last renewal, lacks a chain or revocation list.",
     label: 'task',
-    read: (it) => each(['renewal', ...namesOf(it)], (task) => Math.min(1, it.lacks.get(task)?.length ?? 0)),
+    read: (it) => each(['renewal', ...namesOf(it)], (task) => Math.min(1, it.missingData.get(task)?.length ?? 0)),
   },
 ]
 
 /** Returns the response body for `GET /health`. */
-export function healthOf({ failures, lacks, kept }: Stamper): {
+export function healthOf({ failures, missingData, kept }: Stamper): {
   readonly healthy: boolean
   readonly failures: readonly string[]
   readonly warnings: readonly string[]
@@ -65,6 +65,6 @@ export function healthOf({ failures, lacks, kept }: Stamper): {
   return {
     healthy: failures.size === 0,
     failures: [...failures.values()].map((it) => it.message),
-    warnings: [...skipped, ...new Set([...lacks.values()].flat())],
+    warnings: [...skipped, ...new Set([...missingData.values()].flat())],
   }
 }

@@ -114,7 +114,7 @@ async function prepare(
   if (awaitsList && kind === 'due' && old.expiresMs - Date.now() > LAST_CALL_MS) {
     throw new EtalonError(
       'timestamp/no-list',
-      `the renewal of the stamps of ${old.authority} waits for a revocation list`,
+      `the renewal of the stamps of ${old.authority} is waiting for a revocation list`,
     )
   }
   if (distrust !== undefined)

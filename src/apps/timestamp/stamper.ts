@@ -8,7 +8,7 @@ import type { Authority } from './authority.js'
 import { collect, type Network } from './collect.js'
 import { Embedder } from './embed.js'
 import type { Round, StampFolder } from './folder.js'
-import { storedLacks } from './lacks.js'
+import { findMissingData } from './missing-data.js'
 import { type Renewal, renew } from './renew.js'
 import { encoded, newestStamp, stampsOf, treeOver, unstamped } from './rounds.js'
 import { renewalDueMs, type Summary, summarize } from './summary.js'
@@ -47,7 +47,7 @@ export class Stamper {
    * For each authority's newest stamp, and for the last `renewal`, the reasons why it lacks a certificate chain or
    * revocation list.
    */
-  readonly lacks: Map<string, readonly string[]>
+  readonly missingData: Map<string, readonly string[]>
   /** For each authority, the time since which blocks have been waiting for its stamp. */
   readonly #waitingSinceMs = new Map<string, number>()
   readonly #retries = new Map<string, { readonly atMs: number; readonly pauseMs: number }>()
@@ -65,7 +65,7 @@ export class Stamper {
     this.#logger = logger
     this.summary = this.#summarize()
     const names = options.authorities.map(({ name }) => name)
-    this.lacks = storedLacks(folder, names, options.trust().anchors)
+    this.missingData = findMissingData(folder, names, options.trust().anchors)
   }
 
   /** Makes passes until the process ends. */
@@ -190,8 +190,9 @@ export class Stamper {
       const before = written()
       await run(embedder).finally(() => {
         // If nothing new was stamped or found, the previous stamp's problems still apply.
-        if (written() > before || embedder.lacks.size > 0) this.lacks.set(task, [...embedder.lacks])
-        for (const why of embedder.lacks) this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')
+        if (written() > before || embedder.missingData.size > 0) this.missingData.set(task, [...embedder.missingData])
+        for (const why of embedder.missingData)
+          this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')
       })
     })
     this.summary = this.#summarize()

@@ -7,7 +7,7 @@ import { parseKeyText } from '../../metrology/formats/containers/key-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { WRAPPER_BYTES_MAX } from '../readers/unwrap/part.js'
 import { unwrap, type Wrapper } from '../readers/unwrap/unwrap.js'
-import { NotingClient } from './age/noting-client.js'
+import { RecordingClient } from './age/recording-client.js'
 import type { Age } from './age/report.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import { type EvidenceKind, KINDS, kindOf } from './kind.js'
@@ -70,7 +70,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   }
   const { genesis, proof, timestamps, distrustAfterMs } = options
   if (kind === 'smart-meter-export') {
-    if (proof !== undefined && genesis === undefined) throw badOption('the option proof needs the option genesis')
+    if (proof !== undefined && genesis === undefined) throw badOption('the proof option requires the genesis option')
     const proofs =
       genesis && proof !== undefined ? { light: new LightClient(genesis, nativeSuite), texts: [proof] } : undefined
     const more = named('moreExports', options.moreExports) ?? []
@@ -79,11 +79,11 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     const exports = readProfiles([bytes, ...more.map((it) => it.bytes)].map(profileText))
     return { kind, ...verifySmartMeter(nativeSuite, exports, options, { given: givenKey(options), proofs }) }
   }
-  if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
+  if (genesis === undefined) throw badOption(`${KINDS[kind].name} requires the genesis option`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
   if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))
-    throw badOption('the option distrustAfterMs is not a time in milliseconds')
-  const light = new NotingClient(genesis, nativeSuite)
+    throw badOption('the distrustAfterMs option is not a time in milliseconds')
+  const light = new RecordingClient(genesis, nativeSuite)
   const verdict = await verifyProven(light, kind, fileText(bytes), options)
   const { judgeAge } = await import('./age/verdict.js')
   const trust = await trustOf('tsaTrust', options)

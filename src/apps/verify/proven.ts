@@ -5,7 +5,7 @@ import { fileText } from '../../base/file-text.js'
 import { type LightClient, readBatchRecord, readFleetRecord, readSeries, readStateFile } from '../../client/index.js'
 import { outcomeOf } from '../../client/records/batch-record.js'
 import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
-import { NotingClient } from './age/noting-client.js'
+import { RecordingClient } from './age/recording-client.js'
 import { verifyExport } from './block-export.js'
 import { fuelEvidenceOf } from './fuel/evidence.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
@@ -37,7 +37,7 @@ export async function headersOf(
       'Pass a receipt, a proof, a series, or a logbook export.',
     )
   }
-  const light = new NotingClient(genesis, nativeSuite)
+  const light = new RecordingClient(genesis, nativeSuite)
   await verifyProven(light, kind, fileText(bytes), { proof })
   return light.headers
 }
@@ -54,7 +54,7 @@ export async function verifyProven(
     case 'receipt': {
       const verdict = verifyReceipt(light, text, proof === undefined ? undefined : { name: 'the proof', text: proof })
       if (proof === undefined || verdict.verdicts !== undefined) return { kind, ...verdict }
-      throw badOption('the option proof applies only to the receipt of an anchored record')
+      throw badOption('the proof option applies only to the receipt of an anchored record')
     }
     case 'state': {
       const state = readStateFile(light, nativeSuite.sha256, text)

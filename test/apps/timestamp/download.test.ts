@@ -34,7 +34,7 @@ describe('a download', () => {
     [303, 'GET /a/new Basic secret'],
     [307, 'POST /a/new query Basic secret'],
     [308, 'POST /a/new query Basic secret'],
-    [300, 'the answer has the HTTP status 300'],
+    [300, 'the response has HTTP status 300'],
   ])('handles status %i: %s', async (status, expected) => {
     const origin = await serve({ '/a/old': to('new', status) })
     expect(await outcome(`${origin}/a/old`, POST)).toBe(expected)
@@ -72,7 +72,7 @@ describe('a download', () => {
     )
     expect(await outcome(`${origin}/broken`)).toBe('it redirects to a URL that is not HTTP or HTTPS')
     expect(await outcome(`${origin}/login`)).toBe('it redirects to a URL with credentials')
-    expect(await outcome(`${origin}/nowhere`)).toBe('the answer has the HTTP status 302')
+    expect(await outcome(`${origin}/nowhere`)).toBe('the response has HTTP status 302')
   })
 
   it('limits the response size after a redirect, and reports the URL without its query string', async () => {
@@ -81,7 +81,7 @@ describe('a download', () => {
       '/new?key=secret': (response) => response.end(Buffer.alloc(1_048_577)),
     })
     expect(await outcome(`${origin}/old`)).toBe(
-      `after a redirect to ${origin}/new: the answer has more than 1048576 bytes`,
+      `after a redirect to ${origin}/new: the response has more than 1048576 bytes`,
     )
   })
 })

@@ -194,7 +194,7 @@ describe("the gateway's key", () => {
   it('is not attested by a copy of its record under another state key', async () => {
     const record = JSON.parse(atob(JSON.parse(gateway.proof()).answer.value))
     const proof = stateFile('notes/smgw-1', record, 5, MIDNIGHT_MS)
-    await expect(check(XML, { genesis, proof })).rejects.toThrow('not that of a registered instrument')
+    await expect(check(XML, { genesis, proof })).rejects.toThrow('not for a registered instrument')
   })
 })
 

@@ -119,7 +119,7 @@ function guard(text: string): void {
 function namespacesAt(tag: string, inherited: number): number {
   const declared = inherited + (tag.match(/\sxmlns[\s:=]/g)?.length ?? 0)
   if (declared <= XML_NAMESPACES_MAX && (tag.match(/=\s*["']/g)?.length ?? 0) <= XML_ATTRIBUTES_MAX) return declared
-  const limits = `${XML_ATTRIBUTES_MAX} attributes, or ${XML_NAMESPACES_MAX} declarations of namespaces in scope`
+  const limits = `${XML_ATTRIBUTES_MAX} attributes, or ${XML_NAMESPACES_MAX} namespace declarations in scope`
   throw new EtalonError('dcc/too-complex', `an element has more than ${limits}`)
 }
 

@@ -70,7 +70,7 @@ function attestationOf(
     const record = value as InstrumentRecord | undefined
     if (typeof record?.instrument !== 'string' || stateKey !== instrumentStateKey(record.instrument)) {
       const remedy = 'Pass a file written by `etalon meter proof`.'
-      throw new EtalonError('proof/not-a-proof', 'the proof is not that of a registered instrument', { remedy })
+      throw new EtalonError('proof/not-a-proof', 'the proof is not for a registered instrument', { remedy })
     }
     const key = record.keys.findLast((it) => it.curve === 'brainpoolP256r1' && it.key === point)
     return key === undefined ? [] : { record, key, height, text }

@@ -98,13 +98,13 @@ export function chainFlawOf(chain: Chain, atMs: number, purpose: Purpose): strin
 
 function signerFlawOf({ maySign, isForDocuments, isForTimeStamps }: Profile, purpose: Purpose): string | undefined {
   if (!maySign) return 'has a key usage that does not allow signatures'
-  if (purpose === 'time-stamps') return isForTimeStamps ? undefined : 'is not one for time stamps'
+  if (purpose === 'time-stamps') return isForTimeStamps ? undefined : 'is not a time-stamping certificate'
   return isForDocuments ? undefined : 'has an extended key usage that does not allow signing documents'
 }
 
 /** @param below the CAs between this one and the signer */
 function issuerFlawOf({ isCa, maySignCertificates, pathLength }: Profile, below: Chain): string | undefined {
-  if (!isCa) return 'is not that of a CA'
+  if (!isCa) return 'is not a CA certificate'
   if (!maySignCertificates) return 'has a key usage that does not allow signing certificates'
   const length = below.filter(({ subject, issuer }) => subject !== issuer).length
   return length <= pathLength ? undefined : `allows a path length of ${pathLength}, and the chain has ${length}`

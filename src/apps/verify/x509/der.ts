@@ -23,7 +23,7 @@ export const oid = (value: string): Buffer => Buffer.from(new ObjectIdentifier({
 /** @throws Error unless the bytes are exactly one value */
 export function parse(bytes: Uint8Array): AsnType {
   const { offset, result } = fromBER(bytes, { maxNodes: VALUES_MAX })
-  if (offset !== bytes.length) throw new Error(`it is not one value of ASN.1${result.error && ` (${result.error})`}`)
+  if (offset !== bytes.length) throw new Error(`it is not a single ASN.1 value${result.error && ` (${result.error})`}`)
   return result
 }
 

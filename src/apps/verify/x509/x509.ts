@@ -130,7 +130,7 @@ function constraintFlawOf(all: readonly asn.Extension[]): string | undefined {
 export function extensionFlawOf(all: readonly asn.Extension[], understood: readonly string[]): string | undefined {
   const unknown = all.find(({ extnID, critical }) => critical && !understood.includes(extnID))
   if (unknown !== undefined) return `has the unknown critical extension ${unknown.extnID}`
-  return new Set(all.map(({ extnID }) => extnID)).size < all.length ? 'has an extension twice' : undefined
+  return new Set(all.map(({ extnID }) => extnID)).size < all.length ? 'has a duplicate extension' : undefined
 }
 
 /** @throws Error if the extension is damaged */

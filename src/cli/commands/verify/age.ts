@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { NotingClient } from '../../../apps/verify/age/noting-client.js'
+import { RecordingClient } from '../../../apps/verify/age/recording-client.js'
 import type { Age } from '../../../apps/verify/age/report.js'
 import { judgeAge } from '../../../apps/verify/age/verdict.js'
 import { trustStoreOf } from '../../../apps/verify/x509/trust.js'
@@ -16,7 +16,7 @@ import type { VerifyOptions } from './options.js'
 
 /** Checks the time stamps on the block headers that were accepted while verifying a file. */
 export class AgeCheck implements Check {
-  readonly light: NotingClient
+  readonly light: RecordingClient
   readonly #options: VerifyOptions
   readonly #distrustAfterMs: number | undefined
   /** The result formatted for display. It is set by `finish`. */
@@ -25,7 +25,7 @@ export class AgeCheck implements Check {
   constructor(options: VerifyOptions) {
     this.#options = options
     this.#distrustAfterMs = optionalTime('--distrust-after', options.distrustAfter)
-    this.light = new NotingClient(genesisOf(options), nativeSuite)
+    this.light = new RecordingClient(genesisOf(options), nativeSuite)
   }
 
   finish(): Age {

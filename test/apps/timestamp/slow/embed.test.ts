@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalAuthority } from '../../../../bench/timestamp/authority.js'
 import { Authority } from '../../../../src/apps/timestamp/authority.js'
-import { Embedder, storedLackOf } from '../../../../src/apps/timestamp/embed.js'
+import { Embedder, missingDataInToken } from '../../../../src/apps/timestamp/embed.js'
 import { decoded } from '../../../../src/apps/timestamp/rounds.js'
 import { readToken } from '../../../../src/apps/verify/age/token.js'
 import { readCertificates } from '../../../../src/apps/verify/x509/trust.js'
@@ -43,9 +43,9 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     const token = decoded((await new Authority(tsa.url).stamp('sha256', Buffer.alloc(32), embedder)).token)
     const { certificates, signer } = readToken(token)
     const issuers = certificates.filter(({ raw }) => !raw.equals(signer.x509.raw)).map((it) => it.fingerprint256)
-    return { token, issuers: issuers.sort(), lacks: [...embedder.lacks] }
+    return { token, issuers: issuers.sort(), missingData: [...embedder.missingData] }
   }
-  const whole = () => ({ issuers: [ca.fingerprint256, root.fingerprint256].sort(), lacks: [] })
+  const whole = () => ({ issuers: [ca.fingerprint256, root.fingerprint256].sort(), missingData: [] })
 
   /** Returns a certificate for the name and the key of the CA, from a root that nobody knows. */
   function crossCertificate(toMs: number): Buffer {
@@ -74,11 +74,13 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
   })
 
   it('omits an issuer whose file contains no certificate, as the stored token also shows', async () => {
-    const { token, lacks } = await stamp({ '/root.cer': bundle() })
-    const lack = 'the issuer of CN=Example CA is not known (--tsa-trust)'
-    expect(lacks).toEqual([`${lack}; ${new URL('/root.cer', tsa.url)}: the answer contains no X.509 certificate`])
-    expect(storedLackOf(token, [], Date.now())).toBe(lack)
-    expect(storedLackOf(token, [ca], Date.now())).toBeUndefined()
+    const { token, missingData } = await stamp({ '/root.cer': bundle() })
+    const missing = 'the issuer of CN=Example CA is not known (--tsa-trust)'
+    expect(missingData).toEqual([
+      `${missing}; ${new URL('/root.cer', tsa.url)}: the response contains no X.509 certificate`,
+    ])
+    expect(missingDataInToken(token, [], Date.now())).toBe(missing)
+    expect(missingDataInToken(token, [ca], Date.now())).toBeUndefined()
   })
 
   it("excludes a revocation list that a different key signed in the CA's name", async () => {

@@ -96,7 +96,7 @@ describe('an evidence file from a network', () => {
   })
 
   it('needs the genesis', async () => {
-    await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt needs the option genesis')
+    await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt requires the genesis option')
   })
 
   it('may be a data folder, or the ledger in it', async () => {

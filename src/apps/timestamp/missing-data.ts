@@ -1,5 +1,5 @@
 import type { TrustStore } from '../verify/x509/trust.js'
-import { storedLackOf } from './embed.js'
+import { missingDataInToken } from './embed.js'
 import type { StampFolder, StoredStamp } from './folder.js'
 import { decoded, stampsOf } from './rounds.js'
 
@@ -19,7 +19,7 @@ interface Renewed {
  * Checks the stored tokens for missing certificate chains and revocation lists.
  * @returns the problems with each named authority's last stamp, and under the key `renewal` those with the last renewal
  */
-export function storedLacks(
+export function findMissingData(
   folder: StampFolder,
   names: readonly string[],
   anchors: TrustStore['anchors'],
@@ -35,13 +35,13 @@ export function storedLacks(
     // A renewal embeds the same lists in all tokens with the same chain, so checking one of them is enough.
     renewals.set(`${old.authority} ${old.expiresMs} ${stamp.authority} ${stamp.timeMs}`, { old, stamp })
   }
-  const lacksOf = (stamps: readonly StoredStamp[], atMs: number): string[] =>
-    stamps.flatMap(({ token }) => storedLackOf(decoded(token), anchors, atMs) ?? [])
-  const lacks = new Map([...lasts].map(([name, stamp]) => [name, lacksOf([stamp], stamp.timeMs)]))
+  const problemsOf = (stamps: readonly StoredStamp[], atMs: number): string[] =>
+    stamps.flatMap(({ token }) => missingDataInToken(decoded(token), anchors, atMs) ?? [])
+  const missingData = new Map([...lasts].map(([name, stamp]) => [name, problemsOf([stamp], stamp.timeMs)]))
   const lastMs = Math.max(...[...renewals.values()].map(({ stamp }) => stamp.timeMs))
   const recent = [...renewals.values()].filter(({ stamp }) => lastMs - stamp.timeMs <= RENEWAL_SPAN_MS)
-  return lacks.set(
+  return missingData.set(
     'renewal',
-    recent.flatMap(({ old, stamp }) => lacksOf([old, stamp], stamp.timeMs)),
+    recent.flatMap(({ old, stamp }) => problemsOf([old, stamp], stamp.timeMs)),
   )
 }

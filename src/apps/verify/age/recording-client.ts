@@ -5,7 +5,7 @@ import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from
  * A light client that records the headers it accepts. Every proof goes through `headerProblem`, so these are exactly
  * the headers that a verdict depends on.
  */
-export class NotingClient extends LightClient {
+export class RecordingClient extends LightClient {
   readonly headers = new Map<Digest, Height>()
 
   override headerProblem(sealed: SealedHeader, proof: Finality | FinalityCertificate): string | undefined {
