@@ -265,7 +265,7 @@ export class History {
     await this.#outlastAbstention()
     await world.scheduler.runUntil(world.scheduler.nowMs + LAST_REST_MS, this.#failed)
     for (const { address } of this.#abstaining()) {
-      world.violate('stuck', address, `it has no votes again after blocks of ${ABSTAINING_WINDOWS_MAX} windows`)
+      world.violate('stuck', address, `it is still abstaining after ${ABSTAINING_WINDOWS_MAX} windows`)
     }
     if (!this.#failed()) this.#programs?.end()
     if (this.#failed()) return
@@ -315,7 +315,11 @@ export class History {
     const { scheduler } = this.world
     await scheduler.runUntil(scheduler.nowMs + LIVENESS_MS_MAX, () => this.#failed() || this.#areAt(height))
     if (this.#failed() || this.#areAt(height)) return
-    this.world.violate('stuck', -1, `not level at height ${height} within ${LIVENESS_MS_MAX} ms: ${this.#standing()}`)
+    this.world.violate(
+      'stuck',
+      -1,
+      `not caught up to height ${height} within ${LIVENESS_MS_MAX} ms: ${this.#standing()}`,
+    )
   }
 
   #checkLedgers(receipts: readonly Acknowledged[]): void {

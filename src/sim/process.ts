@@ -60,12 +60,12 @@ export class SimProcess {
    * Slows down the event loop, so that callbacks wait for its next turn.
    * @param lagMs returns the delay until the next turn, in ms
    */
-  drag(lagMs: () => number): void {
+  slowDown(lagMs: () => number): void {
     this.#lagMs = lagMs
   }
 
   /** Restores the normal event loop. */
-  hurry(): void {
+  restoreSpeed(): void {
     this.#lagMs = undefined
     if (!this.#paused) this.#catchUp()
   }

@@ -32,7 +32,7 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --brief         with --seeds: end at the first failure, and do not explain it
   --planted       plant bugs into the built program, one after the other, and see that each is found
   --only NAME     with --planted: only these bugs, separated by commas
-  --twins ROUNDS  run all Twins scenarios with so many rounds
+  --twins ROUNDS  run all Twins scenarios with this many rounds
   --disjoint      with --twins: no machine hears both halves; then up to three rounds
   --sample N      with --twins: only N of them, chosen by the first seed; then up to four rounds
   --json          print one JSON object as the last line of standard output
@@ -238,7 +238,7 @@ function planOptions(values: { dense: boolean; grows: boolean; strategy?: string
   if (values.strategy === undefined) return { dense, grows }
   const strategy = STRATEGIES.find((known) => known === values.strategy)
   if (strategy === undefined) throw new WrongUsage(`--strategy ${values.strategy}: one of ${STRATEGIES.join(', ')}`)
-  if (grows) throw new WrongUsage('--strategy goes with a fixed view')
+  if (grows) throw new WrongUsage('--strategy requires a fixed view')
   return { dense, strategy }
 }
 
@@ -261,16 +261,18 @@ async function command(args: string[]): Promise<number> {
   }
   if (values.planted) return runMutants(values.only?.split(',') ?? [], values.json)
   if (values.twins !== undefined) {
-    if (values.seed !== undefined || values.seeds !== undefined) throw new WrongUsage('give --twins or seeds')
+    if (values.seed !== undefined || values.seeds !== undefined)
+      throw new WrongUsage('--twins cannot be combined with --seed or --seeds')
     const sample = values.sample === undefined ? undefined : count('sample', values.sample)
     return runAllTwins(count('twins', values.twins), sample, count('first-seed', values['first-seed']), values)
   }
-  if (values.sample !== undefined || values.disjoint) throw new WrongUsage('--sample and --disjoint go with --twins')
+  if (values.sample !== undefined || values.disjoint) throw new WrongUsage('--sample and --disjoint require --twins')
   const hours = count('hours', values.hours, false)
   const plan = { ...planOptions(values), ...sizeOptions(values), limitedLinks: values['limited-links'] }
-  if ((values.seed === undefined) === (values.seeds === undefined)) throw new WrongUsage('give --seeds or --seed')
+  if ((values.seed === undefined) === (values.seeds === undefined))
+    throw new WrongUsage('pass either --seeds or --seed')
   if (values.seeds !== undefined) {
-    if (values.plan !== undefined) throw new WrongUsage('--plan goes with --seed')
+    if (values.plan !== undefined) throw new WrongUsage('--plan requires --seed')
     return runMany(count('seeds', values.seeds), count('first-seed', values['first-seed']), hours, plan, values)
   }
   const seed = count('seed', values.seed ?? '')

@@ -138,7 +138,7 @@ describe('a chain produced by four replicas', () => {
   })
 
   it('body: detects a changed value, changed transactions and changed receipts', () => {
-    expect(check.check({ ...record, body: new Uint8Array() }, receipts, parent)).toContain('another value')
+    expect(check.check({ ...record, body: new Uint8Array() }, receipts, parent)).toContain('a value other than')
     expect(check.check(altered({ transactionRoot: 'ff' }), receipts, parent)).toContain('transaction root')
     expect(check.check(altered({ receiptRoot: 'ff' }), receipts, parent)).toContain('receipt root')
     expect(check.check(record, [...receipts, new Uint8Array(3)], parent)).toContain('receipts')
@@ -147,7 +147,7 @@ describe('a chain produced by four replicas', () => {
   it('acknowledged: detects a receipt that is missing, moved or changed', () => {
     const other = { ...acknowledged, id: 'ab'.repeat(32) }
     expect(acknowledgedProblem(other, ledger)).toContain('is not there')
-    expect(acknowledgedProblem({ ...acknowledged, index: 9 }, ledger)).toContain('stands at')
-    expect(acknowledgedProblem({ ...acknowledged, receipt: new Uint8Array() }, ledger)).toContain('another receipt')
+    expect(acknowledgedProblem({ ...acknowledged, index: 9 }, ledger)).toContain('appears at')
+    expect(acknowledgedProblem({ ...acknowledged, receipt: new Uint8Array() }, ledger)).toContain('a different receipt')
   })
 })

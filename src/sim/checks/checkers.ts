@@ -78,7 +78,7 @@ export class ExactlyOnce {
       const place = `${height}/${index}`
       const known = this.#places.get(id)
       if (known === undefined) this.#places.set(id, place)
-      else if (known !== place) return `transaction ${id} stands at ${known} and at ${place}`
+      else if (known !== place) return `transaction ${id} appears at ${known} and at ${place}`
     }
     return undefined
   }
@@ -89,10 +89,10 @@ export function acknowledgedProblem({ id, height, index, receipt }: Acknowledged
   const location = ledger.locate(id)
   if (location === undefined) return `transaction ${id} was acknowledged in block ${height} and is not there`
   if (location.height !== height || location.index !== index) {
-    return `transaction ${id} was acknowledged at ${height}/${index} and stands at ${location.height}/${location.index}`
+    return `transaction ${id} was acknowledged at ${height}/${index} but appears at ${location.height}/${location.index}`
   }
   const kept = ledger.receipts(height)?.[index]
-  return kept !== undefined && equalBytes(kept, receipt) ? undefined : `transaction ${id} has another receipt now`
+  return kept !== undefined && equalBytes(kept, receipt) ? undefined : `transaction ${id} now has a different receipt`
 }
 
 /** Checks whole blocks with the keys of the view: links, roots, signatures. Blocks must arrive in ascending order. */
@@ -194,18 +194,18 @@ export class ChainCheck {
     const carried = decodeBlockBody(body)
     const value = carried && decodeValue(sha256, carried.value)
     if (carried === undefined || value === undefined || value.digest !== header.value)
-      return `block ${header.height} holds another value than was decided`
+      return `block ${header.height} holds a value other than the decided one`
     const batches = carried.batches.map((bytes) => decodeBatch({ networkId: this.#networkId, sha256 }, bytes))
     const opened = batches.filter((batch): batch is CarriedBatch => !isRefused(batch))
     if (opened.map(({ batch }) => batch.digest).join() !== value.batches.join())
-      return `block ${header.height} holds other batches than its value names`
+      return `block ${header.height} holds batches other than those named in its value`
     const executed = executedOf(opened, receipts)
     if (executed.length !== receipts.length) return `block ${header.height} has receipts of transactions it lacks`
     const leaves = executed.map(({ bytes }) => leafHash(sha256, bytes))
     if (toHex(new MerkleTree(sha256, leaves).root) !== header.transactionRoot)
-      return `block ${header.height} has another transaction root`
+      return `block ${header.height} has the wrong transaction root`
     if (toHex(MerkleTree.ofData(sha256, receipts).root) !== header.receiptRoot)
-      return `block ${header.height} has another receipt root`
+      return `block ${header.height} has the wrong receipt root`
     return this.#bounds.problem(
       header.height,
       opened.map(({ batch }) => batch),

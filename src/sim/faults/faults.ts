@@ -99,7 +99,7 @@ export class Faults {
       machine.database.isStalled = false
       machine.clockErrorMs = 0
       machine.process?.resume()
-      machine.process?.hurry()
+      machine.process?.restoreSpeed()
       world.start(machine)
     }
   }
@@ -129,7 +129,7 @@ export class Faults {
         machine.process?.pause()
         return
       case 'slow-loop':
-        machine.process?.drag(() => TURN_MS_MIN + world.random.below(TURN_MS_SPREAD))
+        machine.process?.slowDown(() => TURN_MS_MIN + world.random.below(TURN_MS_SPREAD))
         return
       case 'skew':
       case 'jump':
@@ -214,7 +214,7 @@ export class Faults {
         machine.process?.resume()
         return
       case 'slow-loop':
-        machine.process?.hurry()
+        machine.process?.restoreSpeed()
         return
       case 'skew':
       case 'jump':

@@ -162,7 +162,10 @@ export function placeOf(
   )
   const [place] = places
   if (place !== undefined && places.length === 1) return place
-  throw new EtalonError('sim/stale-mutant', `${mutant.name}: it fits ${places.length} places in ${mutant.in}, not one`)
+  throw new EtalonError(
+    'sim/stale-mutant',
+    `${mutant.name}: it matches ${places.length} places in ${mutant.in}, not one`,
+  )
 }
 
 function simulate(root: string, firstSeed: number, seeds: number, { grows = false, strategy, scenario }: Plans = {}) {

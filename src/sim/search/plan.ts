@@ -418,10 +418,10 @@ function withScenario(
  * targets and the Byzantine replicas together are fewer than a quorum.
  */
 function besideAdversary(faults: readonly Fault[], n: number, byzantine = 1): readonly Fault[] {
-  const astray = Math.max(1, quorumOf(n).votes - 1 - byzantine)
+  const targetsMax = Math.max(1, quorumOf(n).votes - 1 - byzantine)
   return faults
     .filter(({ kind }) => !LASTING.includes(kind))
-    .map((fault) => (fault.kind === 'wall-jump' ? { ...fault, targets: fault.targets.slice(0, astray) } : fault))
+    .map((fault) => (fault.kind === 'wall-jump' ? { ...fault, targets: fault.targets.slice(0, targetsMax) } : fault))
 }
 
 function networkSize(random: Random, scenario: Scenario | undefined): number {

@@ -43,19 +43,20 @@ export class Planner {
   readonly #restMsSpread: number
   readonly #n: number
   /** The machines whose disk may lose synced data. There are at most f. */
-  readonly #unlucky: Address[]
+  readonly #faultyDisks: Address[]
   /**
-   * The machines whose clock may exceed the drift bound for a long time. Together with `#unlucky`, there are at most f.
+   * The machines whose clock may exceed the drift bound for a long time. Together with `#faultyDisks`, there are at
+   * most f.
    */
-  readonly #astray: readonly Address[]
+  readonly #faultyClocks: readonly Address[]
 
   constructor(random: Random, n: number, restMsSpread: number) {
     this.#random = random
     this.#restMsSpread = restMsSpread
     this.#n = n
     const bad = this.#shuffled().slice(0, quorumOf(n).f)
-    this.#unlucky = bad.filter(() => random.chance(0.5))
-    this.#astray = bad.filter((address) => !this.#unlucky.includes(address))
+    this.#faultyDisks = bad.filter(() => random.chance(0.5))
+    this.#faultyClocks = bad.filter((address) => !this.#faultyDisks.includes(address))
   }
 
   #shuffled(): Address[] {
@@ -110,12 +111,12 @@ export class Planner {
   /**
    * Draws faults that make a replica lose its votes, followed by another while it abstains or just afterwards: the
    * replica stops or crashes, or the leader changes (rules D3, D4 and T2).
-   * @param unlucky the only replica that may lose its disk
+   * @param faultyDisk the only replica that may lose its disk
    */
-  amnesia(unlucky: Address): readonly Fault[] {
+  amnesia(faultyDisk: Address): readonly Fault[] {
     const random = this.#random
     const loses = random.chance(0.5)
-    const target = loses ? unlucky : random.below(this.#n)
+    const target = loses ? faultyDisk : random.below(this.#n)
     const brief = (kind: FaultKind, at: SimMs, targets: readonly Address[] = [target]): Fault => {
       return { kind, at, until: at + FAULT_MS_MIN, targets, parameters: {} }
     }
@@ -176,10 +177,10 @@ export class Planner {
 
   #kind(): FaultKind {
     const random = this.#random
-    if (this.#unlucky.length > 0 && random.chance(0.05)) {
+    if (this.#faultyDisks.length > 0 && random.chance(0.05)) {
       return random.pick(['rot-log', 'rot-ledger', 'lost-disk', 'old-disk'])
     }
-    if (this.#astray.length > 0 && random.chance(0.05)) return 'jump'
+    if (this.#faultyClocks.length > 0 && random.chance(0.05)) return 'jump'
     const usual = FAULT_KINDS.filter((kind) => !SPECIAL.includes(kind))
     // With a single replica, a wrong clock would become the chain's own time.
     return random.pick(this.#n === 1 ? usual.filter((kind) => kind !== 'wall-jump') : usual)
@@ -187,13 +188,13 @@ export class Planner {
 
   #targets(kind: FaultKind): readonly Address[] {
     if (LASTING.includes(kind)) {
-      if (kind === 'jump') return [this.#random.pick(this.#astray)]
-      return this.#unlucky.splice(0, 1)
+      if (kind === 'jump') return [this.#random.pick(this.#faultyClocks)]
+      return this.#faultyDisks.splice(0, 1)
     }
     const shuffled = this.#shuffled()
     if (kind === 'power-all') return shuffled
     // A quorum of wrong clocks moves the time of the chain itself, which no rule can prevent.
-    const most = kind === 'wall-jump' ? Math.max(1, quorumOf(this.#n).votes - 1 - this.#astray.length) : this.#n
+    const most = kind === 'wall-jump' ? Math.max(1, quorumOf(this.#n).votes - 1 - this.#faultyClocks.length) : this.#n
     return shuffled.slice(0, 1 + this.#random.below(most))
   }
 

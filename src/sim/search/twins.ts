@@ -26,11 +26,11 @@ const SIDES: readonly Side[] = ['a', 'b', 'both']
  * All partitions of five machines. Each machine reaches half a, half b, or both. To avoid mirror images, the first
  * machine that does not reach both is always in half a.
  */
-const PARTINGS: readonly (readonly Side[])[] = partings()
+const PARTITIONS: readonly (readonly Side[])[] = partitions()
 
 /** Returns the indexes of all partitions or, if `disjoint`, of those in which no machine reaches both halves. */
-const partingNumbers = (disjoint: boolean): readonly number[] =>
-  PARTINGS.flatMap((sides, number) => (disjoint && sides.includes('both') ? [] : number))
+const partitionNumbers = (disjoint: boolean): readonly number[] =>
+  PARTITIONS.flatMap((sides, number) => (disjoint && sides.includes('both') ? [] : number))
 
 /**
  * One Twins scenario (Bano et al., OPODIS 2021). `twins` lists the replicas that also run on a second machine. For each
@@ -73,7 +73,7 @@ export interface TwinsResult {
 /** New address of each machine under a renaming. */
 type Renaming = readonly Address[]
 
-function partings(): readonly (readonly Side[])[] {
+function partitions(): readonly (readonly Side[])[] {
   const all: Side[][] = [[]]
   for (let machine = 0; machine < MACHINES; machine++) {
     all.push(...all.splice(0).flatMap((sides) => SIDES.map((side) => [...sides, side])))
@@ -81,12 +81,12 @@ function partings(): readonly (readonly Side[])[] {
   return all.filter((sides) => sides.find((side) => side !== 'both') !== 'b')
 }
 
-const numbers = new Map(PARTINGS.map((sides, number) => [sides.join(), number]))
+const numbers = new Map(PARTITIONS.map((sides, number) => [sides.join(), number]))
 
 /** Returns the index of a partition after a renaming, with its halves swapped if needed. */
-function renamed(parting: readonly Side[], to: Renaming): number {
+function renamed(partition: readonly Side[], to: Renaming): number {
   const image: Side[] = new Array(MACHINES)
-  for (const [address, side] of parting.entries()) image[to[address] as number] = side
+  for (const [address, side] of partition.entries()) image[to[address] as number] = side
   if (image.find((side) => side !== 'both') !== 'b') return numbers.get(image.join()) as number
   const swapped = image.map((side) => (side === 'both' ? side : side === 'a' ? 'b' : 'a'))
   return numbers.get(swapped.join()) as number
@@ -94,7 +94,7 @@ function renamed(parting: readonly Side[], to: Renaming): number {
 
 /** For each renaming, maps the index of each partition to the index of the renamed partition. */
 const imagesOf = (renamings: readonly Renaming[]): readonly (readonly number[])[] =>
-  renamings.map((to) => PARTINGS.map((parting) => renamed(parting, to)))
+  renamings.map((to) => PARTITIONS.map((partition) => renamed(partition, to)))
 
 /** Returns all renamings of interchangeable replicas: those that lead none of the regencies from 0 to `rounds`. */
 function alike(rounds: number): readonly Renaming[] {
@@ -129,7 +129,7 @@ function twinned(
 
 /** Counts the scenarios up to renaming, using Burnside's lemma. */
 export function countTwins(rounds: number, disjoint = false): number {
-  const allowed = partingNumbers(disjoint)
+  const allowed = partitionNumbers(disjoint)
   const fixed = (image: readonly number[]): number => allowed.filter((from) => image[from] === from).length
   return twinned(rounds).reduce(
     (sum, { images }) => sum + images.reduce((all, image) => all + fixed(image) ** rounds, 0) / images.length,
@@ -138,20 +138,20 @@ export function countTwins(rounds: number, disjoint = false): number {
 }
 
 /** Decodes the partitions of a scenario's rounds from its number, first round first. */
-const digitsOf = (code: number, rounds: number, base = PARTINGS.length): readonly number[] =>
+const digitsOf = (code: number, rounds: number, base = PARTITIONS.length): readonly number[] =>
   Array.from({ length: rounds }, (_, round) => Math.floor(code / base ** round) % base)
 
 /** Returns a scenario's 1-based number among all scenarios, ordered by twin. It is also the seed of its history. */
 const seedOf = (twin: ReplicaId, digits: readonly number[]): number =>
   1 +
-  twin * PARTINGS.length ** digits.length +
-  digits.reduce((sum, digit, at) => sum + digit * PARTINGS.length ** at, 0)
+  twin * PARTITIONS.length ** digits.length +
+  digits.reduce((sum, digit, at) => sum + digit * PARTITIONS.length ** at, 0)
 
 export function twinsScenario(seed: number, rounds: number): TwinsScenario {
-  const each = PARTINGS.length ** rounds
+  const each = PARTITIONS.length ** rounds
   const twin = Math.floor((seed - 1) / each)
   const digits = digitsOf((seed - 1) % each, rounds)
-  return { twins: [twin], rounds: digits.map((digit) => PARTINGS[digit] as readonly Side[]) }
+  return { twins: [twin], rounds: digits.map((digit) => PARTITIONS[digit] as readonly Side[]) }
 }
 
 /** Returns the smallest of the scenarios that are equal up to renaming. */
@@ -171,7 +171,7 @@ function isLess(a: readonly number[], b: readonly number[]): boolean {
  * class.
  */
 export function enumerateTwins(rounds: number, disjoint = false): readonly number[] {
-  const allowed = partingNumbers(disjoint)
+  const allowed = partitionNumbers(disjoint)
   const seeds: number[] = []
   for (const { twin, images } of twinned(rounds)) {
     for (let code = 0; code < allowed.length ** rounds; code++) {
@@ -184,7 +184,7 @@ export function enumerateTwins(rounds: number, disjoint = false): readonly numbe
 
 /** Returns the seeds of a random sample of up to `amount` distinct scenarios. */
 export function sampleTwins(rounds: number, amount: number, seed: number, disjoint = false): readonly number[] {
-  const allowed = partingNumbers(disjoint)
+  const allowed = partitionNumbers(disjoint)
   const random = new Random(seed)
   const kinds = twinned(rounds)
   const chosen = new Set<number>()

@@ -58,7 +58,7 @@ describe('a slow event loop', () => {
     const seen: string[] = []
     const process = newProcess(scheduler)
     const say = (text: string) => () => seen.push(`${text} at ${scheduler.nowMs}`)
-    process.drag(() => 500)
+    process.slowDown(() => 500)
     process.after(10, say('first'))
     process.after(300, () => {
       say('second')()
@@ -67,7 +67,7 @@ describe('a slow event loop', () => {
     process.after(600, say('third'))
     await scheduler.runUntil(800)
     expect(seen).toEqual(['first at 510', 'second at 510', 'soon at 510'])
-    process.hurry()
+    process.restoreSpeed()
     expect(seen.at(-1)).toBe('third at 800')
     process.after(10, say('quick'))
     await scheduler.runUntil(2_000)
