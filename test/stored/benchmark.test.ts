@@ -24,7 +24,7 @@ describe.each(OPENED)('the benchmark results of %s', (release) => {
     const at = copy(release)
     const before = describeFolder(at('benchmark'))
     expect((await sweep(at)).json).toMatchObject({
-      error: { code: 'cli/usage', message: expect.stringContaining('the results of another version') },
+      error: { code: 'cli/usage', message: expect.stringContaining('results from another version') },
     })
     expect(describeFolder(at('benchmark'))).toEqual(before)
   })

@@ -25,7 +25,7 @@ export async function overloadWarnings(combinations: readonly Settings[], placem
     const carried = Math.floor(Math.min(cores * REPLICAS_PER_CORE, memoryGiB / REPLICA_GIB))
     const machine = `${place.destination ?? 'this machine'} (${cores} ${cores === 1 ? 'core' : 'cores'}, ${memoryGiB} GiB)`
     if (count > carried)
-      warnings.push(`${machine} can carry about ${carried} replicas, and may stop responding with ${count}`)
+      warnings.push(`${machine} can handle about ${carried} replicas, and may stop responding with ${count}`)
   }
   return warnings
 }

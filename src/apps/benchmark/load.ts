@@ -195,7 +195,7 @@ export class Load {
     const isBehind = (): boolean => open !== undefined && open.dueMs < this.#endMs
     while ((this.#pending.size > 0 || isBehind()) && performance.now() < this.#endMs + DRAIN_MS) await pause(10)
     for (const { dueMs, isQuery } of this.#pending) {
-      if (isQuery) measurement.queryFailed(dueMs, 'it got no answer')
+      if (isQuery) measurement.queryFailed(dueMs, 'it got no response')
       else measurement.count('unanswered', dueMs)
     }
     for (; open !== undefined && isBehind(); open.dueMs += open.stepMs) {

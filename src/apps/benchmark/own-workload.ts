@@ -17,7 +17,7 @@ interface OwnWorkload {
 export async function readWorkload(path: string): Promise<OwnWorkload> {
   const { workload } = (await importModule(path)) as { readonly workload?: Partial<OwnWorkload> }
   if (typeof workload?.next === 'function') return workload as OwnWorkload
-  throw new EtalonError('config/contract-module', `${path} exports no \`workload\` with a function \`next\``, {
+  throw new EtalonError('config/contract-module', `${path} exports no \`workload\` with a \`next\` function`, {
     remedy: 'See docs/how-to/benchmark.md for an example.',
   })
 }
@@ -29,7 +29,7 @@ function checked(call: Call): Call {
   if (typeof call?.contract === 'string' && typeof call.method === 'string') return { ...call, args: call.args ?? {} }
   throw new EtalonError(
     'cluster/load-failed',
-    'the workload must return { contract, method, args }, or for a query { contract, query, args }, and no promise',
+    'the workload must return { contract, method, args }, or for a query { contract, query, args }, not a promise',
   )
 }
 

@@ -113,7 +113,7 @@ export class ReplicaProcess {
     const end = Buffer.alloc(Math.min(size, bytesMax))
     readSync(file, end, 0, end.length, size - end.length)
     closeSync(file)
-    return size > bytesMax ? `(${size - bytesMax} earlier bytes are left out)\n${end}` : `${end}`
+    return size > bytesMax ? `(${size - bytesMax} earlier bytes omitted)\n${end}` : `${end}`
   }
 
   #usage(): ProcessUsage | undefined {
@@ -123,13 +123,13 @@ export class ReplicaProcess {
 
   #running(): ChildProcess | undefined {
     const child = this.#child
-    if (child !== undefined && hasEnded(child)) throw this.#failure(`ended with ${child.signalCode ?? child.exitCode}`)
+    if (child !== undefined && hasEnded(child)) throw this.#failure(`exited with ${child.signalCode ?? child.exitCode}`)
     return child
   }
 
   #failure(what: string): EtalonError {
     const lastWords = this.log(LAST_WORDS_BYTES).trim()
-    return new EtalonError('cluster/start-failed', `replica ${this.id} ${what}; its last words: ${lastWords}`)
+    return new EtalonError('cluster/start-failed', `replica ${this.id} ${what}; last output: ${lastWords}`)
   }
 }
 

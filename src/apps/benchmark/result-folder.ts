@@ -42,7 +42,7 @@ export class ResultFolder {
     if (format !== FORMAT || !Array.isArray(runs))
       throw usage(`${file} is not a result file from etalon bench run`, OTHER_FOLDER)
     if (!isDeepStrictEqual(setup, this.#setup)) {
-      throw usage(`${file} has the results of another version of etalon, or of other hosts or generators`, OTHER_FOLDER)
+      throw usage(`${file} has results from another version of etalon, or from other hosts or generators`, OTHER_FOLDER)
     }
     return runs
   }

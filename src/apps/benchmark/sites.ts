@@ -41,7 +41,10 @@ export async function sitesAt(places: readonly Place[], open: (place: Place) => 
 async function greet(host: Host, place: Place): Promise<Site> {
   const { machine, address } = await host.call('hello')
   if (machine.etalon !== RELEASE) {
-    throw new EtalonError('cluster/host-failed', `${host.name} has etalon ${machine.etalon}, and this is ${RELEASE}`)
+    throw new EtalonError(
+      'cluster/host-failed',
+      `${host.name} has etalon ${machine.etalon}, but this machine has ${RELEASE}`,
+    )
   }
   const askedMs = Date.now()
   const { nowMs } = await host.call('hello')

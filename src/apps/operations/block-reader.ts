@@ -50,7 +50,7 @@ export class BlockReader {
     const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
     const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
     if (oldest === 1 || silent.length === 0) return { oldest, finalized, ...staleness }
-    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
+    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable response`
     const remedy = `Try again when all replicas are responding. To skip those blocks, use --from ${oldest}.`
     return { oldest, finalized, ...staleness, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }

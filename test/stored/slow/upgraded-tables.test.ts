@@ -119,7 +119,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
   it('is filled once, without the pruned blocks', async () => {
     await restore('once')
     const log = await run('once', chainOf(BLOCKS, NEWEST))
-    expect(log).toEqual(['began to fill the new tables for earlier blocks', 'filled the new tables'])
+    expect(log).toEqual(['started backfilling the new tables', 'finished backfilling the new tables'])
     expect(await run('once', chainOf(BLOCKS, NEWEST))).toEqual([])
     expect(await tablesIn('once')).toEqual(tablesOf(BLOCKS))
   })

@@ -111,8 +111,7 @@ export class Database {
       `SELECT current_setting('server_encoding') AS encoding, pg_advisory_xact_lock(${SET_UP_LOCK})`,
     )
     const encoding = rows[0]?.encoding
-    if (encoding !== 'UTF8')
-      throw new EtalonError('feed/refused', `the database has the encoding ${encoding}, not UTF8`)
+    if (encoding !== 'UTF8') throw new EtalonError('feed/refused', `the database encoding is ${encoding}, not UTF8`)
     if (!(await has(client, 'to_regclass', this.#named('etalon_feed')))) await this.#create(client)
     const { from, network } = this.#target
     if (from === undefined) return

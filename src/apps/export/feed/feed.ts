@@ -16,7 +16,7 @@ const PAUSE_MS = 1_000
 const FILL_MS = 3_000
 
 /** Error codes that retrying cannot fix. */
-const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
+const FATAL_CODES = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
 
 /** A source of verified blocks. */
 export interface Chain {
@@ -84,7 +84,7 @@ export class Feed {
           if (stale !== undefined) throw stale
           return
         } catch (error) {
-          if (!(error instanceof Away)) throw error
+          if (!(error instanceof SideUnavailable)) throw error
         }
       }
     } finally {
@@ -122,7 +122,7 @@ export class Feed {
         this.#noteUnfilled(unfilled)
         const { height } = position
         if (height < before)
-          this.#logger.warn({ before, height }, 'the database lost blocks, and the feed copies them again')
+          this.#logger.warn({ before, height }, 'the database lost blocks, so the feed is copying them again')
       }),
     )
     const { height, timeMs } = progress.position
@@ -165,8 +165,8 @@ export class Feed {
   #noteUnfilled(blocks: number): void {
     const before = this.progress.unfilled
     this.progress.unfilled = blocks
-    if (before === 0 && blocks > 0) this.#logger.info({ blocks }, 'began to fill the new tables for earlier blocks')
-    if (before > 0 && blocks === 0) this.#logger.info({}, 'filled the new tables')
+    if (before === 0 && blocks > 0) this.#logger.info({ blocks }, 'started backfilling the new tables')
+    if (before > 0 && blocks === 0) this.#logger.info({}, 'finished backfilling the new tables')
   }
 
   async #read(after: Position): Promise<Run> {
@@ -211,9 +211,9 @@ export class Feed {
       this.#succeeded(side, step)
       return result
     } catch (error) {
-      if (error instanceof EtalonError && FINAL.test(error.code)) throw error
+      if (error instanceof EtalonError && FATAL_CODES.test(error.code)) throw error
       this.#fail(side, step, error as Error)
-      throw new Away()
+      throw new SideUnavailable()
     }
   }
 
@@ -234,11 +234,11 @@ export class Feed {
   }
 }
 
-class Away extends Error {}
+class SideUnavailable extends Error {}
 
 /** Waits for both promises. A fatal error from either takes precedence over the other being unavailable. */
 async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
   for (const result of await Promise.allSettled([first, second]))
-    if (result.status === 'rejected' && !(result.reason instanceof Away)) throw result.reason
+    if (result.status === 'rejected' && !(result.reason instanceof SideUnavailable)) throw result.reason
   return Promise.all([first, second])
 }

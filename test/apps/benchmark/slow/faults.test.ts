@@ -149,7 +149,7 @@ it('warns if there are more replicas and observers than the machine can handle',
   expect(await warningsFor({})).toEqual([])
   expect(await warningsFor({ replicas: 100, observers: 90_000, dead: 1 })).toEqual([
     expect.stringMatching(
-      /^this machine \(\d+ cores?, \d+ GiB\) can carry about \d+ replicas, and may stop responding with 90099$/,
+      /^this machine \(\d+ cores?, \d+ GiB\) can handle about \d+ replicas, and may stop responding with 90099$/,
     ),
   ])
 })
