@@ -104,7 +104,9 @@ export async function populate(network: Nodes | Processes): Promise<void> {
     return receipt.result as never
   }
   const refused = clientOf('nmi').submit('logbook', 'revokeDcc', { identifier: 'no "such"\0file', reason: 'none' })
-  await Promise.all([meters(submit), fuel(submit), measuring(submit, clientOf('maker')), logbook(submit), refused])
+  // Queries list instruments in the order of their registration, so these two must not race.
+  const instruments = meters(submit).then(() => measuring(submit, clientOf('maker')))
+  await Promise.all([instruments, fuel(submit), logbook(submit), refused])
   await program(submit, network)
   await surveyStations(network)
 }
@@ -240,6 +242,7 @@ async function measuring(submit: Submit, client: EtalonClient): Promise<void> {
   const [system, instrument] = ['lane-4', meter.id]
   await submit('maker', 'pki', 'propose', { ...proposal('maker', meter), operator: 'utility' })
   await submit('notified', 'pki', 'endorse', { instrument })
+  await submit('nmi', 'pki', 'setVerification', { instrument, sinceMs: 1_000, untilMs: 2_000 })
   await submit('utility', 'measuring', 'register', { system, software: release.software, instrument })
   const network = toHex(client.light.networkId)
   for (const counter of [7, 10, 8]) {

@@ -1,11 +1,11 @@
 import type { ColumnType } from './cells.js'
 
-/** The parts from which schema.ts builds its tables. */
+/** Column types and common columns, from which the files in groups/ define the tables. */
 
 export interface Column {
   readonly name: string
   readonly type: ColumnType
-  /** Paths in the `Source` of rows.ts, such as `data.instrument`. The first one that has a value counts. */
+  /** Paths in the `Source` of rows.ts, such as `data.instrument`. The first one that has a value is used. */
   readonly from: readonly string[]
   /** Markdown for the reference. */
   readonly about: string
@@ -17,9 +17,12 @@ export interface Table {
   readonly columns: readonly Column[]
   /** The primary key. Its columns are never null. */
   readonly key: readonly string[]
-  /** The names of the events that give rows. Absent in the tables of all blocks, transactions and events. */
+  /** The events that produce rows. The tables `blocks`, `transactions` and `events` omit this. */
   readonly events?: readonly string[]
-  /** The schema version that added it, if not the first. Its paths may name only what `StoredEvent` of rows.ts has. */
+  /**
+   * The schema version that added the table, if it is above 1. Such a table is backfilled from stored rows, so its paths
+   * may refer only to fields that `StoredEvent` in rows.ts provides.
+   */
   readonly added?: number
   /** The path of a list. If present, each of its items gives a row. */
   readonly items?: string
@@ -64,11 +67,22 @@ export const OF_EVENT = [
   integer('event_index', 'eventIndex', 'zero-based position of the event in its transaction'),
 ]
 
+export const INSTRUMENT = text('instrument', 'data.instrument', 'instrument id')
+export const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
+
+export const QUANTITY = [
+  text('name', 'item.name', 'quantity name'),
+  ...decimal('value', 'item.value', 'its value'),
+  text('unit', 'item.unit', 'unit in the D-SI'),
+  ...decimal('uncertainty', 'item.uncertainty', 'expanded uncertainty, in the same unit'),
+  ...decimal('coverage_factor', 'item.coverageFactor', 'coverage factor k'),
+]
+
 export const EVENT_KEY = ['height', 'transaction_index', 'event_index']
 
 type EventTable = Omit<Table, 'key'> & { readonly events: readonly string[] }
 
-/** Adds the columns that lead from a row to its event. */
+/** Defines a table of events, adding the key columns that identify each row's event. */
 export function eventTable(table: EventTable): Table {
   if (table.items === undefined) return { ...table, columns: [...OF_EVENT, ...table.columns], key: EVENT_KEY }
   const item = integer('item_index', 'itemIndex', 'zero-based position in the list')

@@ -38,7 +38,7 @@ describe('etalon export --format', () => {
       measuring_attestations: 0,
       measuring_result_details: 1,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 6, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 7, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )
@@ -122,7 +122,7 @@ describe('etalon export --format', () => {
     writeFileSync(at('own/duckdb.sql'), 'mine')
     expect(await run('own')).toMatchObject(refusal('cli/exists', 'is not empty'))
     expect(textOf(at('own/duckdb.sql'))).toBe('mine')
-    expect(await run('other', ARCHIVE, 'xlsx')).toMatchObject(refusal('cli/usage', 'cannot be xlsx'))
+    expect(await run('other', ARCHIVE, 'xlsx')).toMatchObject(refusal('cli/usage', 'invalid --format "xlsx"'))
     const old = await etalon(copy('138621a'), 'export --format csv --out /out --data /network/nmi/data G')
     expect(old).toMatchObject(refusal('release/old-protocol', ''))
   })

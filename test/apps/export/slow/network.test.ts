@@ -88,6 +88,7 @@ describe('the tables of a network', () => {
         [
           ['opened', 'utility', TIME, true],
           ['lapsed', 'nmi', 1_000, false],
+          ['rollers', 'utility', 1_000, false],
         ],
         [
           ...ofBothMeters,
@@ -208,10 +209,23 @@ describe('the tables of a network', () => {
     ])
   })
 
-  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details']
+  it("hold each calibration's first counter, and the findings on the instrument behind each result", async () => {
+    const counters = 'SELECT revision, from_counter FROM measuring_calibration_counters ORDER BY height'
+    expect(await parquet.query(counters)).toEqual([
+      [1, 0],
+      [2, 0],
+    ])
+    expect(await parquet.query('SELECT measuring_system, instrument, finding FROM measuring_findings')).toEqual(
+      Array(3).fill(['lane-4', 'rollers', 'verification-expired']),
+    )
+  })
+
+  const NEWEST_TABLES = ['calibration_counters', 'findings']
+  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...NEWEST_TABLES]
   it.each([
     ['0.5.0', 4, ['versions', 'attestations', ...DEVICE_TABLES]],
     ['0.6.0', 5, DEVICE_TABLES],
+    ['0.7.0', 6, NEWEST_TABLES],
   ])(
     'gain the tables that %s lacked, with the rows of blocks that it had exported',
     async (older, schemaVersion, lacked) => {

@@ -1,9 +1,8 @@
-import { boolean, eventTable, integer, text, time } from './columns.js'
+import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.js'
 
 /** The tables of listed fuel stations and their surveys. */
 
 const STATION = text('station', 'data.station', 'id of the listed station, `REGION/ID`')
-const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
 
 export const STATIONS = {
   station_listings: eventTable({
