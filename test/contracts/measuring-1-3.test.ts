@@ -32,7 +32,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('account forevery missing result in a random order with repetitions', () => {
+  it('account for every missing result in a random order with repetitions', () => {
     const bench = new DeviceBench().withProgram()
     const random = new Random(7)
     const used = new Set<number>()
@@ -255,7 +255,7 @@ describe('device values', () => {
   })
 
   it('must lie in the ranges of the version that runs, which receives only those that it declares', () => {
-    const bench = new DeviceBench().withDevice()
+    const bench = new DeviceBench().switchTo('1.3.0').withDevice()
     bench.calibrate({ gainPpm: 400 })
     bench.approveDeclaring([{ ...GAIN, maximum: 100 }, OFFSET], { version: '2.0.0' })
     const inSecond = { version: '2.0.0' }

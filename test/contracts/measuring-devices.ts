@@ -2,10 +2,11 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { parametersHash } from '../../src/contracts/engine/settings.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../src/contracts/index.js'
 import { wasiProgram } from '../support/wasi-program.js'
+import { BRAKE, fileOf, LOAD } from './measuring-bench.js'
 import { ProgramBench, RESULT, sha256, VECTOR } from './measuring-programs.js'
 import type { Result } from './support.js'
 
-/** Calls of `measuring` 1.3.0. */
+/** Calls of `measuring` 1.3.0 and 1.4.0. */
 
 export const GAIN = { name: 'gainPpm', minimum: -500, maximum: 500 }
 export const OFFSET = { name: 'offset', minimum: 0, maximum: 9 }
@@ -41,6 +42,34 @@ export class DeviceBench extends ProgramBench {
   recordWith(values: object, version = '1.0.0'): Result {
     const hash = parametersHash(nativeSuite, { base: 7, ...values })
     return this.record({ version, attested: this.attested([0, 2], { parametersHash: hash, version }) })
+  }
+
+  /** Calibrates the instrument `meter`. */
+  calibrateMeter(values: object, from: string, changes: object = {}): Result {
+    return this.calibrate(values, from, { system: 'metered', ...changes })
+  }
+
+  /** Records a result of `meter`, which the voters computed with these device values. */
+  recordSignedWith(counter: number, values: object, from = 'grid', version = '1.0.0'): Result {
+    const hash = parametersHash(nativeSuite, { base: 7, ...values })
+    const attested = this.attested([0, 2], { system: 'metered', counter, parametersHash: hash, version })
+    return this.record({ system: 'metered', version, signed: this.signedHash(counter), attested }, from)
+  }
+
+  transfer(operator: string): void {
+    const args = { instrument: 'meter', operator }
+    const { code } = this.chain.send('pki.transfer', { from: 'inmetro', args })
+    if (code !== '') throw new Error(code)
+  }
+
+  /** Calibrates both systems, and approves two versions of `heat` that are no programs, and so read no device values. */
+  withUncorrectedVersions(): this {
+    this.withDevice().calibrate({ gainPpm: 1 })
+    this.calibrateMeter({ gainPpm: 1 }, 'maker')
+    this.approved('brake-2', '0.1.0', { software: 'heat' })
+    const code = this.proposeCode(fileOf(''), { software: 'heat', version: '0.2.0' })
+    for (const from of ['inmetro', 'body']) this.approve(code, from)
+    return this
   }
 
   /** Proposes a program with four test vectors that shares no file with another number's. */
@@ -90,10 +119,14 @@ const CASES: Readonly<Record<string, (it: DeviceBench) => Result>> = {
   'calibrate unknown-version': (it) => it.withDevice().calibrate({ gainPpm: 1 }, 'maker', { version: '9.0.0' }),
   'calibrate bad-parameters': (it) => it.withDevice().calibrate({ gainPpm: 501 }),
   'calibrate sealed': (it) => it.withDevice().calibrate({ gainPpm: 1 }, 'body'),
+  'calibrate no-instrument': (it) => it.withDevice().calibrate({ gainPpm: 1 }, 'maker', { fromCounter: 1 }),
   'measureAttested not-calibrated': (it) => it.withDevice().recordWith({}),
+  'measure not-calibrated': (it) => it.withUncorrectedVersions().measure('flat', '0.1.0', BRAKE),
+  'measureCode not-calibrated': (it) => it.withUncorrectedVersions().code('flat', LOAD, { version: '0.2.0' }),
+  'measureSigned not-calibrated': (it) => it.withUncorrectedVersions().signed('metered', 1, { version: '0.1.0' }),
 }
 
-/** Produces every refusal that 1.3.0 adds, for refusals.test.ts. */
+/** Produces every refusal that 1.3.0 and 1.4.0 add, for refusals.test.ts. */
 export const DEVICE_CASES = Object.fromEntries(
   Object.entries(CASES).map(([name, produce]) => [
     `measuring.${name.replace(' ', ' measuring/')}`,

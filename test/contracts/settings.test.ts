@@ -120,6 +120,7 @@ describe('the code of a contract', () => {
       'measuring@1.2.0',
       'governance@2.5.0',
       'measuring@1.3.0',
+      'measuring@1.4.0',
     ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)

@@ -1,12 +1,12 @@
 import type { EtalonClient } from '../../client/index.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
-import { compareVersions } from '../../contracts/engine/next-version.js'
 import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../contracts/governance/records.js'
+import { isInForce } from '../../contracts/governance/version-in-force.js'
 import type { MemberRecord } from '../../contracts/identity/records.js'
 
-/** Reads what a network knows about its organizations and its rules. */
+/** Reads a network's organizations, members and contract versions. */
 
-/** Returns all entries of a listing, page by page. @param key returns the position after an entry */
+/** Fetches all pages of a listing. @param key returns the cursor that continues after an entry */
 export async function allPages<T, K>(
   ask: (page: { limit: number; after?: K }) => Promise<readonly T[]>,
   key: (entry: T) => K,
@@ -20,7 +20,7 @@ export async function allPages<T, K>(
   }
 }
 
-/** Returns the replica ids of the newest view by organization. */
+/** Maps each organization to the id of its replica in the newest view. */
 export async function replicasOf(client: EtalonClient): Promise<ReadonlyMap<string, number>> {
   const { replicas } = await client.query('governance', 'view', {})
   return new Map(replicas.map(({ organization, id }) => [organization, id]))
@@ -35,7 +35,7 @@ export const membersOf = (client: EtalonClient, organization: string): Promise<r
 const LISTS = ['verificationMethod', 'authentication', 'assertionMethod'] as const
 type DidDocument = Record<(typeof LISTS)[number], readonly unknown[]>
 
-/** Returns the document of a DID with the keys of all its pages. */
+/** Resolves a DID document, merging the keys from all its pages. */
 export async function resolveDid(client: EtalonClient, id: string) {
   const first = await client.query('identity', 'did', { id })
   let { next } = first
@@ -56,7 +56,5 @@ export const runsGovernance = (client: EtalonClient, least: string): Promise<boo
 export async function runsVersion(client: EtalonClient, contract: string, least: string): Promise<boolean> {
   const { genesis } = client.light
   const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(contract)}`)
-  const version =
-    (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.[contract]
-  return version !== undefined && compareVersions(version, least) >= 0
+  return isInForce({ genesis, switches: value as VersionsRecord, height: height + 1 }, contract, least)
 }

@@ -1,6 +1,7 @@
 // Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
 
 import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
+import type { ResultFinding } from '../../metrology/rules/pki/findings/results.js'
 import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.js'
 import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest } from '../../protocol/types/view.js'
@@ -259,9 +260,9 @@ export interface FuelQueries {
     readonly deviationPpm: number | null
     /** Smallest shortage that remains when any one organization's vehicles are left out. */
     readonly withoutOnePpm: number | null
-    /** Log of the e-process against "within the MPE", in thousandths. */
+    /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
     readonly eValueMilli: number
-    /** Probability that the dispenser conforms, given all dispensers. */
+    /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
     readonly conformingPpm: number
     readonly cusumMilli: number
     /** Score and information at this analysis, from which the CUSUM continues. */
@@ -298,7 +299,7 @@ export interface FuelQueries {
     readonly region: string
     readonly owner: string
     readonly number: number
-    /** Id in `pki` of the pulser, whose key signs declarations. */
+    /** The id in `pki` of the dispenser's pulser, whose key signs volume declarations. */
     readonly instrument: string | null
     readonly status: DispenserStatus
     readonly registered: Moment
@@ -332,7 +333,7 @@ export interface FuelQueries {
 
   /** The current settings, including each country's limits. */
   parameters(args: Readonly<Record<string, never>>): {
-    /** Maximum permissible errors: delivered volume above (`over`) or below (`short`) the declared one. */
+    /** Each country's maximum permissible errors, for delivering more (`over`) or less (`short`) than declared. */
     readonly countries: readonly {
       readonly country: string
       readonly overMpePpm: number
@@ -340,46 +341,46 @@ export interface FuelQueries {
     }[]
     /** A vehicle has one vote per dispenser in each window. */
     readonly windowMs: number
-    /** Readings of one vehicle at one dispenser with full weight. */
+    /** How many of a vehicle's readings at one dispenser get full weight. Any more share the same total weight. */
     readonly votesPerVehicle: number
-    /** Largest weight of one enrolling organization in the result of a dispenser. */
+    /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
     readonly organizationSharePpm: number
-    /** Minimum number of level samples behind each median of a reading. */
+    /** Minimum number of fuel level samples behind each of a reading's medians. */
     readonly samplesMin: number
-    /** Highest level after a refuel at which a reading counts. Many sensors read "full" from about 90 % on, so they would miss fuel at dispensers where drivers fill up. */
+    /** The highest fuel level after a refuel at which a reading still counts. Many sensors read "full" above about 90 %, so they would under-measure at dispensers where drivers fill up. */
     readonly levelMaxPpm: number
-    /** Minimum volume of a refuel. The resolution of the sensors is too coarse for smaller ones. */
+    /** The smallest refuel that counts. The sensors' resolution is too coarse for smaller ones. */
     readonly volumeMinMicrolitre: number
-    /** Fuel that a tank accepts beyond its nominal capacity. */
+    /** How much fuel a tank accepts beyond its nominal capacity. */
     readonly tankMarginPpm: number
-    /** Time from the commitment to the declaration. */
+    /** Time allowed between the commitment and the declaration. */
     readonly declareMs: number
-    /** Time from the declaration to the reveal. */
+    /** Time allowed between the declaration and the reveal. */
     readonly revealMs: number
-    /** Validity of the pseudonym key of a vehicle. */
+    /** How long a vehicle's pseudonym key is valid. */
     readonly keyMs: number
-    /** Longest use of an inspection as an anchor. */
+    /** The longest time for which an inspection can serve as an anchor. */
     readonly anchorMs: number
     /** Minimum time between two analyses of a region. */
     readonly analysisMs: number
-    /** Distinct vehicles and enrolling organizations that a verdict requires. */
+    /** Minimum numbers of distinct vehicles and enrolling organizations required for a verdict. */
     readonly vehiclesMin: number
     readonly organizationsMin: number
-    /** Prior standard deviations: of a reading, and of the errors of vehicles. */
+    /** Prior standard deviations of a single reading's noise, and of the vehicles' systematic errors. */
     readonly readingNoisePpm: number
     readonly vehicleNoisePpm: number
     /** Standard deviation of the errors of conforming dispensers. */
     readonly conformingSpreadPpm: number
-    /** Prior share of fraud, and its weight in dispensers. */
+    /** The prior share of fraudulent dispensers, and the weight of that prior as a number of dispensers. */
     readonly fraudSharePpm: number
     readonly priorDispensers: number
-    /** False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds that of the verdict. */
+    /** False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds the false discovery rate of the `suspect` verdict. */
     readonly sequentialRatePpm: number
     readonly posteriorRatePpm: number
-    /** Thresholds of logarithms in thousandths: of the CUSUM, and of the evidence that a dispenser conforms. */
+    /** Thresholds for the CUSUM and for the evidence that a dispenser conforms, as natural logarithms in thousandths. */
     readonly cusumMilli: number
     readonly soundMilli: number
-    /** Shortage that the verdict `conforming` excludes. */
+    /** The verdict `conforming` rules out a shortage of this size or larger. */
     readonly soundShortagePpm: number
   }
 
@@ -539,7 +540,7 @@ export interface GovernanceMethods {
   vote(args: { readonly proposal: number; readonly approve: boolean }): {
     readonly approvals: number
     readonly rejections: number
-    /** Approvals that it needs. */
+    /** Number of approvals required. */
     readonly needed: number
     /** Replicas that have not caught up or not proven their new keys. An approved proposal waits for them. */
     readonly waitsFor: readonly number[]
@@ -1014,6 +1015,10 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        readonly quality?: {
+          readonly findings: readonly ResultFinding[]
+        }
       }
 
   /** Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file. */
@@ -1110,6 +1115,10 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        readonly quality?: {
+          readonly findings: readonly ResultFinding[]
+        }
       }
 
   /** Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string. */
@@ -1154,6 +1163,10 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        readonly quality?: {
+          readonly findings: readonly ResultFinding[]
+        }
       }
 
   /** Uploads one 32 KiB part of a program or a test vector, in base64. The file is named by its SHA-256. */
@@ -1256,6 +1269,10 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        readonly quality?: {
+          readonly findings: readonly ResultFinding[]
+        }
       }
 
   /** Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. */
@@ -1264,6 +1281,7 @@ export interface MeasuringMethods {
     readonly version: string
     readonly values: string
     readonly reason: string
+    readonly fromCounter?: number
   }): {
     readonly system: string
     readonly entry: Digest
@@ -1274,6 +1292,8 @@ export interface MeasuringMethods {
       readonly from: number | null
       readonly to: number
     }[]
+  } & {
+    readonly fromCounter?: number
   }
 }
 
@@ -1426,9 +1446,9 @@ export interface PkiMethods {
       | 'secp192k1'
       | 'secp192r1'
       | 'secp256k1'
-    /** Signature by the new key over the text that proves its possession. */
+    /** The new key's signature over the proof-of-possession statement. */
     readonly possession?: string
-    /** A record that the instrument signed with the new key, if it cannot sign other texts. */
+    /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
     readonly record?: {
       readonly format:
         | 'alfen'
@@ -1472,9 +1492,9 @@ export interface PkiMethods {
       | 'secp192k1'
       | 'secp192r1'
       | 'secp256k1'
-    /** Signature by the new key over the text that proves its possession. */
+    /** The new key's signature over the proof-of-possession statement. */
     readonly possession?: string
-    /** A record that the instrument signed with the new key, if it cannot sign other texts. */
+    /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
     readonly record?: {
       readonly format:
         | 'alfen'
@@ -1551,9 +1571,9 @@ export interface PkiMethods {
       | 'secp192k1'
       | 'secp192r1'
       | 'secp256k1'
-    /** Signature by the new key over the text that proves its possession. */
+    /** The new key's signature over the proof-of-possession statement. */
     readonly possession?: string
-    /** A record that the instrument signed with the new key, if it cannot sign other texts. */
+    /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
     readonly record?: {
       readonly format:
         | 'alfen'
@@ -1600,9 +1620,9 @@ export interface PkiMethods {
       | 'secp192k1'
       | 'secp192r1'
       | 'secp256k1'
-    /** Signature by the new key over the text that proves its possession. */
+    /** The new key's signature over the proof-of-possession statement. */
     readonly possession?: string
-    /** A record that the instrument signed with the new key, if it cannot sign other texts. */
+    /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
     readonly record?: {
       readonly format:
         | 'alfen'

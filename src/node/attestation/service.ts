@@ -6,6 +6,8 @@ import { MIB } from '../../base/units.js'
 import { encodeCanonical } from '../../contracts/engine/canonical.js'
 import type { Json, StateView } from '../../contracts/engine/contract.js'
 import { parametersHash } from '../../contracts/engine/settings.js'
+import { contractVersions, GOVERNANCE } from '../../contracts/governance/records.js'
+import { isInForce } from '../../contracts/governance/version-in-force.js'
 import { versionProblem } from '../../contracts/measuring/evaluation.js'
 import { type SoftwareRecord, softwareVersions, systems } from '../../contracts/measuring/records.js'
 import { fileContent } from '../../contracts/measuring/v1-2/files.js'
@@ -13,6 +15,7 @@ import { programKind } from '../../contracts/measuring/v1-2/records.js'
 import { canRun } from '../../contracts/measuring/v1-2/software.js'
 import { calibrationFor, mergedParameters } from '../../contracts/measuring/v1-3/device-values.js'
 import { profileOf } from '../../contracts/measuring/v1-3/records.js'
+import { calibrationAt } from '../../contracts/measuring/v1-4/revisions.js'
 import { attestationStatement } from '../../metrology/rules/attestation.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
@@ -46,6 +49,13 @@ export const ATTESTATION_DEFAULTS: AttestationOptions = {
 
 type Modules = Pick<ReplicaModules, 'counters' | 'keys' | 'ledger' | 'logger'>
 
+const finalState = (ledger: Modules['ledger'], contract: string): StateView => ({
+  get(key) {
+    const value = ledger.get(`${contract}/${key}`)
+    return value && JSON.parse(fromUtf8(value) ?? 'null')
+  },
+})
+
 /** Runs approved programs for the operators of measuring systems, and signs the results. It stores and logs no raw data. */
 export class AttestationService implements Attester {
   readonly #context: ReplicaContext
@@ -64,12 +74,7 @@ export class AttestationService implements Attester {
     this.#timeMsMax = limits.timeMsMax
     if (!enabled) this.#whyOff = 'its operator has turned attestation off'
     else if (!canRunPrograms()) this.#whyOff = 'it runs inside a bundled application, which cannot run programs'
-    this.#state = {
-      get(key) {
-        const value = modules.ledger.get(`measuring/${key}`)
-        return value && JSON.parse(fromUtf8(value) ?? 'null')
-      },
-    }
+    this.#state = finalState(modules.ledger, 'measuring')
   }
 
   status(): ReturnType<Attester['status']> {
@@ -117,7 +122,8 @@ export class AttestationService implements Attester {
    * Checks, as the contract would, that the caller may run this program. Returns its record, and its parameters merged
    * with the device's calibration values.
    */
-  #versionFor({ organization, system, version }: AttestationRequest): { record: SoftwareRecord; parameters: Json } {
+  #versionFor(request: AttestationRequest): { record: SoftwareRecord; parameters: Json } {
+    const { organization, system, version, counter } = request
     const refusal = (code: string, detail: string): ProblemError => ProblemError.reported({ code, detail })
     const found = systems.get(this.#state, system)
     if (found === undefined) throw refusal('measuring/unknown-system', `there is no measuring system ${system}`)
@@ -129,7 +135,14 @@ export class AttestationService implements Attester {
     if (record === undefined || problem !== undefined)
       throw new ProblemError('measure/not-in-force', `${found.software} ${version} is not in force: ${problem}`)
     if (programKind(record) === undefined) throw refusal('measuring/other-method', `${version} is not a program`)
-    const calibration = calibrationFor(this.#state, found, record)
+    const switches = contractVersions.get(finalState(this.#modules.ledger, GOVERNANCE), 'measuring') ?? []
+    const calibration = isInForce(
+      { genesis: this.#context.genesis, switches, height: nextHeight },
+      'measuring',
+      '1.4.0',
+    )
+      ? calibrationAt(this.#state, found, record, counter)
+      : calibrationFor(this.#state, found, record)
     if (calibration !== null && 'problem' in calibration) throw refusal('measuring/not-calibrated', calibration.problem)
     return { record, parameters: mergedParameters(record.parameters, calibration?.values) as Json }
   }

@@ -1,3 +1,5 @@
+import type { ResultFinding } from '../../../metrology/rules/pki/findings/results.js'
+
 /**
  * Who is responsible for a result's raw data. Results from `measuring` 1.0.0 lack these fields, and come from the
  * operator.
@@ -16,4 +18,9 @@ export type Origin = {
     /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
     readonly fillsGap?: boolean
   } | null
+  /**
+   * Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was
+   * signed, and absent before `measuring` 1.4.0.
+   */
+  readonly quality?: { readonly findings: readonly ResultFinding[] } | null
 }

@@ -121,16 +121,26 @@ export function useCounter(ctx: MethodContext, { signed }: Origin, counters = RI
   if (signed !== null) counters.use(ctx, signed.instrument, signed.counter)
 }
 
-/** Every method of this version that measures passes through here, so none gets round the instrument. */
+/** The rules for a measurement that differ between versions of the contract. */
+export interface MeasurementRules {
+  readonly counters: CounterRules
+  /** Makes further checks once the signature has passed, and returns the origin to record. */
+  examine?(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin
+}
+
+const FIRST_RULES: MeasurementRules = { counters: RISING_COUNTERS }
+
+/** Every measuring method of this version calls this function, so none can bypass the instrument's signature. */
 function measureWith(
   ctx: MethodContext,
   args: Measurement,
-  counters: CounterRules,
+  { counters, examine }: MeasurementRules,
   compute: (used: SoftwareRecord) => Evaluated,
 ) {
   const record = before.operatedSystem(ctx, args.system)
   const statementOf: StatementOf = (about) => rawDataStatement({ ...about, inputs: args.inputs })
-  const origin = originOf(ctx, record, args.signed, statementOf, counters)
+  const stated = originOf(ctx, record, args.signed, statementOf, counters)
+  const origin = examine?.(ctx, record, args.version, stated) ?? stated
   const result = before.logMeasurement(
     ctx,
     record,
@@ -142,8 +152,8 @@ function measureWith(
   return { ...result }
 }
 
-export function measureShipped(ctx: TaskContext, args: Measurement, counters = RISING_COUNTERS) {
-  return measureWith(ctx, args, counters, (used) => {
+export function measureShipped(ctx: TaskContext, args: Measurement, rules = FIRST_RULES) {
+  return measureWith(ctx, args, rules, (used) => {
     if (isCode(used)) return ctx.refuse('measuring/other-method', `${used.version} is code, so it needs measureCode`)
     return ctx.run(evaluateMeasurement, evaluating(used))
   })
@@ -152,11 +162,11 @@ export function measureShipped(ctx: TaskContext, args: Measurement, counters = R
 export function measureWithCode(
   ctx: MethodContext,
   args: Omit<Measurement, 'inputs'> & { readonly inputs: string },
-  counters = RISING_COUNTERS,
+  rules = FIRST_RULES,
 ) {
   const inputs = parseObject(args.inputs, 'the raw data')
   if ('problem' in inputs) return ctx.refuse('measuring/bad-input', inputs.problem)
-  return measureWith(ctx, { ...args, inputs: inputs.value }, counters, (used) => {
+  return measureWith(ctx, { ...args, inputs: inputs.value }, rules, (used) => {
     if (!isCode(used))
       return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
     const text = (): string => codeText(ctx.state, used.codeHash) as string

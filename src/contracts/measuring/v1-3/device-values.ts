@@ -11,7 +11,7 @@ import {
 
 /** The rules for device values, which the contract, the attesting replicas and every recomputation share. */
 
-type Problem = { readonly problem: string }
+export type Problem = { readonly problem: string }
 
 /** Returns why these are not permitted values of the declared parameters. Some parameters may be absent. */
 export function valuesProblem(declared: readonly DeviceParameter[], values: object): string | undefined {

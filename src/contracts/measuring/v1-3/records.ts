@@ -40,6 +40,8 @@ export type Calibration = {
   readonly revision: number
   /** The transaction that made the latest change. */
   readonly entry: Digest
+  /** The instrument's first counter to which this revision applies. Absent before `measuring` 1.4.0. */
+  readonly fromCounter?: number
 }
 
 /** The current values of one instrument or system for one software, and the organization that last changed them. */

@@ -1,7 +1,7 @@
 import { inputHashStatement } from '../../../metrology/rules/attestation.js'
 import { LIMITS } from '../../../protocol/types/index.js'
 import { Hash } from '../../engine/argument-types.js'
-import { defineMethod, type Json, type MethodContext, type TaskContext } from '../../engine/contract.js'
+import { defineMethod, type Json, type MethodContext, type StateView, type TaskContext } from '../../engine/contract.js'
 import { parametersHash } from '../../engine/settings.js'
 import { object, type Static, Type } from '../../engine/type.js'
 import { SIGNATURE_COST } from '../../pki/measuring-key.js'
@@ -26,14 +26,16 @@ export const Settings = object({
   independentAttester: Type.Optional(Type.Boolean()),
 })
 
+const RULES: signing.MeasurementRules = { counters: COUNTERS_IN_WINDOW }
+
 export const measureSigned: typeof signing.measureSigned = before.refusingPrograms({
   ...signing.measureSigned,
-  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, COUNTERS_IN_WINDOW),
+  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, RULES),
 })
 
 export const measureCode: typeof signing.measureCode = before.refusingPrograms({
   ...signing.measureCode,
-  handler: (ctx, args) => signing.measureWithCode(ctx, args, COUNTERS_IN_WINDOW),
+  handler: (ctx, args) => signing.measureWithCode(ctx, args, RULES),
 })
 
 const Measurement = object({
@@ -43,6 +45,17 @@ const Measurement = object({
   signed: Type.Optional(signing.Signed),
   attested: Type.Optional(before.signedResultOf(ProgramResult)),
 })
+
+/** The rules for a program's result that differ between versions of the contract. */
+export interface ProgramRules extends signing.MeasurementRules {
+  /** Returns the device values for raw data with this counter, which is `undefined` if the raw data is not signed. */
+  readonly calibrationFor: (
+    state: StateView,
+    system: SystemRecord,
+    used: SoftwareRecord,
+    counter: number | undefined,
+  ) => ReturnType<typeof calibrationFor>
+}
 
 interface Verified {
   /** The version, with the hash of the parameters that the program received. */
@@ -57,10 +70,11 @@ function verifyRun(
   record: SystemRecord,
   used: SoftwareRecord,
   args: Static<typeof Measurement>,
+  rules: ProgramRules,
 ): Verified {
   const { system, version, inputHash, signed, attested } = args
   if (!isProgram(used)) return ctx.refuse('measuring/other-method', `${version} is not a program`)
-  const calibration = calibrationFor(ctx.state, record, used)
+  const calibration = rules.calibrationFor(ctx.state, record, used, signed?.counter)
   if (calibration !== null && 'problem' in calibration)
     return ctx.refuse('measuring/not-calibrated', calibration.problem)
   if (attested === undefined) return ctx.refuse('measuring/not-attested', 'no voter signed')
@@ -84,6 +98,23 @@ function verifyRun(
   return { run: { ...used, parametersHash: hash }, attestation: { ...attestation, independent }, calibration }
 }
 
+export function recordAttested(ctx: MethodContext, args: Static<typeof Measurement>, rules: ProgramRules) {
+  const { system, version, inputHash, signed, attested } = args
+  const record = operatedSystem(ctx, system)
+  const statementOf: signing.StatementOf = (about) => inputHashStatement({ ...about, inputHash })
+  const stated = signing.originOf(ctx, record, signed, statementOf, rules.counters)
+  const origin = rules.examine?.(ctx, record, version, stated) ?? stated
+  const isRunnable = (used: SoftwareRecord): boolean => canRun(ctx.state, used)
+  const used = softwareVersions.get(ctx.state, [record.software, version])
+  const isInForce = used !== undefined && versionProblem(used, ctx.height, isRunnable) === undefined
+  const verified = isInForce ? verifyRun(ctx, record, used, args, rules) : undefined
+  const compute = () => before.attestedFinding(ctx, (verified as Verified).run, inputHash, attested?.result as Computed)
+  const facts = { ...origin, attestation: verified?.attestation ?? null, calibration: verified?.calibration ?? null }
+  const result = logMeasurement(ctx, record, { version, inputs: {} }, { canRun: isRunnable, compute, inputHash }, facts)
+  if (result.outcome === 'measured') signing.useCounter(ctx, origin, rules.counters)
+  return { ...result }
+}
+
 export const measureAttested = defineMethod({
   summary: before.measureAttested.summary,
   args: Measurement,
@@ -91,26 +122,5 @@ export const measureAttested = defineMethod({
   cost: SIGNATURE_COST + LIMITS.replicasMax,
   events: ['measuring/measured', 'measuring/version-refused'],
   refusals: [...before.measureAttested.refusals, 'measuring/not-calibrated'],
-  handler(ctx, args) {
-    const { system, version, inputHash, signed, attested } = args
-    const record = operatedSystem(ctx, system)
-    const statementOf: signing.StatementOf = (about) => inputHashStatement({ ...about, inputHash })
-    const origin = signing.originOf(ctx, record, signed, statementOf, COUNTERS_IN_WINDOW)
-    const isRunnable = (used: SoftwareRecord): boolean => canRun(ctx.state, used)
-    const used = softwareVersions.get(ctx.state, [record.software, version])
-    const isInForce = used !== undefined && versionProblem(used, ctx.height, isRunnable) === undefined
-    const verified = isInForce ? verifyRun(ctx, record, used, args) : undefined
-    const compute = () =>
-      before.attestedFinding(ctx, (verified as Verified).run, inputHash, attested?.result as Computed)
-    const facts = { ...origin, attestation: verified?.attestation ?? null, calibration: verified?.calibration ?? null }
-    const result = logMeasurement(
-      ctx,
-      record,
-      { version, inputs: {} },
-      { canRun: isRunnable, compute, inputHash },
-      facts,
-    )
-    if (result.outcome === 'measured') signing.useCounter(ctx, origin, COUNTERS_IN_WINDOW)
-    return { ...result }
-  },
+  handler: (ctx, args) => recordAttested(ctx, args, { ...RULES, calibrationFor }),
 })

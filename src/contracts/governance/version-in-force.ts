@@ -1,0 +1,16 @@
+import type { Genesis, Height } from '../../protocol/types/index.js'
+import { compareVersions } from '../engine/next-version.js'
+import type { VersionsRecord } from './records.js'
+
+interface Schedule {
+  readonly genesis: Genesis
+  /** The contract's entry in `contractVersions`. */
+  readonly switches: VersionsRecord
+  readonly height: Height
+}
+
+/** Returns whether the block at a height runs this version of a contract, or a later one. */
+export function isInForce({ genesis, switches, height }: Schedule, contract: string, least: string): boolean {
+  const version = switches.findLast(({ from }) => from <= height)?.version ?? genesis.contracts?.[contract]
+  return version !== undefined && compareVersions(version, least) >= 0
+}

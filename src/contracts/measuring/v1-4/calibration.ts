@@ -1,0 +1,65 @@
+import { defineMethod, type MethodContext } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Counter } from '../../pki/arguments.js'
+import { softwareVersions } from '../records.js'
+import { lastCounters } from '../v1-1/systems.js'
+import * as before from '../v1-3/calibration.js'
+import { approve as approveBefore } from '../v1-3/software.js'
+import { trackVersion } from './correcting-versions.js'
+import { hasOperated } from './operators.js'
+import { addRevision } from './revisions.js'
+
+/** Returns the first counter to which a calibration applies. */
+function firstCounter(
+  ctx: MethodContext<'measuring/bad-parameters' | 'measuring/no-instrument', never>,
+  { system, before: previous }: before.CheckedCalibration,
+  isChange: boolean,
+  stated: number | undefined,
+): number {
+  if (stated !== undefined && system.instrument === undefined)
+    return ctx.refuse('measuring/no-instrument', `${system.system} names no instrument, so it has no counters`)
+  if (stated !== undefined && !isChange)
+    return ctx.refuse('measuring/bad-parameters', 'first values apply to every counter')
+  if (system.instrument === undefined || !isChange) return 0
+  if (stated !== undefined) return stated
+  const highest = lastCounters.get(ctx.state, system.instrument)
+  const firstUnrecorded = highest === undefined ? 0 : Math.min(highest + 1, Number.MAX_SAFE_INTEGER)
+  // Raw data from before the previous calibration is older than this one too, even if it has not been recorded yet.
+  return Math.max(firstUnrecorded, previous?.fromCounter ?? 0)
+}
+
+export const calibrate = defineMethod({
+  summary: `${before.calibrate.summary} A change applies from \`fromCounter\`, by default above the instrument's highest recorded counter.`,
+  args: object({ ...before.CALIBRATION, fromCounter: Type.Optional(Counter) }),
+  roles: before.calibrate.roles,
+  signed: true,
+  cost: 10,
+  events: ['measuring/calibrated'],
+  refusals: [...before.CALIBRATION_REFUSALS, 'measuring/no-instrument'],
+  handler: (ctx, { fromCounter: stated, ...args }) =>
+    before.storeCalibration(ctx, args, (checked): { readonly fromCounter?: number } => {
+      const { system, used, given, revision } = checked
+      const { organization } = ctx.caller
+      // The manufacturer can only set first values, and anyone else can only change values.
+      const isChange = organization !== used.organization
+      // Former operators count too, or an operator could transfer the instrument away for the time of the change.
+      if (isChange && hasOperated(ctx.other('pki'), system, organization)) {
+        const owner = system.instrument ?? system.system
+        return ctx.refuse('measuring/sealed', `${organization} operates or has operated ${owner}`)
+      }
+      const fromCounter = firstCounter(ctx, checked, isChange, stated)
+      const added = { revision, entry: ctx.transaction, organization, fromCounter }
+      addRevision(ctx.state, system, checked.before, given, added)
+      trackVersion(ctx, used)
+      return { fromCounter }
+    }),
+})
+
+export const approve: typeof approveBefore = {
+  ...approveBefore,
+  handler(ctx, args: { readonly software: string; readonly version: string }) {
+    const result = approveBefore.handler(ctx, args as never)
+    trackVersion(ctx, softwareVersions.expect(ctx.state, [args.software, args.version]))
+    return result
+  },
+}

@@ -1,0 +1,61 @@
+import type { Height } from '../../../protocol/types/index.js'
+import type { MethodContext, StateView } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { versionProblem } from '../evaluation.js'
+import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.js'
+import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records.js'
+
+/**
+ * Keeps an operator from avoiding a device value by choosing a version that does not read it. Instruments do not sign
+ * the version, so the operator can pick any that is in force.
+ */
+
+/**
+ * Versions with device parameters that are tracked per software, until they are withdrawn or superseded.
+ * @limit versions: The oldest one no longer keeps operators from using versions that lack its parameters.
+ */
+const TRACKED_VERSIONS_MAX = 16
+
+/** The approved versions that declare device parameters, by software. Methods cannot list `softwareVersions`. */
+const correctingVersions = table<readonly string[]>('correcting-versions')
+
+const statusAt = (record: SoftwareRecord, height: Height) => versionProblem(record, height, () => true)
+
+/**
+ * Starts to track an approved version. Earlier versions of the contract do not do this on approval, so calibrations and
+ * measurements call it too.
+ */
+export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, record: SoftwareRecord): void {
+  const { software, version, approved } = record
+  if (approved === null || deviceParametersOf(record).length === 0) return
+  const tracked = correctingVersions.get(ctx.state, software) ?? []
+  if (tracked.includes(version)) return
+  const current = tracked.filter((it) => {
+    const status = statusAt(softwareVersions.expect(ctx.state, [software, it]), ctx.height)
+    return status !== 'withdrawn' && status !== 'superseded'
+  })
+  correctingVersions.set(ctx.state, software, [...current, version].slice(-TRACKED_VERSIONS_MAX))
+}
+
+/**
+ * Returns a problem if a version ignores one of the system's device values while another version in force applies it.
+ * Once no version in force declares a parameter, the authorities have approved doing without it.
+ */
+export function ignoredValueProblem(
+  state: StateView,
+  system: SystemRecord,
+  used: SoftwareRecord,
+  height: Height,
+): string | undefined {
+  const declares = (record: SoftwareRecord, name: string): boolean =>
+    deviceParametersOf(record).some((parameter) => parameter.name === name)
+  const names = Object.keys(calibrations.get(state, calibrationId(system))?.values ?? {})
+  const ignored = names.filter((name) => !declares(used, name)).sort()
+  if (ignored.length === 0) return undefined
+  for (const version of correctingVersions.get(state, system.software) ?? []) {
+    const other = softwareVersions.expect(state, [system.software, version])
+    const name = statusAt(other, height) === undefined ? ignored.find((it) => declares(other, it)) : undefined
+    if (name !== undefined) return `${used.version} ignores the device value ${name}, which ${version} applies`
+  }
+  return undefined
+}

@@ -1,0 +1,28 @@
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { operatesSince } from '../../../metrology/rules/pki/legal-life.js'
+import type { StateView } from '../../engine/contract.js'
+import { instruments } from '../../pki/records.js'
+import type { SystemRecord } from '../records.js'
+
+/** Relates a system's operator to the operator that `pki` has for its instrument. */
+
+/** Returns the system's instrument, or `undefined` if it has none. `pki` never deletes an instrument. */
+export const instrumentOf = (pki: StateView, { instrument }: SystemRecord): InstrumentRecord | undefined =>
+  instrument === undefined ? undefined : instruments.expect(pki, instrument)
+
+/** Returns whether an organization operates the system or its instrument, or has ever operated the instrument. */
+export function hasOperated(pki: StateView, system: SystemRecord, organization: string): boolean {
+  const instrument = instrumentOf(pki, system)
+  return organization === system.operator || (instrument !== undefined && operatesSince(instrument, organization, 0))
+}
+
+/**
+ * Returns why the system's operator may no longer submit raw data, or `undefined` if it may. Its right ends when it
+ * transfers the instrument, unless the instrument's current operator registered the system, and so appointed it.
+ */
+export function formerOperatorProblem(pki: StateView, system: SystemRecord): string | undefined {
+  const instrument = instrumentOf(pki, system)
+  if (instrument === undefined || [system.operator, system.organization].includes(instrument.operator)) return undefined
+  if (!operatesSince(instrument, system.operator, 0)) return undefined
+  return `${instrument.instrument} was transferred to ${instrument.operator}, which needs a system of its own`
+}

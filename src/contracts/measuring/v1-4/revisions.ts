@@ -1,0 +1,116 @@
+import { assert } from '../../../base/assert.js'
+import type { Digest } from '../../../protocol/types/index.js'
+import type { MutableStateView, StateView } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import type { SoftwareRecord, SystemRecord } from '../records.js'
+import { completeValuesProblem, type Problem } from '../v1-3/device-values.js'
+import {
+  type Calibration,
+  type CalibrationRecord,
+  calibrationId,
+  calibrations,
+  type DeviceValues,
+  deviceParametersOf,
+} from '../v1-3/records.js'
+
+/** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
+
+/**
+ * Earlier values that an instrument keeps for one device parameter, including the current one.
+ * @limit values: Raw data from before the oldest one gets `measuring/not-calibrated`.
+ */
+const TIMELINE_LENGTH_MAX = 64
+
+/** The calibration that set a value, and the first counter to which it applies. */
+export type Revision = {
+  readonly revision: number
+  readonly entry: Digest
+  readonly organization: string
+  readonly fromCounter: number
+}
+
+type DatedValue = Revision & { readonly value: number }
+
+/**
+ * The values that one device parameter has had. Both `revision` and `fromCounter` strictly increase along the list, and
+ * the last value is the one in `calibrations`.
+ */
+const timelines = table<readonly DatedValue[], [software: string, owner: string, id: string, name: string]>('timelines')
+
+const timelineId = (system: SystemRecord, name: string): [string, string, string, string] => [
+  ...calibrationId(system),
+  name,
+]
+
+/**
+ * Returns a parameter's stored timeline, or `undefined` if 1.3.0 set its current value. That version writes no
+ * timelines, whether it runs before an upgrade or after a vote to downgrade.
+ */
+function storedTimeline(state: StateView, system: SystemRecord, name: string, value: number) {
+  const stored = timelines.get(state, timelineId(system, name))
+  return stored?.at(-1)?.value === value ? stored : undefined
+}
+
+/** A value from 1.3.0 applies to every counter. */
+function undatedTimeline({ revision, entry, organization }: CalibrationRecord, value: number): readonly DatedValue[] {
+  return [{ value, revision, entry, organization, fromCounter: 0 }]
+}
+
+/** Adds a calibration to the timelines. It replaces whatever earlier ones set for the same or higher counters. */
+export function addRevision(
+  state: MutableStateView,
+  system: SystemRecord,
+  before: CalibrationRecord | undefined,
+  given: DeviceValues,
+  added: Revision,
+): void {
+  // Values from 1.3.0 get their timelines now, while `before` still names the calibration that they belong to.
+  for (const [name, value] of Object.entries(before?.values ?? {})) {
+    if (before !== undefined && storedTimeline(state, system, name, value) === undefined)
+      timelines.set(state, timelineId(system, name), undatedTimeline(before, value))
+  }
+  for (const [name, value] of Object.entries(given)) {
+    const earlier = timelines.get(state, timelineId(system, name)) ?? []
+    assert(
+      earlier.every(({ revision }) => revision < added.revision),
+      'revisions increase',
+    )
+    const kept = earlier.filter(({ fromCounter }) => fromCounter < added.fromCounter)
+    timelines.set(state, timelineId(system, name), [...kept, { ...added, value }].slice(-TIMELINE_LENGTH_MAX))
+  }
+}
+
+/**
+ * Returns the values with which a version runs in a system, or `null` if it declares no device parameters.
+ * @param counter the instrument's counter, or `undefined` for unsigned raw data, which gets the newest values
+ */
+export function calibrationAt(
+  state: StateView,
+  system: SystemRecord,
+  used: SoftwareRecord,
+  counter: number | undefined,
+): Calibration | null | Problem {
+  const declared = deviceParametersOf(used)
+  if (declared.length === 0) return null
+  const owner = system.instrument ?? system.system
+  const record = calibrations.get(state, calibrationId(system))
+  if (record === undefined) return { problem: `${owner} has no device values yet` }
+
+  const chosen = new Map<string, DatedValue>()
+  for (const [name, value] of Object.entries(record.values)) {
+    if (!declared.some((parameter) => parameter.name === name)) continue
+    const timeline = storedTimeline(state, system, name, value) ?? undatedTimeline(record, value)
+    const dated = timeline.findLast(({ fromCounter }) => fromCounter <= (counter ?? Number.MAX_SAFE_INTEGER))
+    if (dated === undefined) return { problem: `${owner} no longer has the value of ${name} for counter ${counter}` }
+    // The operator may have set it under 1.3.0, through another system, or before it took over the instrument.
+    if (dated.organization === system.operator && dated.organization !== used.organization)
+      return { problem: `${name} was set by the operator ${system.operator}, so another body must set it again` }
+    chosen.set(name, dated)
+  }
+
+  const values = Object.fromEntries([...chosen].map(([name, { value }]) => [name, value]))
+  const problem = completeValuesProblem(declared, values)
+  if (problem !== undefined) return { problem: `${owner} cannot run ${used.version}: ${problem}` }
+  const { revision, entry, fromCounter } = [...chosen.values()].reduce((a, b) => (b.revision > a.revision ? b : a))
+  return { values, revision, entry, fromCounter }
+}

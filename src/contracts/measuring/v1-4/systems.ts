@@ -1,0 +1,61 @@
+import { assert } from '../../../base/assert.js'
+import { resultFindings } from '../../../metrology/rules/pki/findings/results.js'
+import { keyOf } from '../../../metrology/rules/pki/key-status.js'
+import type { MethodContext, TaskContext } from '../../engine/contract.js'
+import { versionProblem } from '../evaluation.js'
+import { type SystemRecord, softwareVersions } from '../records.js'
+import type { Origin } from '../v1-1/origin.js'
+import * as signing from '../v1-1/systems.js'
+import { canRun } from '../v1-2/software.js'
+import { refusingPrograms } from '../v1-2/systems.js'
+import { COUNTERS_IN_WINDOW } from '../v1-3/counters.js'
+import * as before from '../v1-3/systems.js'
+import { ignoredValueProblem, trackVersion } from './correcting-versions.js'
+import { formerOperatorProblem, instrumentOf } from './operators.js'
+import { calibrationAt } from './revisions.js'
+
+/** Refuses a former operator and a version that avoids a device value, and adds the findings on the instrument. */
+function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
+  const pki = ctx.other('pki')
+  const transferred = formerOperatorProblem(pki, system)
+  if (transferred !== undefined) return ctx.refuse('measuring/not-operator', transferred)
+
+  const used = softwareVersions.get(ctx.state, [system.software, version])
+  // An attempt with a version that is not in force must reach the log, so it is not refused here.
+  if (used !== undefined && versionProblem(used, ctx.height, (it) => canRun(ctx.state, it)) === undefined) {
+    const ignored = ignoredValueProblem(ctx.state, system, used, ctx.height)
+    if (ignored !== undefined) return ctx.refuse('measuring/not-calibrated', ignored)
+    trackVersion(ctx, used)
+  }
+
+  if (origin.signed === null) return { ...origin, quality: null }
+  const instrument = instrumentOf(pki, system)
+  const key = instrument && keyOf(instrument, origin.signed.key)
+  assert(instrument !== undefined && key !== undefined, 'the key that signed belongs to the instrument')
+  return { ...origin, quality: { findings: resultFindings(instrument, key, ctx.timeMs) } }
+}
+
+const RULES: before.ProgramRules = { counters: COUNTERS_IN_WINDOW, examine, calibrationFor: calibrationAt }
+
+export const measure: typeof signing.measure = refusingPrograms({
+  ...signing.measure,
+  refusals: [...signing.measure.refusals, 'measuring/not-calibrated'],
+  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, RULES),
+})
+
+export const measureSigned: typeof signing.measureSigned = refusingPrograms({
+  ...signing.measureSigned,
+  refusals: [...signing.measureSigned.refusals, 'measuring/not-calibrated'],
+  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, RULES),
+})
+
+export const measureCode: typeof signing.measureCode = refusingPrograms({
+  ...signing.measureCode,
+  refusals: [...signing.measureCode.refusals, 'measuring/not-calibrated'],
+  handler: (ctx, args) => signing.measureWithCode(ctx, args, RULES),
+})
+
+export const measureAttested: typeof before.measureAttested = {
+  ...before.measureAttested,
+  handler: (ctx, args) => before.recordAttested(ctx, args, RULES),
+}

@@ -1,0 +1,21 @@
+import type { TimeMs } from '../../../../protocol/types/index.js'
+import type { InstrumentKey, InstrumentRecord } from '../key-status.js'
+import { isVerificationOver } from '../legal-life.js'
+
+/** The findings on signed records that concern the instrument or its key, and so also apply to a measuring result. */
+export type ResultFinding = 'weak-curve' | 'verification-expired'
+
+/**
+ * Returns the findings on a result whose raw data this key signed. Raw data has no signed time, so the time of the
+ * result's block counts, as it does for a record without one.
+ */
+export function resultFindings(
+  instrument: InstrumentRecord,
+  { curve }: InstrumentKey,
+  blockTimeMs: TimeMs,
+): readonly ResultFinding[] {
+  const findings: ResultFinding[] = []
+  if (curve.startsWith('secp192')) findings.push('weak-curve')
+  if (isVerificationOver(instrument, blockTimeMs)) findings.push('verification-expired')
+  return findings
+}

@@ -1,0 +1,216 @@
+import { describe, expect, it } from 'vitest'
+import { BRAKE } from './measuring-bench.js'
+import { DeviceBench, GAIN, OFFSET } from './measuring-devices.js'
+import { testKey } from './pki-support.js'
+import type { Result } from './support.js'
+
+/** Version 1.4.0: calibrations that apply from a counter, limits on operators, and findings on the instrument. */
+
+const outcomeOf = ({ code, receipt }: Result) => `${code} ${receipt.detail}`.trim()
+
+/** The instrument `meter` has gainPpm 10 from the factory. */
+function calibrated(version = '1.4.0'): DeviceBench {
+  const bench = new DeviceBench().switchTo(version).withDevice()
+  expect(bench.calibrateMeter({ gainPpm: 10 }, 'maker').code).toBe('')
+  return bench
+}
+
+/** Returns the one candidate for gainPpm with which the contract accepts a counter. */
+const gainAt = (bench: DeviceBench, counter: number, candidates = [10, 20, 30, 40]) =>
+  candidates.find((gainPpm) => bench.recordSignedWith(counter, { gainPpm }).code === '')
+
+describe('a recalibration', () => {
+  it('applies above the highest recorded counter, so late data keeps the values of its time', () => {
+    const bench = calibrated()
+    expect([1, 3].map((counter) => gainAt(bench, counter))).toEqual([10, 10])
+    const { value, events } = bench.calibrateMeter({ gainPpm: 20 }, 'body')
+    expect([value.fromCounter, events[0].data.fromCounter]).toEqual([4, 4])
+    expect(bench.recordSignedWith(2, { gainPpm: 20 }).code).toBe('measuring/not-attested')
+    expect(bench.recordSignedWith(2, { gainPpm: 10 }).value.calibration).toMatchObject({ revision: 1, fromCounter: 0 })
+    const calibration = { values: { gainPpm: 20 }, revision: 2, entry: value.entry, fromCounter: 4 }
+    expect(bench.recordSignedWith(4, { gainPpm: 20 }).value.calibration).toEqual(calibration)
+  })
+
+  it('applies from a stated counter, and the next one does not start below it by default', () => {
+    const bench = calibrated()
+    gainAt(bench, 1)
+    bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
+    expect(bench.calibrateMeter({ gainPpm: 30 }, 'body').value.fromCounter).toBe(50)
+    expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
+  })
+
+  it('replaces earlier ones from its counter on, which corrects a mistyped counter', () => {
+    const bench = calibrated()
+    bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 5 })
+    bench.calibrateMeter({ gainPpm: 30 }, 'body', { fromCounter: 900 })
+    bench.calibrateMeter({ gainPpm: 40 }, 'body', { fromCounter: 9 })
+    expect([4, 5, 8, 9, 900].map((counter) => gainAt(bench, counter))).toEqual([10, 20, 20, 40, 40])
+    expect(bench.value('timelines/heat/instrument/meter/gainPpm')).toHaveLength(3)
+  })
+
+  it('changes only the parameters that it names', () => {
+    const bench = new DeviceBench()
+    bench.approveDeclaring([GAIN, OFFSET])
+    bench.withSystems().calibrateMeter({ gainPpm: 10, offset: 1 }, 'maker')
+    bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
+    bench.calibrateMeter({ offset: 2 }, 'body', { fromCounter: 5 })
+    expect(bench.recordSignedWith(7, { gainPpm: 10, offset: 2 }).value.calibration.revision).toBe(3)
+    expect(bench.recordSignedWith(4, { gainPpm: 10, offset: 1 }).value.calibration.revision).toBe(1)
+  })
+
+  it('applies at once to unsigned data', () => {
+    const bench = new DeviceBench().withDevice()
+    bench.calibrate({ gainPpm: 10 })
+    bench.calibrate({ gainPpm: 20 }, 'body')
+    expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
+  })
+
+  it('refuses data from before the 64 values that are kept, instead of using a newer value', () => {
+    const bench = calibrated()
+    for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
+    expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
+    expect(gainAt(bench, 10)).toBe(20)
+  })
+
+  it('keeps the values from 1.3.0 for late data, and yields to a change after a vote to downgrade', () => {
+    const bench = calibrated('1.3.0')
+    gainAt(bench, 5)
+    bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
+    expect(gainAt(bench, 4)).toBe(10)
+    expect(gainAt(bench.switchTo('1.3.0'), 3)).toBe(20)
+    bench.calibrateMeter({ gainPpm: 30 }, 'body')
+    expect([2, 6].map((counter) => gainAt(bench.switchTo('1.4.0'), counter))).toEqual([30, 30])
+  })
+})
+
+describe('first values', () => {
+  it('apply to every counter, even if they are added for a later version', () => {
+    const bench = calibrated()
+    gainAt(bench, 5)
+    bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
+    const stated = bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0', fromCounter: 9 })
+    expect(outcomeOf(stated)).toBe('measuring/bad-parameters first values apply to every counter')
+    bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' })
+    expect(bench.recordSignedWith(4, { gainPpm: 10, offset: 3 }, 'grid', '2.0.0').code).toBe('')
+  })
+})
+
+describe('an operator with the role of an authority', () => {
+  const OWN = /^measuring\/sealed body operates or has operated/
+
+  it('cannot recalibrate the instrument that it operates, through any system', () => {
+    const bench = calibrated()
+    bench.transfer('body')
+    expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
+    expect(bench.calibrateMeter({ gainPpm: 20 }, 'inmetro').code).toBe('')
+  })
+
+  it('cannot recalibrate a system that it operates', () => {
+    const bench = new DeviceBench().withDevice()
+    bench.register('own', 'heat', { operator: 'body' })
+    bench.calibrate({ gainPpm: 10 }, 'maker', { system: 'own' })
+    expect(outcomeOf(bench.calibrate({ gainPpm: 20 }, 'body', { system: 'own' }))).toMatch(OWN)
+  })
+
+  it('cannot recalibrate an instrument that it has transferred away', () => {
+    const bench = calibrated()
+    for (const operator of ['body', 'grid']) bench.transfer(operator)
+    expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
+  })
+
+  it.each(['1.3.0', '1.4.0'])('cannot use values that it set under %s, until another body sets them', (version) => {
+    const bench = calibrated(version)
+    bench.calibrateMeter({ gainPpm: 20 }, 'body')
+    bench.plant('systems/metered', { ...(bench.value('systems/metered') as object), operator: 'body' })
+    bench.switchTo('1.4.0').transfer('body')
+    expect(outcomeOf(bench.recordSignedWith(1, { gainPpm: 20 }, 'body'))).toContain('set by the operator body')
+    bench.calibrateMeter({ gainPpm: 20 }, 'inmetro')
+    expect(bench.recordSignedWith(1, { gainPpm: 20 }, 'body').code).toBe('')
+  })
+})
+
+describe('a version that ignores a device value', () => {
+  const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
+
+  it('is refused while a version in force applies the value, but only for systems that have one', () => {
+    const bench = new DeviceBench().withUncorrectedVersions()
+    expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
+    bench.register('other', 'heat')
+    expect(bench.measure('other', '0.1.0', BRAKE).code).toBe('')
+    bench.withdrawAs('body')
+    expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('measured')
+  })
+
+  it('is still refused if an unused successor applies the value', () => {
+    const bench = new DeviceBench().withUncorrectedVersions()
+    bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
+    expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
+  })
+
+  it('is refused after an upgrade, once the correcting version has a result', () => {
+    const bench = new DeviceBench().switchTo('1.3.0').withUncorrectedVersions().switchTo('1.4.0')
+    expect(bench.recordWith({ gainPpm: 1 }).code).toBe('')
+    expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
+  })
+
+  it('keeps running while instruments are prepared for a version that is not yet allowed', () => {
+    const bench = calibrated()
+    bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0', allowedFrom: 1_000_000 })
+    expect(bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' }).code).toBe('')
+    expect(gainAt(bench, 1)).toBe(10)
+  })
+
+  it('is logged as an attempt if it is not in force', () => {
+    const bench = new DeviceBench().withUncorrectedVersions()
+    bench.withdrawAs('body', '0.1.0')
+    expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('refused-version')
+  })
+})
+
+describe('a transfer of the instrument', () => {
+  it("ends the former operator's right to record results with any method, until it gets the instrument back", () => {
+    const bench = new DeviceBench().withInstrument()
+    bench.transfer('body')
+    const refusal = 'measuring/not-operator meter was transferred to body, which needs a system of its own'
+    expect(['scale', 'brake'].map((system) => outcomeOf(bench.signed(system, 1)))).toEqual([refusal, refusal])
+    bench.transfer('grid')
+    expect(bench.signed('scale', 1).code).toBe('')
+    const program = calibrated()
+    program.transfer('body')
+    expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
+  })
+
+  it('lets the new operator appoint the former one', () => {
+    const bench = new DeviceBench().withInstrument()
+    bench.transfer('body')
+    const args = { system: 'service', software: 'brake', operator: 'grid', instrument: 'meter' }
+    expect(bench.send('register', args, 'body').code).toBe('')
+    expect(bench.signed('service', 1).code).toBe('')
+  })
+})
+
+describe('the findings of a result', () => {
+  it('report an expired verification in the result and its event, but leave the finding unchanged', () => {
+    const bench = new DeviceBench().withInstrument()
+    const before = bench.signed('brake', 1).value
+    expect(before.quality).toEqual({ findings: [] })
+    const period = { instrument: 'meter', sinceMs: 0, untilMs: bench.chain.timeMs }
+    expect(bench.chain.send('pki.setVerification', { from: 'inmetro', args: period }).code).toBe('')
+    const { value, events } = bench.signed('brake', 2)
+    const quality = { findings: ['verification-expired'] }
+    expect([value.quality, events[0].data.quality, value.findingHash]).toEqual([quality, quality, before.findingHash])
+  })
+
+  it('report a weak curve', () => {
+    const bench = new DeviceBench().withInstrument()
+    const key = testKey('secp192r1', 2)
+    bench.chain.enliven('old', key, { operator: 'grid' })
+    bench.register('weak', 'brake', { instrument: 'old' })
+    const signed = bench.sign('weak', 1, BRAKE, { instrument: 'old' }, key)
+    expect(bench.signed('weak', 1, { signed }).value.quality).toEqual({ findings: ['weak-curve'] })
+  })
+
+  it('are null for unsigned raw data', () => {
+    expect(new DeviceBench().withProgram().record().value.quality).toBeNull()
+  })
+})
