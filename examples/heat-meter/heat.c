@@ -19,14 +19,41 @@ static _Noreturn void reject(long line, const char *reason) {
   exit(1);
 }
 
-int main(int argc, char **argv) {
-  /* The parameters are canonical JSON, with sorted keys and no spaces. volumePpm is optional: each meter has its own. */
-  int difference_min, price_micro, volume_ppm = 0;
-  const char *format = "{\"differenceMinKelvin\":%d,\"priceMicro\":%d,\"volumePpm\":%d}";
-  if (argc != 2 || sscanf(argv[1], format, &difference_min, &price_micro, &volume_ppm) < 2) {
-    fputs("expected the parameters differenceMinKelvin and priceMicro\n", stderr);
-    return 1;
+/*
+ * Returns the value of a top-level key in canonical JSON, which has no spaces, or NULL if the key is absent. It searches
+ * by name, because a later version's parameters can appear anywhere among the sorted keys.
+ */
+static const char *find_value(const char *json, const char *key) {
+  const size_t length = strlen(key);
+  int depth = 0;
+  for (const char *at = json; *at; at++) {
+    if (*at == '{' || *at == '[') depth++;
+    if (*at == '}' || *at == ']') depth--;
+    if (*at != '"') continue;
+    at++;
+    if (depth == 1 && !strncmp(at, key, length) && !strncmp(at + length, "\":", 2)) return at + length + 2;
+    while (*at && *at != '"') at += *at == '\\' && at[1] ? 2 : 1;
+    if (!*at) break;
   }
+  return NULL;
+}
+
+/* Exits unless the parameter is an integer, so that no value is ever silently ignored. */
+static long long integer_parameter(const char *json, const char *key) {
+  const char *value = find_value(json, key);
+  char *end = NULL;
+  const long long number = value ? strtoll(value, &end, 10) : 0;
+  if (value && end != value && (*end == ',' || *end == '}')) return number;
+  fprintf(stderr, "expected the integer parameter %s\n", key);
+  exit(1);
+}
+
+int main(int argc, char **argv) {
+  const char *parameters = argc == 2 ? argv[1] : "{}";
+  const long long difference_min = integer_parameter(parameters, "differenceMinKelvin");
+  const long long price_micro = integer_parameter(parameters, "priceMicro");
+  /* Each meter has its own correction. A version that does not declare this device parameter applies none. */
+  const long long volume_ppm = find_value(parameters, "volumePpm") ? integer_parameter(parameters, "volumePpm") : 0;
 
   char text[128];
   long line = 1;
@@ -53,7 +80,7 @@ int main(int argc, char **argv) {
   const double kilowatt_hours = kilojoules / 3600;
   printf("{\"values\":[{\"name\":\"heat\",\"value\":\"%.3f\",\"unit\":\"kWh\"},", kilowatt_hours);
   printf("{\"name\":\"volume\",\"value\":\"%.1f\",\"unit\":\"l\"}],", total_litres);
-  printf("\"checks\":[{\"rule\":\"temperature-difference\",\"demand\":\"at least %d K\",\"holds\":%s}],",
+  printf("\"checks\":[{\"rule\":\"temperature-difference\",\"demand\":\"at least %lld K\",\"holds\":%s}],",
          difference_min, is_in_range ? "true" : "false");
   printf("\"amounts\":[{\"name\":\"charge\",\"amount\":\"%.2f\",\"currency\":\"EUR\"}]}\n",
          kilowatt_hours * price_micro / 1e6);

@@ -32,6 +32,21 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     expect(corrected).toEqual(run(`${HEADER}998,70,30`))
   })
 
+  it.each([
+    '{"differenceMinKelvin":3,"priceMicro":100000,"tariff":2,"volumePpm":-2000}',
+    '{"a":{"volumePpm":5},"differenceMinKelvin":3,"priceMicro":100000,"volumePpm":-2000,"zone":1}',
+    '{"a":"\\"volumePpm\\":5 {","differenceMinKelvin":3,"priceMicro":100000,"volumePpm":-2000}',
+  ])('finds the calibration value among other parameters: %s', (parameters) => {
+    expect(run(`${HEADER}1000,70,30`, parameters)).toEqual(run(`${HEADER}998,70,30`))
+  })
+
+  it.each([
+    ['{"differenceMinKelvin":3}', 'priceMicro'],
+    ['{"differenceMinKelvin":3,"priceMicro":1,"volumePpm":"20"}', 'volumePpm'],
+  ])('rejects the parameters %s instead of ignoring one', (parameters, name) => {
+    expect(run(`${HEADER}5,70,30`, parameters).rejected).toContain(`expected the integer parameter ${name}`)
+  })
+
   it('flags a small temperature difference only while water flows', () => {
     expect(['5,40,38', '0,40,38'].map((row) => run(HEADER + row).result.checks[0].holds)).toEqual([false, true])
   })
