@@ -1,10 +1,12 @@
 import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.js'
+import type { ResultVerdicts } from '../../src/client/measuring/result-verdict.js'
 import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
 import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'
+import { findingSentence } from './parts/findings.js'
 import { t } from './texts.js'
 
-/** Says who answers for the computation of a measurement, in the words of the CLI. */
+/** Describes who computed a measurement and who supplied its raw data, in the same words as the CLI. */
 
 /** A measurement's result, or its event. */
 export interface Attestable extends Partial<Origin> {
@@ -26,6 +28,10 @@ export const independenceText = ({ attestation }: Attestable): string =>
   attestation?.independent === undefined ? '' : t(attestation.independent ? 'independentVoter' : 'noIndependentVoter')
 
 export const latenessText = ({ signed }: Attestable): string => (signed?.fillsGap === true ? t('fillsGap') : '')
+
+/** Describes the findings on the instrument, such as an expired verification. */
+export const findingsText = ({ quality }: Pick<ResultVerdicts, 'quality'> | Attestable): string =>
+  (quality?.findings ?? []).map(findingSentence).join(' ')
 
 export const remarksText = (result: Attestable): string => `${independenceText(result)} ${latenessText(result)}`.trim()
 

@@ -4,8 +4,9 @@ import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { verifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import { LightClient } from '../../src/client/light-client.js'
+import { judgeResult } from '../../src/client/measuring/result-verdict.js'
 import { readStateFile } from '../../src/client/reads/state-file.js'
-import { judgeAnchored } from '../../src/client/records/anchored-key.js'
+import { judgeAnchored, resultSigner } from '../../src/client/records/anchored-key.js'
 import { readBatchRecord } from '../../src/client/records/batch-record.js'
 import { readFleetRecord } from '../../src/client/records/fleet-record.js'
 import { instrumentStateKey } from '../../src/client/records/pki.js'
@@ -126,6 +127,7 @@ function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateO
       receipt,
       origin: originOf(light, text),
       ...soleSigners(light.genesis, read.proven),
+      signer: judgeResult(receipt),
       genesis,
       isAlone: true,
     }
@@ -133,12 +135,13 @@ function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateO
     return failure('notVerified', error)
   }
   const event = checked.receipt.events.find(({ name }) => name === 'pki/anchored' || name === 'pki/batch-anchored')
-  const state = stateOf((event?.data as { readonly instrument: string } | undefined)?.instrument)
+  const named = (event?.data as { readonly instrument: string } | undefined) ?? resultSigner(checked.receipt)
+  const state = stateOf(named?.instrument)
   if (state !== undefined) {
     try {
       const proven = readStateFile(light, nobleSuite.sha256, state)
       const current = { legal: judgeAnchored(proven, checked.receipt), knownAtHeight: proven.height }
-      checked = { ...checked, current, state }
+      checked = { ...checked, current, signer: judgeResult(checked.receipt, proven), state }
     } catch (error) {
       return failure('proofNotUsed', error)
     }

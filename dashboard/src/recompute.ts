@@ -2,6 +2,8 @@ import { fromHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { fileText } from '../../src/base/file-text.js'
 import { KIB, MIB } from '../../src/base/units.js'
+import { judgeResult, type ResultVerdicts } from '../../src/client/measuring/result-verdict.js'
+import { instrumentStateKey } from '../../src/client/records/pki.js'
 import type { Json } from '../../src/contracts/engine/contract.js'
 import { parametersHash } from '../../src/contracts/engine/settings.js'
 import {
@@ -28,6 +30,8 @@ export interface Recorded extends Attestable {
   readonly findingHash: string
   /** Height of the receipt. */
   readonly height: number
+  /** Verdicts on the instrument by its current state, if one signed the raw data. */
+  readonly signer: ResultVerdicts | undefined
 }
 
 /** `sawNaN` is set only if the result differs, and its program has no profile. */
@@ -44,10 +48,14 @@ export interface Given {
 
 /** @throws Error unless the transaction has a verified receipt with a measurement result */
 export async function recordedResult(transaction: string): Promise<Recorded> {
-  const receipt = await (await verifyingClient()).receipt(transaction)
+  const client = await verifyingClient()
+  const receipt = await client.receipt(transaction)
   const result = measurementOf(receipt)
   if (result === undefined) throw new Error(t('noResult'))
-  return { ...(result as Recorded), height: receipt.height }
+  const { height } = receipt
+  const key = result.signed ? instrumentStateKey(result.signed.instrument) : undefined
+  const state = key === undefined ? undefined : { key, ...(await client.state(key, { minHeight: height })) }
+  return { ...(result as Recorded), height, signer: judgeResult(receipt, state) }
 }
 
 /** @throws Error with the reason if there is no verdict, such as raw data that belongs to another result */

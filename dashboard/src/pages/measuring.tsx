@@ -3,7 +3,14 @@ import { type ChainedEvent, eventsOfChain } from '../../../src/client/reads/even
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'
 import { filtered, useAddress } from '../address.js'
-import { type Attestable, computationText, independenceText, latenessText, remarksText } from '../attestation.js'
+import {
+  type Attestable,
+  computationText,
+  findingsText,
+  independenceText,
+  latenessText,
+  remarksText,
+} from '../attestation.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
@@ -151,11 +158,15 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
 /** What an event of the log may have. Only a calibration has `changes`. */
 interface LogData extends Attestable {
   readonly organization?: string
+  readonly fromCounter?: number
   readonly changes?: readonly { readonly name: string; readonly from: number | null; readonly to: number }[]
 }
 
-const changesText = ({ changes = [] }: LogData): string =>
-  changes.map(({ name, from, to }) => `${name}:\u00a0${from ?? '–'}\u00a0→\u00a0${to}`).join(', ')
+const changesText = ({ changes = [], fromCounter = 0 }: LogData): string =>
+  [
+    ...changes.map(({ name, from, to }) => `${name}:\u00a0${from ?? '–'}\u00a0→\u00a0${to}`),
+    ...(fromCounter === 0 ? [] : [t('fromCounter', { fromCounter })]),
+  ].join(', ')
 
 function DeviceValuesCell({ data }: { readonly data: LogData }) {
   if (data.calibration) return <UsedValues of={data.calibration} />
@@ -203,7 +214,7 @@ function Results({ system }: { readonly system: string }) {
             cell: ({ data }) => <DeviceValuesCell data={data} />,
             csv: ({ data }: { readonly data: LogData }) => ({
               [t('deviceValues')]: data.calibration ? valuesText(data.calibration.values) : changesText(data),
-              [t('remarks')]: remarksText(data),
+              [t('remarks')]: `${remarksText(data)} ${findingsText(data)}`.trim(),
             }),
           },
           {
@@ -225,5 +236,13 @@ function Results({ system }: { readonly system: string }) {
 function Outcome({ data }: { readonly data: Readonly<Record<string, unknown>> }) {
   if (typeof data.verdict !== 'string') return <>{String(data.reason ?? '–')}</>
   const isGood = data.verdict === 'none' ? undefined : data.verdict === 'conforming'
-  return <Mark isGood={isGood}>{t(isGood === false ? 'notConforming' : isGood ? 'conforming' : 'noRule')}</Mark>
+  const findings = findingsText(data)
+  return (
+    <>
+      <Mark isGood={isGood && findings !== '' ? undefined : isGood}>
+        {t(isGood === false ? 'notConforming' : isGood ? 'conforming' : 'noRule')}
+      </Mark>
+      {findings === '' ? null : <small class="remark">{findings}</small>}
+    </>
+  )
 }

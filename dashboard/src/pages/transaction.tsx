@@ -1,8 +1,9 @@
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { EtalonClient } from '../../../src/client/client.js'
+import { judgeResult } from '../../../src/client/measuring/result-verdict.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
-import { currentVerdict, judgeAnchored } from '../../../src/client/records/anchored-key.js'
+import { currentVerdict, judgeAnchored, resultSigner } from '../../../src/client/records/anchored-key.js'
 import { instrumentStateKey } from '../../../src/client/records/pki.js'
 import { soleSigners } from '../../../src/protocol/chain/index.js'
 import { useData } from '../live.js'
@@ -30,16 +31,17 @@ async function check(id: string): Promise<CheckedReceipt> {
 async function judged(
   client: EtalonClient,
   receipt: VerifiedReceipt,
-): Promise<Pick<CheckedReceipt, 'current' | 'state'>> {
-  const anchored = receipt.events.find(({ name }) => name === 'pki/anchored')
-  if (anchored === undefined) {
+): Promise<Pick<CheckedReceipt, 'current' | 'signer' | 'state'>> {
+  const named = receipt.events.find(({ name }) => name === 'pki/anchored')?.data ?? resultSigner(receipt)
+  if (named === undefined) {
     const current = await currentVerdict(client, receipt)
     return current === undefined ? {} : { current }
   }
-  const { instrument } = anchored.data as { readonly instrument: string }
+  const { instrument } = named as { readonly instrument: string }
   const state = await client.stateFile(instrumentStateKey(instrument), { minHeight: receipt.height })
   const proven = readStateFile(client.light, nobleSuite.sha256, state)
-  return { state, current: { legal: judgeAnchored(proven, receipt), knownAtHeight: proven.height } }
+  const current = { legal: judgeAnchored(proven, receipt), knownAtHeight: proven.height }
+  return { state, current, signer: judgeResult(receipt, proven) }
 }
 
 export function TransactionPage({ id }: { readonly id: string }) {

@@ -18,9 +18,10 @@ export const valuesText = (values: DeviceValues): string =>
     .join(', ')
 
 /** The device values behind a result, with a link to the calibration that set them. */
-export const UsedValues = ({ of: { values, revision, entry } }: { readonly of: Calibration }) => (
+export const UsedValues = ({ of: { values, revision, entry, fromCounter = 0 } }: { readonly of: Calibration }) => (
   <>
-    {valuesText(values)} (<a href={`#/transaction/${entry}`}>{t('revision', { revision })}</a>)
+    {valuesText(values)} (<a href={`#/transaction/${entry}`}>{t('revision', { revision })}</a>
+    {fromCounter === 0 ? '' : `, ${t('fromCounter', { fromCounter })}`})
   </>
 )
 

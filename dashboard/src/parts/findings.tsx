@@ -92,7 +92,7 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
 }
 
 /** A later version of the contract may report a finding that this page knows only by its code. */
-function sentenceOf(code: string): string {
+export function findingSentence(code: string): string {
   if (!Object.hasOwn(RECORD_FINDINGS, code)) return code
   const language = currentLanguage()
   return language === 'en' ? RECORD_FINDINGS[code as RecordFinding] : TRANSLATIONS[code as RecordFinding][language]
@@ -105,7 +105,7 @@ export function Findings({ of = [] }: { readonly of: readonly string[] | undefin
     <ul class="lines">
       {of.map((code) => (
         <li key={code} title={code}>
-          {sentenceOf(code)}
+          {findingSentence(code)}
         </li>
       ))}
     </ul>

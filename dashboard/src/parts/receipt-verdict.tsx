@@ -1,4 +1,4 @@
-import { computationSentence, measurementOf, remarksText } from '../attestation.js'
+import { computationSentence, findingsText, measurementOf, remarksText } from '../attestation.js'
 import { t } from '../texts.js'
 import { statusText } from './key-verdict.js'
 import { originText } from './origin.js'
@@ -6,7 +6,8 @@ import type { CheckedReceipt } from './receipt.js'
 import type { Sentence } from './verdict.js'
 
 /** Says whether a receipt and the reading in it are valid. */
-export function receiptSentence({ receipt, origin, current, soleSigner, soleLinkSigner }: CheckedReceipt): Sentence {
+export function receiptSentence(checked: CheckedReceipt): Sentence {
+  const { receipt, origin, current, signer, soleSigner, soleLinkSigner } = checked
   const note = [
     t('verified'),
     originText(origin),
@@ -14,18 +15,21 @@ export function receiptSentence({ receipt, origin, current, soleSigner, soleLink
     ...(soleLinkSigner === undefined ? [] : [t('soleLinkSigner', soleLinkSigner)]),
   ].join(' ')
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
-  const measurement = measurementOf(receipt)
-  if (measurement !== undefined)
-    return {
-      isGood: true,
-      text: t('validReceipt'),
-      note: `${note} ${computationSentence(measurement)} ${remarksText(measurement)}`.trim(),
-    }
-  const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
-  const legal = current?.legal
+  const legal = (signer ?? current)?.legal
   if (legal?.verdict === 'not-entitled') {
     return { isGood: false, text: t('invalidReading', { status: statusText(legal) }), note }
   }
+  const measurement = measurementOf(receipt)
+  if (measurement !== undefined) {
+    const notes = [
+      note,
+      computationSentence(measurement),
+      remarksText(measurement),
+      findingsText(signer ?? measurement),
+    ]
+    return { isGood: true, text: t('validReceipt'), note: notes.filter((it) => it !== '').join(' ') }
+  }
+  const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
   if (!has('pki/anchored')) {
     const isBatch = has('pki/batch-anchored', 'pki/records-anchored')
     return { isGood: true, text: t('validReceipt'), note: isBatch ? `${note} ${t('batchUnchecked')}` : note }

@@ -1,5 +1,6 @@
 import { refusalText } from '../../../src/base/time-text.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
+import type { ResultVerdicts } from '../../../src/client/measuring/result-verdict.js'
 import type { CurrentVerdict } from '../../../src/client/records/anchored-key.js'
 import { instrumentStateKey } from '../../../src/client/records/pki.js'
 import { signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
@@ -21,6 +22,7 @@ import { StateProof } from './links.js'
 import { Measured } from './measured.js'
 import { OriginFields } from './origin.js'
 import { quantityOf } from './reading-charts.js'
+import { instrumentFields } from './result-instrument.js'
 import { Saved } from './saved.js'
 import { Value } from './value.js'
 
@@ -29,6 +31,8 @@ export interface CheckedReceipt extends SoleSigners {
   readonly origin: Origin
   /** Verdict on the key of a reading by a newer state of its instrument. */
   readonly current?: CurrentVerdict
+  /** Verdicts on the instrument that signed a measuring result's raw data. */
+  readonly signer?: ResultVerdicts | undefined
   /** Text of the genesis document. */
   readonly genesis: string
   /** State file on which `current` is based. */
@@ -39,14 +43,19 @@ export interface CheckedReceipt extends SoleSigners {
 
 /** A verified receipt: what it proves, who signed it, and its content. */
 export function Receipt(checked: CheckedReceipt) {
-  const { receipt, origin } = checked
+  const { receipt, origin, signer } = checked
   const { height, timeMs, status, code, detail, events, result, file } = receipt
-  // `etalon verify` takes the state of an instrument only with the receipt of a single record.
-  const isReading = events.some(({ name }) => name === 'pki/anchored')
+  // `etalon verify` takes the state of an instrument only with the receipt of a single record or a result.
+  const isReading = signer !== undefined || events.some(({ name }) => name === 'pki/anchored')
   const isAttested = Boolean(measurementOf(receipt)?.attestation)
   return (
     <>
       <Reading {...checked} />
+      {signer === undefined ? null : (
+        <Card title={t('instrument')}>
+          <Fields of={[...instrumentFields(signer)]} />
+        </Card>
+      )}
       <Entry receipt={receipt} />
       <Card title={t('provenTitle')}>
         <ul>

@@ -12,6 +12,7 @@ import { UsedValues } from './device-values.js'
 import { Fields } from './fields.js'
 import { Loaded } from './loaded.js'
 import { Mark } from './mark.js'
+import { instrumentFields } from './result-instrument.js'
 
 interface Outcome {
   readonly recorded: Recorded
@@ -143,6 +144,7 @@ function Comparison({ recorded, again }: Outcome) {
           ...('finding' in again ? computedFields(again.finding) : [[t('rawDataRejected'), again.problem] as const]),
           ...(calibration ? [[t('deviceValues'), <UsedValues key="values" of={calibration} />] as const] : []),
           [t('rawData'), originText(recorded.signed ?? null)],
+          ...instrumentFields(recorded.signer),
           [t('recordedResult'), computationText(recorded)],
           ...(remarks === '' ? [] : [[t('remarks'), remarks] as const]),
         ]}

@@ -13,6 +13,7 @@ export const PROGRAMS = {
   currentDeviceValues: ['Current device values', 'Aktuelle Gerätewerte', 'Valores atuais do dispositivo'],
   calibratedBy: ['Calibrated by', 'Kalibriert von', 'Calibrado por'],
   revision: ['revision {revision}', 'Revision {revision}', 'revisão {revision}'],
+  fromCounter: ['from counter {fromCounter}', 'ab Zähler {fromCounter}', 'a partir do contador {fromCounter}'],
   remarks: ['Remarks', 'Hinweise', 'Observações'],
   independentVoter: [
     'An independent voter signed.',

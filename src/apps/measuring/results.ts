@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { fromUtf8 } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/client.js'
 import type { LightClient } from '../../client/index.js'
+import type { AnchoringReceipt } from '../../client/records/anchored-key.js'
 import type { Json } from '../../contracts/engine/contract.js'
 import { parametersHash } from '../../contracts/engine/settings.js'
 import { hashText } from '../../contracts/engine/text.js'
@@ -18,6 +18,7 @@ import type { Calibration } from '../../contracts/measuring/v1-3/records.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
 import { provenCode } from '../code/proven-code.js'
+import { summarize } from '../verify/receipt-summary.js'
 
 /** The result of a measurement. */
 export interface Measured extends Partial<Origin> {
@@ -29,20 +30,21 @@ export interface Measured extends Partial<Origin> {
   readonly calibration?: Calibration | null
 }
 
-export function measuredOf(light: LightClient, path: string): Measured {
+/** The verified receipt of a measurement. */
+export type MeasuredReceipt = AnchoringReceipt & { readonly result: Measured }
+
+export function measuredReceipt(light: LightClient, path: string): MeasuredReceipt {
   const read = light.readReceipt(readTextFile(path))
   if ('problem' in read) {
     throw new EtalonError('receipt/not-proven', read.problem, {
       remedy: 'Run `etalon verify` for details, and request the receipt from a replica again.',
     })
   }
-  const { receipt } = read.proven
-  const isMeasured = receipt.events.some(({ name }) => name === 'measuring/measured')
-  const result: unknown = isMeasured ? JSON.parse(fromUtf8(receipt.result) ?? 'null') : null
-  if (result === null) {
+  const { events, result, height, time } = summarize(light.genesis, light.networkId, read.proven)
+  if (result === null || !events.some(({ name }) => name === 'measuring/measured')) {
     throw new EtalonError('measure/no-result', `${path} is not a measurement receipt`)
   }
-  return result as Measured
+  return { events, result: result as Measured, height, timeMs: Date.parse(time) }
 }
 
 /** What a result was computed with, besides its raw data. Its finding has the hashes of both parts. */

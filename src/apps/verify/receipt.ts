@@ -10,11 +10,14 @@ import { type ReceiptSummary, summarize } from './receipt-summary.js'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {
-  /** `false` if the transaction anchored a record whose key is not proven to have been entitled to sign it. */
+  /** `false` if a key that is not proven to have been entitled signed the record, or a measuring result's raw data. */
   readonly valid: boolean
   /** Whether white space or key order differs from what a replica writes. */
   readonly reformatted: boolean
-  /** Present if the transaction anchored a single record. */
+  /**
+   * Present if the transaction anchored a single record, or recorded a measuring result of signed raw data. A result from
+   * before `measuring` 1.4.0 has them only if the instrument's state is given.
+   */
   readonly verdicts?: AnchoredVerdicts
 }
 

@@ -22,7 +22,7 @@ function quantityRows(result: unknown): readonly (readonly [string, string])[] {
 
 type Row = readonly [string, string]
 
-/** Says who answers for the raw data of a measurement. */
+/** Describes who supplied a measurement's raw data. */
 function originRow({ signed = null }: Partial<Origin>): Row {
   if (signed === null) return ['raw data', 'supplied by the operator, not signed by an instrument']
   const gap = signed.gap === 0 ? '' : `; counters without a result before it: ${signed.gap}`
@@ -35,11 +35,12 @@ function originRow({ signed = null }: Partial<Origin>): Row {
 
 export function deviceValuesRows(calibration?: (Pick<Calibration, 'values'> & Partial<Calibration>) | null): Row[] {
   if (calibration === undefined || calibration === null) return []
-  const { values, revision } = calibration
-  return [['device values', `${fieldsText(values)}${revision === undefined ? '' : ` (revision ${revision})`}`]]
+  const { values, revision, fromCounter = 0 } = calibration
+  const start = fromCounter === 0 ? '' : `, from counter ${fromCounter}`
+  return [['device values', `${fieldsText(values)}${revision === undefined ? '' : ` (revision ${revision}${start})`}`]]
 }
 
-/** Says who answers for the computation of a measurement. The finality certificate does not, if it was attested. */
+/** Describes who computed a measurement. For an attested result, the finality certificate does not vouch for that. */
 function computedByRows({ attestation }: Pick<Measured, 'attestation'>): readonly Row[] {
   if (attestation === undefined || attestation === null) return [['computed by', 'all replicas']]
   const { attesters, independent } = attestation
@@ -50,7 +51,8 @@ function computedByRows({ attestation }: Pick<Measured, 'attestation'>): readonl
 }
 
 /**
- * Says where a measurement came from. Each label has a space, so no name from an algorithm can pass for one.
+ * Describes where a measurement came from. Each label contains a space, so an algorithm cannot fake one of these rows
+ * with the name of a value.
  * @param isLocal whether this machine computed the result instead of the replicas
  */
 export const provenanceRows = (
@@ -62,10 +64,10 @@ export const provenanceRows = (
   ...(isLocal ? [['computed by', 'this machine'] as const] : computedByRows(measured)),
 ]
 
-/** A message whose quantity programs can read. */
+/** An example of a message with a machine-readable quantity. */
 export const READABLE_MESSAGE = String.raw`{"value":"1012.30","unit":"\\kilo\\watt\\hour"}`
 
-/** Says what the network noticed about an anchored record. The record cannot be changed or removed any more. */
+/** Lists the network's findings on an anchored record, and a hint if its quantity is not machine-readable. */
 export function anchoredRows({ events, result }: ReceiptSummary): readonly (readonly [string, string])[] {
   if (!events.some(({ name }) => name === 'pki/anchored')) return []
   const { quality, quantity, readings } = result as AnchoredResult

@@ -21,12 +21,19 @@ interface NamedKey {
 
 const ANCHORED = ['pki/anchored', 'pki/batch-anchored']
 
-const namedKey = ({ events }: Pick<AnchoringReceipt, 'events'>): NamedKey | undefined =>
-  events.find(({ name }) => ANCHORED.includes(name))?.data as NamedKey | undefined
+/** Returns the key that signed the raw data of a measuring result, or `undefined` for any other receipt. */
+export function resultSigner({ events }: Pick<AnchoringReceipt, 'events'>): NamedKey | undefined {
+  const data = events.find(({ name }) => name === 'measuring/measured')?.data
+  return (data as { readonly signed?: NamedKey | null } | null | undefined)?.signed ?? undefined
+}
+
+const namedKey = (receipt: Pick<AnchoringReceipt, 'events'>): NamedKey | undefined =>
+  (receipt.events.find(({ name }) => ANCHORED.includes(name))?.data as NamedKey | undefined) ?? resultSigner(receipt)
 
 /**
  * Checks an anchored record's key against the instrument's state, which may include later events such as a revocation.
- * The receipt alone reflects only the events before its block.
+ * The receipt alone reflects only the events before its block. A measuring result with signed raw data counts as a
+ * record without a signed time.
  * @param state the instrument's state at or above the receipt's height
  * @returns `null` for a batch, unless its key was already revoked when it was anchored. The receipt does not include
  *   the times of a batch's records, so each must be checked separately.
@@ -51,7 +58,8 @@ export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): Le
     throw new EtalonError('proof/not-proven', `${state.key} does not contain key ${number} of ${instrument}`)
   }
   const { legal } = (receipt.result ?? {}) as { readonly legal?: LegalVerdict & { readonly localMs?: number } }
-  if (legal === undefined && statusAt(record, number, anchoredMs) !== 'revoked') return null
+  const isBatch = legal === undefined && resultSigner(receipt) === undefined
+  if (isBatch && statusAt(record, number, anchoredMs) !== 'revoked') return null
   const stated = judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs })
   return judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs)
 }
@@ -65,7 +73,7 @@ export interface CurrentVerdict {
 
 /**
  * Checks an anchored record's key against the instrument's current, proven state.
- * @returns `undefined` if the transaction did not anchor a record
+ * @returns `undefined` if the transaction has neither a record nor a measuring result with signed raw data
  * @throws EtalonError in the same cases as `client.state`
  * @example
  * const verdict = await currentVerdict(client, await client.receipt(id))

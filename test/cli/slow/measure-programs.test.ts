@@ -97,16 +97,16 @@ describe('device parameters', () => {
     await done('maker', ...calibrate(200))
     await done('maker', ...run('1'))
     expect((await done('maker', ...run('3'))).stdout).toMatch(/net +500 g\n +device values +tare=200 \(revision 1\)/)
-    expect((await done('notified', ...calibrate(210))).stdout).toContain('tare 200 -> 210')
+    expect((await done('notified', ...calibrate(210))).stdout).toContain('tare 200 -> 210 from counter 4')
     await done('maker', ...run('2'))
 
-    const late = /tare=210 \(revision 2\).*a late result that fills a gap.*independent voter +(yes|no)/s
+    const late = /tare=200 \(revision 1\).*a late result that fills a gap.*independent voter +(yes|no)/s
     expect((await inProcess('verify', at('net-2.json'), '--up', up)).stdout).toMatch(late)
     const log = (await done('nmi', 'measure', 'log', 'shop')).stdout.split('\n')
     expect(log[0]).toMatch(late)
-    expect(log[1]).toMatch(/tare 200 -> 210 +by notified: K-1$/)
+    expect(log[1]).toMatch(/tare 200 -> 210 from counter 4 +by notified: K-1$/)
     expect((await done('nmi', 'measure', 'identify', 'shop')).stdout).toContain(
-      'tare=210 (revision 2), set by notified',
+      'tare=210 (revision 2, from counter 4), set by notified',
     )
 
     const parameters = at('net-3.json.data', 'parameters.json')
@@ -115,6 +115,66 @@ describe('device parameters', () => {
     expect(lastJson(await offline('net-3.json'))).toMatchObject({ error: { code: 'measure/input-differs' } })
     rmSync(parameters)
     expect(lastJson(await offline('net-3.json'))).toMatchObject({ same: true, calibration: { values: { tare: 200 } } })
+
+    await done('notified', ...calibrate(220), '--from-counter', '10')
+    expect((await done('maker', ...run('9'))).stdout).toMatch(/net +490 g\n.*\(revision 2, from counter 4\)/)
+    expect((await done('maker', ...run('10'))).stdout).toMatch(/net +480 g\n.*\(revision 3, from counter 10\)/)
+  })
+
+  it('are reported to the proposer and the approver if the program ignores them, or fails within their range', async () => {
+    const ranges = {
+      tare: { minimum: 0, maximum: 500 },
+      gain: { minimum: -5, maximum: 5 },
+      fixed: { minimum: 1, maximum: 1 },
+    }
+    const options = ['--device-parameters', JSON.stringify(ranges), '--device-values', '{"tare":0,"gain":0,"fixed":1}']
+    const proposed = await done('maker', ...proposal('loose', '1.0.0', 'net.js', '{"gram":300}'), ...options)
+    const approved = await done('notified', 'measure', 'approve', 'loose', '1.0.0', '--code', at('net.js'))
+    for (const { stderr } of [proposed, approved]) {
+      expect(stderr.match(/^warning: .*/gm)).toEqual([
+        expect.stringContaining('with tare=500, the program gives no result'),
+        expect.stringContaining("no test vector's result changes from gain=-5 to 5"),
+      ])
+    }
+  })
+})
+
+describe('the instrument behind a result', () => {
+  const verify = (receipt: string, ...more: readonly string[]) => inProcess('verify', at(receipt), '--up', up, ...more)
+  const expired = "scale 1.0.0: none, but the instrument's verification had expired"
+
+  it('is reported as expired in a new result, its receipt, the log, and a dispute about an earlier result', async () => {
+    const period = ['--since', '2024-01-01T00:00:00Z', '--until', '2025-01-01T00:00:00Z']
+    await done('notified', 'meter', 'set-verification', 's-1', ...period)
+    const signed = ['--counter', '11', '--instrument-key', at('s.pem'), '--out', at('net-11.json')]
+    expect((await done('maker', 'measure', 'run', 'shop', '1.0.0', '{"gram":700}', ...signed)).stdout).toContain(
+      expired,
+    )
+    expect((await verify('net-11.json')).stdout).toMatch(/quality +verification-expired/)
+    expect((await done('nmi', 'measure', 'log', 'shop', '--limit', '1')).stdout).toContain('verification-expired')
+    expect((await verify('net-1.json')).stdout).toMatch(/quality +no findings/)
+    expect((await done('nmi', 'measure', 'reevaluate', at('net-1.json'))).stdout).toContain(expired)
+  })
+
+  it('makes the result invalid once a revocation dates back before it, online and with a saved proof', async () => {
+    const { time } = lastJson(await verify('net-10.json', '--json'))
+    await done('nmi', 'meter', 'revoke', 's-1', '--since', time, '--reason', 'key was read out')
+    await done('nmi', 'meter', 'proof', 's-1', '--out', at('s-1.json'))
+    const proof = ['--proof', at('s-1.json'), '--json']
+    const genesis = ['--genesis', join(up, 'genesis.json')]
+    for (const [receipt, exit, verdict] of [
+      ['net-9.json', 0, 'entitled'],
+      ['net-10.json', 1, 'not-entitled'],
+    ] as const) {
+      const outcomes = [
+        await verify(receipt, ...proof),
+        await as('nmi', 'measure', 'reevaluate', at(receipt), '--json'),
+        await inProcess('measure', 'reevaluate', at(receipt), ...genesis, ...proof),
+      ]
+      expect(outcomes.map((it) => [it.exit, lastJson(it).verdicts.legal.verdict])).toEqual(
+        Array(3).fill([exit, verdict]),
+      )
+    }
   })
 })
 

@@ -60,17 +60,22 @@ def signed_time_of(event: LedgerEvent) -> SignedTime | None:
 def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
     """Judges the key of an event `pki/anchored` by the state `pki/instruments/<instrument>`.
 
+    It also takes an event `measuring/measured` whose raw data is signed, which counts as a record without a signed time.
     The verdict in the event does not know later events, such as a revocation that dates back. Raises `proof/too-old` if
     the state is older than the event, and `proof/not-proven` if it is of another instrument.
     """
-    _require_anchored(event)
-    instrument, number, height = event.data["instrument"], event.data["key"], event.position.height
+    signer = event.data.get("signed") if event.name == "measuring/measured" else None
+    if signer is None:
+        _require_anchored(event)
+    named = signer or event.data
+    instrument, number, height = named["instrument"], named["key"], event.position.height
     if state.height < height:
         message = f"the state is of height {state.height}, and the record was anchored later, at height {height}"
         raise EtalonError("proof/too-old", message)
     if state.key != f"pki/instruments/{instrument}" or not state.exists:
         raise EtalonError("proof/not-proven", f"{state.key} does not contain key {number} of {instrument}")
-    key, legal = state.value["keys"][number - 1], event.result["legal"]
+    key = state.value["keys"][number - 1]
+    legal = event.result["legal"] if signer is None else {"timeMs": event.time_ms}
 
     times = [legal["timeMs"]]
     if "localMs" in legal:

@@ -15,7 +15,7 @@ import pytest
 from client_support import forward, is_submission, problem, raises
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-from etalon import AsyncClient, ReplicaAttestation, Verifier, _attesters, result_of, statements
+from etalon import AsyncClient, ReplicaAttestation, Verifier, _attesters, judge_anchored, result_of, statements
 from etalon._attesters import Question
 
 ROOT = Path(__file__).parents[4]
@@ -130,8 +130,16 @@ def test_the_async_client_records_non_ascii_text_that_an_instrument_signed(netwo
         async with AsyncClient(network.genesis, network.urls, network.admin("utility"), timeout=30) as client:
             return await client.measure("metered", "1.0.0", raw_data, **options)
 
-    result = result_of(asyncio.run(main()).receipt)
+    receipt = asyncio.run(main()).receipt
+    result = result_of(receipt)
     assert (result["finding"]["checks"], result["signed"]["counter"]) == (OTHER["checks"], 42)
+    assert result["quality"] == {"findings": []}
+
+    event = next(it for it in utility.events("measuring", start=receipt.height) if it.name == "measuring/measured")
+    before = utility.state("pki/instruments/hm-7", min_height=event.position.height)
+    revoked = notified.pki.revoke(instrument="hm-7", reason="key was read out", invalid_since_ms=event.time_ms)
+    after = utility.state("pki/instruments/hm-7", min_height=revoked.height)
+    assert [judge_anchored(state, event).verdict for state in (before, after)] == ["entitled", "not-entitled"]
 
 
 @pytest.mark.parametrize(

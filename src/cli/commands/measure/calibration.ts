@@ -1,4 +1,5 @@
 import { runsVersion } from '../../../apps/operations/governance.js'
+import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
 import { explain } from '../../../contracts/engine/schema.js'
@@ -12,7 +13,7 @@ import {
 import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.js'
 import { submitting } from '../../command.js'
 import { readJsonOrFile } from '../../options/arguments.js'
-import { usage } from '../../output.js'
+import { usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 
 /** Device parameters, whose values differ between the instruments of one type. */
@@ -23,9 +24,13 @@ export const calibrate = submitting('calibrate')
   .argument('<version>', 'version whose ranges apply')
   .argument('<values>', 'the values to set, as JSON; @FILE reads a file, - standard input')
   .requiredOption('--reason <text>', "reason for the system's log, such as a calibration certificate's number")
+  .option('--from-counter <n>', "instrument's first counter with the new values (default: above the highest recorded)")
   .action(async (system, version, text, options) => {
-    const args = { system, version, values: JSON.stringify(readValues(text)), reason: options.reason }
-    await demandMeasuring(readerOf(options), '1.3.0', 'device parameters')
+    const fromCounter = wholeNumber('--from-counter', options.fromCounter)
+    const values = JSON.stringify(readValues(text))
+    const args = { system, version, values, reason: options.reason, ...defined({ fromCounter }) }
+    if (fromCounter === undefined) await demandMeasuring(readerOf(options), '1.3.0', 'device parameters')
+    else await demandMeasuring(readerOf(options), '1.4.0', 'calibrations from a counter')
     const summary = ({ result }: VerifiedReceipt): string => `${system}: ${changesText(result as Calibrated)}`
     await submitCall('measuring', 'calibrate', args, options, summary)
   })
@@ -40,10 +45,13 @@ export async function demandMeasuring(client: EtalonClient, version: string, fea
 /** A calibration's result or event. */
 export type Calibrated = {
   readonly changes: readonly { readonly name: string; readonly from: number | null; readonly to: number }[]
+  readonly fromCounter?: number
 }
 
-export const changesText = ({ changes }: Calibrated): string =>
-  changes.map(({ name, from, to }) => `${name} ${from ?? 'unset'} -> ${to}`).join(', ')
+export function changesText({ changes, fromCounter = 0 }: Calibrated): string {
+  const text = changes.map(({ name, from, to }) => `${name} ${from ?? 'unset'} -> ${to}`).join(', ')
+  return fromCounter === 0 ? text : `${text} from counter ${fromCounter}`
+}
 
 export const rangeRows = (record: SoftwareRecord): readonly (readonly [string, string])[] =>
   deviceParametersOf(record).map(({ name, minimum, maximum }) => [

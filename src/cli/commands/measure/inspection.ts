@@ -1,5 +1,6 @@
 import { eventsOfChain, measuringLog } from '../../../client/index.js'
 import { measuringKeys, type SystemRecord } from '../../../contracts/measuring/records.js'
+import type { Origin } from '../../../contracts/measuring/v1-1/origin.js'
 import { type CalibrationRecord, deviceValuesKey } from '../../../contracts/measuring/v1-3/records.js'
 import { reading } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
@@ -66,5 +67,6 @@ function eventCells(name: string, data: Readonly<Record<string, unknown>>): read
     .join(' ')
   if (name !== 'measuring/measured') return [summary]
   const rows = provenanceRows(data).filter(([label]) => label !== 'raw data' || Boolean(data.signed))
-  return [summary, rows.map((row) => row.join(' ')).join('; ')]
+  const { findings = [] } = (data as Partial<Origin>).quality ?? {}
+  return [summary, [...findings, ...rows.map((row) => row.join(' '))].join('; ')]
 }

@@ -7,6 +7,7 @@ import {
   sha256Of,
 } from '../../../apps/measuring/programs.js'
 import { PARTS_AT_ONCE, provenFile } from '../../../apps/measuring/proven-file.js'
+import { rangeWarnings } from '../../../apps/measuring/ranges.js'
 import { runVector, type Vector } from '../../../apps/measuring/vectors.js'
 import { runsVersion } from '../../../apps/operations/governance.js'
 import { defined } from '../../../base/defined.js'
@@ -29,7 +30,7 @@ import { resultRows } from '../../text/code-text.js'
 import { deviceValuesRows } from '../../text/receipt-text.js'
 import { type DeviceOptions, demandMeasuring, readDeviceOptions } from './calibration.js'
 
-/** What `measure propose` and `measure approve` do for a program. */
+/** Implements `measure propose` and `measure approve` for programs. */
 
 type Terms = Omit<MethodArgs<'measuring', 'proposeProgram'>, 'codeHash' | 'parameters' | 'sourceHash' | 'vectors'>
 
@@ -67,19 +68,21 @@ export async function proposeProgram(
   const program = { ...file, profile }
   checkVersion(program)
 
-  const contents = [program.content]
+  const tried: Vector[] = []
   const vectors = []
   for (const [i, path] of paths.entries()) {
     const name = path.replace(/^@/, '')
     const rawData = readBinaryFile(name, PROGRAM_BYTES_MAX)
     const values = valuesOfVectors[i]
-    const result = await tryVector(program, `test vector ${name}`, { name, rawData, parameters }, values, expected[i])
-    contents.push(rawData)
+    const vector = { name, rawData, parameters: mergedParameters(parameters, values) }
+    const result = await tryVector(program, `test vector ${name}`, vector, values, expected[i])
+    tried.push(vector)
     const deviceValues = values && JSON.stringify(values)
     vectors.push({ rawData: sha256Of(rawData), result, ...defined({ deviceValues }) })
   }
+  for (const warning of await rangeWarnings(program, deviceParameters ?? [], tried)) say(`warning: ${warning}`)
   say(`uploading the program ${program.hash} and its test vectors, which every organization can read`)
-  for (const content of contents) await uploadFile(content, options)
+  for (const content of [program.content, ...tried.map(({ rawData }) => rawData)]) await uploadFile(content, options)
   const args = { ...terms, codeHash: program.hash, parameters: JSON.stringify(parameters), sourceHash, vectors }
   await submitCall('measuring', 'proposeProgram', { ...args, ...defined({ profile, deviceParameters }) }, options)
 }
@@ -107,7 +110,7 @@ async function tryVector(
   values: DeviceValues | undefined,
   expected: ExpectedResult | undefined,
 ): Promise<Computed> {
-  const result = await runVector(program, { ...vector, parameters: mergedParameters(vector.parameters, values) }, say)
+  const result = await runVector(program, vector, say)
   const rows = [...resultRows(result), ...deviceValuesRows(values && { values })]
   if (expected !== undefined) {
     const compared = demandExpected(vector.name, result, expected)
@@ -137,7 +140,7 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
 /** Checks that the approver has the proposed program and sources, and that the program reproduces its test vectors. */
 export async function examineProgram(
   client: EtalonClient,
-  { codeHash, sourceHash, organization, parameters, vectors, profile }: ProfiledRecord,
+  { codeHash, sourceHash, organization, parameters, vectors, profile, deviceParameters = [] }: ProfiledRecord,
   { code, source, expect }: { readonly code?: string } & Pick<ProgramOptions, 'source' | 'expect'>,
 ): Promise<void> {
   const expected = readExpected(expect, vectors.length)
@@ -153,9 +156,13 @@ export async function examineProgram(
     throw new EtalonError('measure/other-code', `${source} does not have the hash ${sourceHash}`, { remedy })
   }
   checkVersion(program)
+  const tried: Vector[] = []
   for (const [i, { rawData: hash, result: proposed, deviceValues }] of vectors.entries()) {
     const name = `test vector ${i + 1}`
     const rawData = await provenFile(client, organization, hash)
-    await tryVector(program, `${name}: reproduced`, { name, rawData, parameters, proposed }, deviceValues, expected[i])
+    const vector = { name, rawData, parameters: mergedParameters(parameters, deviceValues), proposed }
+    await tryVector(program, `${name}: reproduced`, vector, deviceValues, expected[i])
+    tried.push(vector)
   }
+  for (const warning of await rangeWarnings(program, deviceParameters, tried)) say(`warning: ${warning}`)
 }

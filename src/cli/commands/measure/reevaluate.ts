@@ -5,13 +5,14 @@ import { DisputeFolder } from '../../../apps/measuring/dispute-folder.js'
 import {
   evaluateAgain,
   type Measured,
-  measuredOf,
+  measuredReceipt,
   readAlgorithm,
   readVersion,
 } from '../../../apps/measuring/results.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
+import type { EtalonClient } from '../../../client/index.js'
 import type { Evaluated, Finding } from '../../../contracts/measuring/evaluation.js'
 import { programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { profileOf } from '../../../contracts/measuring/v1-3/records.js'
@@ -22,12 +23,13 @@ import { parseArguments } from '../../options/arguments.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { optionalReader } from '../../submit/submitter.js'
+import { disputedVerdicts } from './instrument-verdicts.js'
 import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 import { type Recomputed, recomputeProgram } from './recompute-program.js'
 import { measuredText } from './systems.js'
 
-/** How long each replica gets to say whether a version was withdrawn. The command also works without an answer. */
-const WITHDRAWAL_TIMEOUT_MS = 10_000
+/** How long each replica gets to report a withdrawal or a revocation. The command also works without a response. */
+const REPLICA_TIMEOUT_MS = 10_000
 
 /**
  * Computes a disputed result again without trusting anyone. The receipt is verified against the genesis. It has the
@@ -40,15 +42,19 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
   .option('--parameters <file>', 'parameters saved by `etalon measure show`, to work offline')
   .option('--code <file>', 'code saved by `etalon measure show`, for a custom algorithm')
   .option('--salt <hex>', "salt of a program's raw data")
+  .option('--proof <file>', "the instrument's state from `etalon meter proof`, to judge its key offline")
   .action(async (receipt, rawData, options) => {
     const light = lightOf(options)
-    const measured = measuredOf(light, receipt)
+    const proven = measuredReceipt(light, receipt)
+    const measured = proven.result
     const { finding, origin = 'operator', signed = null, attestation = null, calibration = null } = measured
     const { software, version } = finding
     const kind = programKind(finding)
     const { approval: path } = new DisputeFolder(receipt)
     const saved = existsSync(path) ? readApproval(light, path, finding) : undefined
-    const online = await onlineApproval(finding, options)
+    const client = replicaIfAny(options)
+    const online = client && (await onlineApproval(client, finding))
+    const verdicts = await disputedVerdicts(proven, { light, proof: options.proof, client })
     const approval = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
     const evaluated: Recomputed = await (kind === undefined
       ? recomputeAlgorithm(measured, rawData, options)
@@ -57,27 +63,46 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const same = 'hash' in evaluated && evaluated.hash === measured.findingHash
     const { sawNaN } = evaluated
     const about = { origin, signed, attestation, calibration, approval: approvalDocument(approval) }
+    const isEntitled = verdicts === undefined || verdicts.legal.verdict === 'entitled'
+    // The replicas vouch only for the result in the receipt.
+    const text =
+      again === null
+        ? 'the raw data produces no result'
+        : measuredText({ ...measured, finding: again }, { isLocal: !same, verdicts })
     printResult(
       options.json,
-      { same, software, version, recorded: finding, again, ...about, ...defined({ sawNaN }) },
-      // The replicas answer only for the result in the receipt.
-      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }, !same),
+      { same, software, version, recorded: finding, again, ...about, ...defined({ sawNaN, verdicts }) },
+      text,
     )
     if (kind !== undefined || approval?.record.withdrawn) say(approvalText(approval))
+    if (signed !== null && verdicts === undefined)
+      say("the instrument's verification and key were not checked again; that needs a replica or --proof")
     if (!same && sawNaN === true)
       say('a NaN arose, and without a profile its sign can differ between runs; this may explain the difference')
     say(same ? 'identical to the receipt' : 'DIFFERENT from the receipt')
-    failUnless(same)
+    if (!isEntitled) say('NOT VALID: the key was not entitled to sign the raw data')
+    failUnless(same && isEntitled)
   })
 
-async function onlineApproval(finding: Finding, options: NetworkOptions): Promise<ProvenApproval | undefined> {
-  const reader = { ...optionalReader(options), timeoutMs: WITHDRAWAL_TIMEOUT_MS }
+/** Returns `undefined` if the options name no replica that can be used. */
+function replicaIfAny(options: NetworkOptions): EtalonClient | undefined {
+  const reader = { ...optionalReader(options), timeoutMs: REPLICA_TIMEOUT_MS }
   try {
-    return await fetchApproval(readerOf(options, reader), finding)
+    return readerOf(options, reader)
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
     const isOffline = error.code === 'cli/usage' && options.url === undefined
-    if (!isOffline) say(`warning: cannot ask whether the version was withdrawn: ${error.message}`)
+    if (!isOffline) say(`warning: cannot ask a replica about later events: ${error.message}`)
+    return undefined
+  }
+}
+
+async function onlineApproval(client: EtalonClient, finding: Finding): Promise<ProvenApproval | undefined> {
+  try {
+    return await fetchApproval(client, finding)
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    say(`warning: cannot ask whether the version was withdrawn: ${error.message}`)
     return undefined
   }
 }

@@ -10,6 +10,7 @@ import {
   type VerifiedReceipt,
   type VerifiedState,
 } from '../../../client/index.js'
+import type { ResultVerdicts } from '../../../client/measuring/result-verdict.js'
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import { explain } from '../../../contracts/engine/schema.js'
 import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
@@ -21,6 +22,7 @@ import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { resultRows } from '../../text/code-text.js'
 import { provenanceRows } from '../../text/receipt-text.js'
+import { findingRows, verdictRows } from '../../text/verdict-text.js'
 import { measureWithProgram } from './program-results.js'
 import { RAW_DATA, readRawBytes, readRawData, withTableOptions } from './raw-data.js'
 
@@ -113,9 +115,28 @@ function resultText({ result }: VerifiedReceipt): string {
   return `${outcome}: the version is ${reason}; the attempt is recorded in the system's log`
 }
 
-/** Formats a result for people. @param isLocal as in `provenanceRows` */
-export function measuredText(measured: Measured, isLocal = false): string {
+interface Shown {
+  /** Whether this machine computed the result instead of the replicas. */
+  readonly isLocal?: boolean
+  /** Verdicts on the instrument that may be newer than the result's own findings. */
+  readonly verdicts?: ResultVerdicts | undefined
+}
+
+/** Formats a result for display. */
+export function measuredText(measured: Measured, { isLocal = false, verdicts }: Shown = {}): string {
   const { verdict, software, version } = measured.finding
-  const rows = [...resultRows(measured.finding), ...provenanceRows(measured, isLocal)]
-  return card(`${software} ${version}: ${verdict}`, rows)
+  const findings = (verdicts ?? measured).quality?.findings ?? []
+  const ownRows = findings.length === 0 ? [] : findingRows(findings)
+  const rows = [
+    ...resultRows(measured.finding),
+    ...provenanceRows(measured, isLocal),
+    ...(verdicts === undefined ? ownRows : verdictRows(verdicts)),
+  ]
+  return card(`${software} ${version}: ${verdict}${reservation(findings, verdicts)}`, rows)
+}
+
+/** The algorithm's verdict covers only the calculation, so the headline also names a problem with the instrument. */
+function reservation(findings: readonly string[], verdicts: ResultVerdicts | undefined): string {
+  if (verdicts?.legal.verdict === 'not-entitled') return ", but the instrument's key was not entitled to sign"
+  return findings.includes('verification-expired') ? ", but the instrument's verification had expired" : ''
 }

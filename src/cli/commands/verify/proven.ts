@@ -5,6 +5,7 @@ import { verifyReceipt } from '../../../apps/verify/receipt.js'
 import type { ReceiptSummary } from '../../../apps/verify/receipt-summary.js'
 import { fileText } from '../../../base/file-text.js'
 import { signedTimeOfReceipt } from '../../../client/index.js'
+import { resultSigner } from '../../../client/records/anchored-key.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { type Check, plainCheck } from '../../check.js'
@@ -58,20 +59,21 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
   const { valid, status, reformatted, verdicts } = verdict
   if (proof !== undefined && verdicts === undefined) {
     const remedy = 'Omit it. For a record in a batch, use `etalon meter check-record`.'
-    throw usage('--proof applies only to receipts for anchored records', remedy)
+    throw usage('--proof applies only to receipts for anchored records, and for results of signed raw data', remedy)
   }
   const more = check.finish()
+  const isResult = resultSigner(verdict) !== undefined
   const title = !valid
     ? verdicts?.legal.verdict === 'undecided'
       ? 'NOT DECIDED: the time zone of the record is not signed'
-      : 'NOT VALID: the key was not entitled to sign the record'
+      : `NOT VALID: the key was not entitled to sign the ${isResult ? 'raw data' : 'record'}`
     : status === 'done'
       ? 'valid'
       : 'valid receipt of a refused transaction'
   const rows =
     verdicts === undefined
       ? unprovenRows(verdict)
-      : [['measured', signedTimeText(signedTimeOfReceipt(verdict))], ...verdictRows(verdicts)]
+      : [...(isResult ? [] : [['measured', signedTimeText(signedTimeOfReceipt(verdict))]]), ...verdictRows(verdicts)]
   const whole = [
     `${title}${reformatted ? ' (reformatted, contents proven)' : ''}`,
     receiptText(light.genesis, verdict, soleSignerRows(verdict)),
@@ -96,7 +98,7 @@ function soleSignerRows({ soleSigner, soleLinkSigner: link }: ReceiptSummary): r
   return warnings.map((text) => ['warning', text])
 }
 
-/** Says what the receipt of a batch does not prove. */
+/** Returns a row that states what a batch's receipt does not prove. */
 function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, string])[] {
   if (events.some(({ name }) => name === 'pki/records-anchored')) {
     return [['not checked', 'the signatures and counters of the records in the batch; verify the proof of each record']]

@@ -464,9 +464,9 @@ class Measuring(_Calls[Submitted, Answered]):
         """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
         return self._call("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}), idempotency_key, valid_until)
 
-    def calibrate(self, *, system: str, version: str, values: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string."""
-        return self._call("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason}), idempotency_key, valid_until)
+    def calibrate(self, *, system: str, version: str, values: str, reason: str, from_counter: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. A change applies from `fromCounter`, by default above the instrument's highest recorded counter."""
+        return self._call("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason, "fromCounter": from_counter}), idempotency_key, valid_until)
 
     def algorithms(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """This release's algorithms and their code hashes."""

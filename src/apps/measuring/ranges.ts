@@ -1,0 +1,41 @@
+import { encodeCanonical } from '../../contracts/engine/canonical.js'
+import type { DeviceParameter } from '../../contracts/measuring/v1-3/records.js'
+import type { ProgramRun } from '../../node/attestation/program-process.js'
+import { type ProgramFile, parametersArgument, runProgram } from './programs.js'
+import type { Vector } from './vectors.js'
+
+/**
+ * Runs the test vectors at both ends of each device parameter's range, and returns warnings. A program that ignores a
+ * parameter would still have its results attested next to the device values, as if they had been applied.
+ */
+export async function rangeWarnings(
+  program: ProgramFile,
+  declared: readonly DeviceParameter[],
+  vectors: readonly Vector[],
+): Promise<readonly string[]> {
+  const warnings: string[] = []
+  let withoutEffect = declared.filter(({ minimum, maximum }) => minimum < maximum)
+  for (const { name: vector, rawData, parameters } of vectors) {
+    if (withoutEffect.length === 0) break
+    const inputAt = (name: string, value: number) =>
+      ({ rawData, parameters: parametersArgument({ ...parameters, [name]: value }), surroundings: 'usual' }) as const
+    const runs = await runProgram(
+      program,
+      withoutEffect.flatMap(({ name, minimum, maximum }) => [inputAt(name, minimum), inputAt(name, maximum)]),
+    )
+    const unchanged: DeviceParameter[] = []
+    for (const [i, parameter] of withoutEffect.entries()) {
+      const [low, high] = runs.slice(2 * i, 2 * i + 2).map(resultText)
+      const { name, minimum, maximum } = parameter
+      if (low === undefined) warnings.push(`with ${name}=${minimum}, the program gives no result for ${vector}`)
+      if (high === undefined) warnings.push(`with ${name}=${maximum}, the program gives no result for ${vector}`)
+      if (low !== undefined && low === high) unchanged.push(parameter)
+    }
+    withoutEffect = unchanged
+  }
+  for (const { name, minimum, maximum } of withoutEffect)
+    warnings.push(`no test vector's result changes from ${name}=${minimum} to ${maximum}, so the program may ignore it`)
+  return warnings
+}
+
+const resultText = (run: ProgramRun): string | undefined => ('result' in run ? encodeCanonical(run.result) : undefined)

@@ -1,0 +1,47 @@
+import { readInstrumentState } from '../../../apps/verify/receipt.js'
+import { EtalonError } from '../../../base/errors.js'
+import { type EtalonClient, instrumentStateKey, type LightClient, type ProvenState } from '../../../client/index.js'
+import { judgeResult, type ResultVerdicts } from '../../../client/measuring/result-verdict.js'
+import { type AnchoringReceipt, resultSigner } from '../../../client/records/anchored-key.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
+import { say, usage } from '../../output.js'
+
+interface Sources {
+  readonly light: LightClient
+  /** The path of a file from `etalon meter proof`. */
+  readonly proof: string | undefined
+  /** `undefined` if no replica is known. */
+  readonly client: EtalonClient | undefined
+}
+
+/** Judges the instrument behind a disputed result by the newest state available, which may have a later revocation. */
+export async function disputedVerdicts(
+  receipt: AnchoringReceipt,
+  { light, proof, client }: Sources,
+): Promise<ResultVerdicts | undefined> {
+  const signer = resultSigner(receipt)
+  if (signer === undefined && proof !== undefined)
+    throw usage('no instrument signed the raw data of this result', 'Leave out --proof.')
+  if (signer === undefined) return undefined
+  const saved =
+    proof === undefined
+      ? undefined
+      : readInstrumentState(light, { name: proof, text: readTextFile(proof) }, receipt.height)
+  const online = client && (await currentState(client, signer.instrument, receipt))
+  return judgeResult(receipt, online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved)
+}
+
+async function currentState(
+  client: EtalonClient,
+  instrument: string,
+  { height: minHeight }: AnchoringReceipt,
+): Promise<ProvenState | undefined> {
+  const key = instrumentStateKey(instrument)
+  try {
+    return { key, ...(await client.state(key, { minHeight })) }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    say(`warning: cannot read the current state of ${instrument}: ${error.message}`)
+    return undefined
+  }
+}
