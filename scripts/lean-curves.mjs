@@ -16,7 +16,10 @@ const UNUSED = [
   'sqrt9mod16',
   'tonelliShanks',
 ]
-const DEFINITION = new RegExp(`^( *)((?:(?:export )?function |static )?(?:${UNUSED.join('|')}))\\([^\\n]*\\) \\{$.*?^\\1\\}`, 'gms')
+const DEFINITION = new RegExp(
+  `^( *)((?:(?:export )?function |static )?(?:${UNUSED.join('|')}))\\([^\\n]*\\) \\{$.*?^\\1\\}`,
+  'gms',
+)
 
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {

@@ -157,7 +157,7 @@ export function durationText(ms: number): string {
 export function readInteger(option: string, text: string, min: number, max: number): number {
   const value = /^[0-9]{1,16}$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= min && value <= max))
-    throw usage(`${option} cannot be ${text}`, `Use an integer from ${min} to ${max}.`)
+    throw usage(`invalid ${option} "${text}"`, `Use an integer from ${min} to ${max}.`)
   return value
 }
 

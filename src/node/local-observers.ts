@@ -37,7 +37,7 @@ export function earlierObservers(root: string): number {
 export function checkObserverCount(count: number): void {
   if (Number.isInteger(count) && count >= 0 && count <= OBSERVERS_MAX) return
   const remedy = `Pass a whole number from 0 to ${OBSERVERS_MAX}.`
-  throw new EtalonError('client/bad-arguments', `\`observers\` cannot be ${count}`, { remedy })
+  throw new EtalonError('client/bad-arguments', `invalid \`observers\` "${count}"`, { remedy })
 }
 
 /**

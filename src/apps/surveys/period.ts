@@ -25,7 +25,7 @@ export function periodOf(refuels: readonly Refuel[], options: PeriodOptions, now
   for (const end of ['from', 'to'] as const) {
     const month = options[end]
     if (month !== undefined && !new RegExp(MONTH_PATTERN).test(month)) {
-      throw usage(`--${end} cannot be ${month}`, 'Write a month like 2026-03.')
+      throw usage(`invalid --${end} "${month}"`, 'Write a month like 2026-03.')
     }
   }
   const firstMs = refuels.reduce((first, { timeMs }) => Math.min(first, timeMs), Number.POSITIVE_INFINITY)

@@ -84,7 +84,7 @@ export const exportBlocks = declared
 
 function formatOf({ format, unproven }: Options): FileFormat | undefined {
   if (format === undefined) return undefined
-  if (format !== 'parquet' && format !== 'csv') throw usage(`--format cannot be ${format}`, 'Use parquet or csv.')
+  if (format !== 'parquet' && format !== 'csv') throw usage(`invalid --format "${format}"`, 'Use parquet or csv.')
   if (unproven !== undefined) throw usage('tables hold only final blocks', 'Omit --unproven or --format.')
   return format
 }

@@ -21,7 +21,7 @@ A replica writes its log to standard error, one JSON object per line. With --jso
   )
   .action(async (file, options) => {
     const least = LEVELS[options.level as keyof typeof LEVELS]
-    if (least === undefined) throw usage(`--level cannot be ${options.level}`, `Use ${Object.keys(LEVELS).join(', ')}.`)
+    if (least === undefined) throw usage(`invalid --level "${options.level}"`, `Use ${Object.keys(LEVELS).join(', ')}.`)
     if (options.follow === true && file === undefined)
       throw usage('--follow needs a file', 'Pass the path of the log file.')
     const chunks =

@@ -24,7 +24,7 @@ export function readZone(name: string | undefined): LocalZone {
   if (name === undefined) return ownZone()
   const offsetAt = zoneNamed(name)
   if (offsetAt !== undefined) return { name, offsetAt }
-  throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
+  throw usage(`unknown time zone "${name}"`, 'Write it like Europe/Berlin, UTC or +01:00.')
 }
 
 /**
@@ -67,7 +67,7 @@ function readBoundary(option: string, text: string, zone: LocalZone | undefined)
       ? Number(text)
       : (parseTime(text) ?? readLocal(option, text, zone))
   if (timeMs !== undefined && timeMs >= 0 && timeMs <= SERIES_TIME_MS_MAX) return timeMs
-  throw usage(`${option} cannot be ${text}`, `Write it like ${EXACT}, or like 2026-03-01 with --zone.`)
+  throw usage(`invalid ${option} "${text}"`, `Write it like ${EXACT}, or like 2026-03-01 with --zone.`)
 }
 
 const EXACT = '2026-03-01T00:00:00+01:00'

@@ -10,7 +10,7 @@ export function readTime(option: string, text: string): number {
   // Exclude compact dates. As milliseconds, 20341231235959 would be in the year 2614.
   const ms = /^[0-9]{1,15}$/.test(text) && expandedDate(text) === undefined ? Number(text) : parseTime(text)
   if (ms !== undefined && ms >= 0) return ms
-  throw usage(`${option} cannot be ${text}`, 'Use a time such as 2026-03-01T12:00:00Z, or milliseconds since 1970.')
+  throw usage(`invalid ${option} "${text}"`, 'Use a time such as 2026-03-01T12:00:00Z, or milliseconds since 1970.')
 }
 
 /**
@@ -20,7 +20,7 @@ export function readTime(option: string, text: string): number {
 function readLimit(option: string, text: string, partOfDay: string): number {
   const timeMs = parseTime(/^\d{4}-\d{2}-\d{2}$/.test(text) ? `${text}${partOfDay}` : text)
   if (timeMs !== undefined) return timeMs
-  throw usage(`${option} cannot be ${text}`, 'Use a date or time such as 2026-11-25 or 2026-11-25T10:00:00Z.')
+  throw usage(`invalid ${option} "${text}"`, 'Use a date or time such as 2026-11-25 or 2026-11-25T10:00:00Z.')
 }
 
 /**

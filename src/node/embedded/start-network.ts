@@ -90,7 +90,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   const { replicas = 4, contracts: given = [], parameters = {}, config } = options
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > LIMITS.replicasMax) {
     const remedy = `Pass a whole number from 1 to ${LIMITS.replicasMax}.`
-    throw new EtalonError('client/bad-arguments', `\`replicas\` cannot be ${replicas}`, { remedy })
+    throw new EtalonError('client/bad-arguments', `invalid \`replicas\` "${replicas}"`, { remedy })
   }
   checkObserverCount(options.observers ?? 0)
   const files = given.filter((it) => typeof it === 'string').map(contractFileOf)

@@ -98,6 +98,6 @@ describe('the table reader', () => {
 
 it('does not mistake a compact date in an option for milliseconds', () => {
   expect(readTime('--until', '2051222399000')).toBe(2_051_222_399_000)
-  expect(() => readTime('--until', '20341231235959')).toThrow('--until cannot be')
-  expect(() => readBillPeriod({ to: '20341231235959' })).toThrow('--to cannot be')
+  expect(() => readTime('--until', '20341231235959')).toThrow('invalid --until')
+  expect(() => readBillPeriod({ to: '20341231235959' })).toThrow('invalid --to')
 })

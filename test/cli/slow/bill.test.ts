@@ -100,14 +100,14 @@ describe('etalon verify SERIES', () => {
 
   it.each<[RegExp, ...string[]]>([
     [/2026-03-02 has no time zone.*--zone/s, '--from', '2026-03-02'],
-    [/--to cannot be 20260302/, '--to', '20260302'],
-    [/--to cannot be 2026-02-30/, '--to', '2026-02-30', '--zone', 'UTC'],
+    [/invalid --to "20260302"/, '--to', '20260302'],
+    [/invalid --to "2026-02-30"/, '--to', '2026-02-30', '--zone', 'UTC'],
     [/skip or repeat/, '--to', '2026-10-25T02:30', '--zone', 'Europe/Berlin'],
-    [/--zone cannot be CET/, '--zone', 'CET'],
+    [/unknown time zone "CET"/, '--zone', 'CET'],
     [/ends before it begins/, '--from', '2026-04-01T00:00Z'],
     [/"30" is not a number with a unit/, '--billed', '30'],
     [/--language needs --page/, '--language', 'de'],
-    [/--session cannot be noon/, '--session', 'noon'],
+    [/invalid --session "noon"/, '--session', 'noon'],
     [/--curve does not apply .* a series/, '--curve', 'p256'],
   ])('refuses wrong options: %s', async (message, ...options) => {
     const { exit, stderr } = await verify(GOOD, ...options)

@@ -369,7 +369,7 @@ describe('a file that cannot be surveyed', () => {
     [`${HEADER}a,03/04/2026,x,Diesel,31,500`, [], '"03/04/2026" is ambiguous: the day or the month could come first'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], 'invalid --column "plate=1"'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], 'invalid --product "water"'],
-    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], '--from cannot be 2026-13'],
+    [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], 'invalid --from "2026-13"'],
     [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
   ])('gets a message that names the cause, case %#', async (content, options, cause) => {
     const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)

@@ -351,7 +351,7 @@ describe('events for a list', () => {
     ['retire --list LIST --column colour=x', 'invalid --column'],
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],
-    ['import LIST --attest hearsay', '--attest cannot be'],
+    ['import LIST --attest hearsay', 'invalid --attest'],
   ])('rejects the invalid usage %s', async (line, message) => {
     const args = line.split(' ').map((it) => (it === 'LIST' ? file('instrument', 'm-1') : it))
     expect(await net.json('nmi', ...args)).toMatchObject({

@@ -242,7 +242,7 @@ describe('rules', () => {
     expect([known.exit, known.stderr]).toEqual([0, expect.stringMatching(/^height 100000 is \d+ blocks away, .*\n$/)])
     const named = ['contract', 'privacy', '9.0.0', '--from', '100000', '--code', '0'.repeat(64)]
     expect((await by('maker', 'propose', ...named)).stderr).toContain('this release does not include the version')
-    expectRefused(await by('maker', 'propose', ...named.slice(0, -1), 'x'), 2, '--code cannot be x')
+    expectRefused(await by('maker', 'propose', ...named.slice(0, -1), 'x'), 2, 'invalid --code "x"')
     const { stdout } = await org('proposals', '--open')
     expect(stdout).toContain(`run privacy ${version} from height 100000, code ${code}`)
     expect((await inProcess('contracts', 'privacy')).stdout).toContain(`code ${code}`)
@@ -329,7 +329,7 @@ describe('votes', () => {
     const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)
     expectRefused(await propose('maker', at('new.json')), 1, 'it belongs to utility, not to maker')
     expectRefused(await propose('utility', (await member('utility', 'plain', 'plain')).public), 1, 'etalon keys admin')
-    expectRefused(await propose('utility', at('new.json'), '--delay', '9s'), 2, '--delay cannot be 9s')
+    expectRefused(await propose('utility', at('new.json'), '--delay', '9s'), 2, 'invalid --delay "9s"')
     const id = await proposed('notified', 'replace-admin', 'utility', at('new.json'))
     const vote = await by('nmi', 'vote', id, '--approve')
     expect(vote.stderr).toContain(`3d after the approval; its admin is admin with ed25519 key ${publicKey}`)

@@ -189,7 +189,7 @@ describe('`etalon org propose rotate-replica`', () => {
 
   it.each([
     [[], 'no new key given'],
-    [['--consensus-key', 'abc'], '--consensus-key cannot be abc'],
+    [['--consensus-key', 'abc'], 'invalid --consensus-key "abc"'],
     [['key.json', '--consensus-key', consensusKey], 'the new key is given twice'],
   ])('refuses %j', async (args, text) => {
     expect(await propose(...args)).toEqual({ exit: 2, output: expect.stringContaining(text) })

@@ -197,7 +197,10 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(progress.failing).toEqual({ network: true, database: false })
     tip.stale = undefined
     await eventually(async () => !progress.failing.network, 'the end of the failure')
-    expect(log).toEqual([expect.stringContaining('is away'), expect.stringContaining('is back')])
+    expect(log).toEqual([
+      expect.stringContaining('is waiting for the network'),
+      expect.stringContaining('has reconnected'),
+    ])
   })
 
   it('notices a restore and a dead database while the network is quiet, and still knows its lag', async () => {

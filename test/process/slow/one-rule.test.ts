@@ -140,7 +140,7 @@ describe('etalon meter readings', () => {
     expect(await counters('local-new', '--signed-from', '2026-03-01T22:00:01Z')).toEqual([])
     expect(await run('stolen', '--signed-to', 'soon')).toMatchObject({
       exit: 2,
-      stderr: expect.stringContaining('--signed-to cannot be soon'),
+      stderr: expect.stringContaining('invalid --signed-to "soon"'),
     })
   })
 })

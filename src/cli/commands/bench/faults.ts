@@ -11,7 +11,7 @@ export function readBehaviours(list: string): readonly Settings['byzantine'][] {
   const behaviours = list.split(',').map((text) => {
     const behaviour = BYZANTINE_CHOICES.find((it) => it === text.trim())
     if (behaviour !== undefined) return behaviour
-    throw usage(`--byzantine cannot be "${text}"`, `Use one or more of ${BYZANTINE_CHOICES.join(', ')}.`)
+    throw usage(`invalid --byzantine "${text}"`, `Use one or more of ${BYZANTINE_CHOICES.join(', ')}.`)
   })
   return [...new Set(behaviours)]
 }
@@ -21,7 +21,7 @@ export function readFaults(texts: readonly string[], forMs: number): string {
     const fault = parseFault(text, readDuration)
     if (fault === undefined) {
       const forms = 'kill:2@4s, restart:2@10s, partition:0+1@4s-9s, partition:0@4s or heal@9s'
-      throw usage(`--fault cannot be "${text}"`, `Use a form like ${forms}.`)
+      throw usage(`invalid --fault "${text}"`, `Use a form like ${forms}.`)
     }
     if (fault.atMs < forMs && (fault.untilMs ?? 0) <= forMs) return fault
     throw usage(`--fault ${text} is not within the measured ${forMs / 1_000} s`, 'Raise --for.')

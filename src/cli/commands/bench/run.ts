@@ -244,7 +244,7 @@ function sweepOf(options: Options, generators: number): Sweep {
 function durationOf(option: string, text: string, minMs: number, maxMs: number): number {
   const ms = readDuration(text)
   if (ms >= minMs && ms <= maxMs) return ms
-  throw usage(`${option} cannot be ${text}`, `Use a time from ${minMs / 1_000}s to ${maxMs / 1_000}s.`)
+  throw usage(`invalid ${option} "${text}"`, `Use a time from ${minMs / 1_000}s to ${maxMs / 1_000}s.`)
 }
 
 /** Returns the combinations in which a quorum stays alive. */

@@ -27,7 +27,7 @@ export const read = command('read')
 function readTank(text: string): number {
   const [litres = 0, other = Number.POSITIVE_INFINITY] = possibleNumbers(text)
   if (litres >= 1 && litres <= TANK_LITRES_MAX && other > TANK_LITRES_MAX) return Math.round(litres * 1e6)
-  throw usage(`--tank-litres cannot be ${text}`, `Use a number from 1 to ${TANK_LITRES_MAX}, such as 50 or 47.5.`)
+  throw usage(`invalid --tank-litres "${text}"`, `Use a number from 1 to ${TANK_LITRES_MAX}, such as 50 or 47.5.`)
 }
 
 function fieldsOf({ column, unit, samples, refuels, dropped, notes }: TankLog): [string, string][] {

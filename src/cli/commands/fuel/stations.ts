@@ -15,7 +15,7 @@ function checkStation(id: string): void {
 
 function dayMs(text: string): number {
   const timeMs = /^\d{4}-\d\d-\d\d$/.test(text) ? readDate(text, 'dmy')?.ms : undefined
-  if (timeMs === undefined || timeMs < 0) throw usage(`--date cannot be ${text}`, 'Write a date like 2026-03-31.')
+  if (timeMs === undefined || timeMs < 0) throw usage(`invalid --date "${text}"`, 'Write a date like 2026-03-31.')
   return timeMs
 }
 

@@ -119,7 +119,7 @@ function gatewayOptions(options: Options): GatewayOptions {
 function closingInterval(text: string): number {
   const ms = readDuration(text)
   if (ms === 0 || (ms >= 1_000 && ms <= DAY_MS)) return ms
-  throw usage(`--close-every cannot be ${text}`, 'Use a time from 1s to 1d, or 0d to close only on request.')
+  throw usage(`invalid --close-every "${text}"`, 'Use a time from 1s to 1d, or 0d to close only on request.')
 }
 
 /** Rejects a `--folder` that is the gateway's own storage, because the gateway moves the files that it ingests. */
@@ -160,7 +160,7 @@ function mqttOptions(options: Options): GatewayOptions['mqtt'] {
   if (protocol === 'mqtt:' && (mqttCa ?? mqttCertificate) !== undefined) {
     throw usage('MQTT certificates require TLS', 'Write the address with mqtts://.')
   }
-  if (!['5', '3.1.1'].includes(mqttVersion)) throw usage(`--mqtt-version cannot be ${mqttVersion}`, 'Use 5 or 3.1.1.')
+  if (!['5', '3.1.1'].includes(mqttVersion)) throw usage(`invalid --mqtt-version "${mqttVersion}"`, 'Use 5 or 3.1.1.')
   demandBoth('--mqtt-certificate', mqttCertificate, '--mqtt-key', mqttKey)
   if (mqttPasswordFile !== undefined) demandBoth('--mqtt-user', mqttUser, '--mqtt-password-file', mqttPasswordFile)
   return {

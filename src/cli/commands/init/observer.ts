@@ -21,7 +21,7 @@ export const observer = command('observer')
     const forwardTo = (options.forwardTo ?? []).flatMap((text) => text.split(','))
     const wrong = forwardTo.find((url) => !new RegExp(API_ADDRESS).test(url) || !URL.canParse(url))
     if (wrong !== undefined)
-      throw usage(`--forward-to cannot be ${wrong}`, 'Use an API address such as https://replica.example:8001.')
+      throw usage(`invalid --forward-to "${wrong}"`, 'Use an API address such as https://replica.example:8001.')
     if (forwardTo.length > FORWARD_URLS_MAX) throw usage('too many addresses', `Use at most ${FORWARD_URLS_MAX}.`)
     const made = await createObserver(out, {
       organization,

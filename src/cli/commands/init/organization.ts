@@ -50,7 +50,8 @@ export const organization = declared.action(async (options) => {
 function checkOptions({ id, admin, name, roles: text, replicaId, address = [], listen = [] }: Options): Role[] {
   checkName('--id', id)
   checkName('--admin', admin)
-  if (name.length < 1 || name.length > 200) throw usage('--name', 'Use a name of 1 to 200 characters.')
+  if (name.length < 1 || name.length > 200)
+    throw usage(`--name has ${name.length} characters`, 'Use a name of 1 to 200 characters.')
   const wrong = [...givenAddresses(address), ...listen].find((candidate) => portOfAddress(candidate) === undefined)
   if (wrong !== undefined)
     throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)

@@ -58,7 +58,7 @@ export const importList = withListOptions(
     throw usage(`${flag} applies only to an endorsement`, 'Add --endorse or --attest, or omit it.')
   }
   if (attest !== undefined && attest !== 'instrument' && attest !== 'register') {
-    throw usage(`--attest cannot be ${attest}`, 'Use instrument or register.')
+    throw usage(`invalid --attest "${attest}"`, 'Use instrument or register.')
   }
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await asList(path, (list) => submitEvents('endorse', list, options))

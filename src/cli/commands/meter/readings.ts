@@ -153,7 +153,7 @@ function keyText(legal: LegalVerdict | null): string {
 function readRegister(text: string | undefined): { readonly register?: string } {
   if (text === undefined) return {}
   const code = parseObis(text)
-  if (isProblem(code)) throw usage(`--register cannot be ${text}: ${code.problem}`, 'Write it like 1-0:1.8.0.')
+  if (isProblem(code)) throw usage(`invalid --register "${text}": ${code.problem}`, 'Write it like 1-0:1.8.0.')
   return { register: formatObis(code) }
 }
 

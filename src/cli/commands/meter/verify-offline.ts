@@ -92,7 +92,7 @@ export const verifyFile = command('verify-file')
   .option('--hash <name>', `hash of an ECDSA or RSA signature: ${HASHES.join(', ')}`, 'sha256')
   .action((file, { publicKey, signature, curve, hash, json }) => {
     const known = HASHES.find((it) => it === hash)
-    if (known === undefined) throw usage(`--hash cannot be ${hash}`, `Use ${HASHES.join(', ')}.`)
+    if (known === undefined) throw usage(`invalid --hash "${hash}"`, `Use ${HASHES.join(', ')}.`)
     const key = readInstrumentPublicKey(publicKey, curve as KeyCurve | undefined)
     const isGood = isSignedBy(key, known, readBinaryFile(file), signatureBytes(signature))
     const verdict = isGood ? 'good' : 'bad'

@@ -17,7 +17,7 @@ export const enroll = submitting('enroll')
   .requiredOption('--kind <kind>', 'admin, operator or client')
   .action(async (name, options) => {
     const kind = KINDS.find((known) => known === options.kind)
-    if (kind === undefined) throw usage(`--kind cannot be ${options.kind}`, `The kinds are: ${KINDS.join(', ')}.`)
+    if (kind === undefined) throw usage(`invalid --kind "${options.kind}"`, `The kinds are: ${KINDS.join(', ')}.`)
     await submitCall('identity', 'enroll', { name, ...newKey(name, options), kind }, options)
   })
 

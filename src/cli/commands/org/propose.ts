@@ -137,7 +137,7 @@ const contract = proposing('contract')
         'Use --code with the hash shown by a release that includes this version.',
       )
     }
-    if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`--code cannot be ${code}`, 'Use 64 lower-case hexadecimal digits.')
+    if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`invalid --code "${code}"`, 'Use 64 lower-case hexadecimal digits.')
     if (!known.includes(code))
       say(`this release does not include the version; replicas without it will stop at its activation height`)
     const change = { kind: 'contract', contract: name, version, code, from } as const
@@ -163,7 +163,7 @@ const replaceAdmin = proposing('replace-admin')
   .action((organization, path, options) => {
     const delayMs = readDuration(options.delay)
     if (delayMs < TAKEOVER_DELAY_MS_MIN || delayMs > TAKEOVER_DELAY_MS_MAX)
-      throw usage(`--delay cannot be ${options.delay}`, 'Use a duration from 10s to 90d.')
+      throw usage(`invalid --delay "${options.delay}"`, 'Use a duration from 10s to 90d.')
     return proposeUndoing(adminReplacement(path, organization, delayMs), options)
   })
 
@@ -266,7 +266,7 @@ function readConsensusKey(text: string | undefined): string {
   if (text === undefined) throw usage('no new key given', 'Give the file that `etalon keys add --public` wrote.')
   const problem = keyProblem('ed25519', text)
   if (problem === undefined) return text
-  throw usage(`--consensus-key cannot be ${text}: ${problem}`, 'Use the key that `etalon keys add` printed.')
+  throw usage(`invalid --consensus-key "${text}": ${problem}`, 'Use the key that `etalon keys add` printed.')
 }
 
 /** Reads the consensus key from a public key file, and checks that the file belongs to the given replica. */

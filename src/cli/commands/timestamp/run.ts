@@ -106,7 +106,7 @@ function stamperOptions({ tsa, tsaTrust, crl, every = '1d', renewBefore }: Flags
   if (new Set(authorities.map(({ name }) => name)).size < authorities.length)
     throw usage('--tsa names an authority twice', 'Name each one once.')
   const everyMs = readDuration(every)
-  if (everyMs < 100) throw usage(`--every cannot be ${every}`, 'Use a duration such as 1h or 1d.')
+  if (everyMs < 100) throw usage(`invalid --every "${every}"`, 'Use a duration such as 1h or 1d.')
   const trust = (): TrustStore =>
     trustStoreOf(readTrustFiles(tsaTrust), readTrustFiles(crl)) ?? { anchors: [], revocationLists: [] }
   // Read the files once now, so that an invalid one fails the command immediately.

@@ -30,6 +30,6 @@ export function printRecords(
 
 export function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {
   const curve = KEY_CURVES.find((it) => it === name)
-  if (curve !== name) throw usage(`--curve cannot be ${name}`, `Use ${KEY_CURVES.join(', ')}.`)
+  if (curve !== name) throw usage(`invalid --curve "${name}"`, `Use ${KEY_CURVES.join(', ')}.`)
   return publicKey === undefined ? undefined : (pointCurve) => readInstrumentPublicKey(publicKey, curve, pointCurve)
 }

@@ -196,14 +196,14 @@ it.each([
 })
 
 it.each([
-  [['--rate', '100,,200'], '--rate cannot be'],
+  [['--rate', '100,,200'], 'invalid --rate'],
   [['--rate', '1', '--clients', '1'], 'cannot be used with'],
   [['--observers', '0,65'], 'from 0 to 64'],
   [['--dead', '2'], '3f + 1'],
-  [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
+  [['--kill-leader-at', '1m'], 'invalid --kill-leader-at "1m"'],
   [['--workload', 'log', '--payload', '5000'], 'from 0 to 4096'],
   [['--delays', '0,5;5'], 'not a square matrix'],
-  [['--delays', '0,5;5,0.5'], 'cannot be 0.5'],
+  [['--delays', '0,5;5,0.5'], 'invalid --delays "0.5"'],
   [['--byzantine', 'silent', '--replicas', '3'], '3f + 1'],
   [['--fault', 'kill:4@1s'], 'names no correct replica'],
   [['--pause', '100'], 'needs --slow-leader-at'],

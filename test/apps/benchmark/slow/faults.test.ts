@@ -39,7 +39,7 @@ describe('Byzantine replicas', () => {
 
   it('must use one of the known attack names', () => {
     expect(readBehaviours('none, flood,none')).toEqual(['none', 'flood'])
-    expect(() => readBehaviours('silent,')).toThrow('--byzantine cannot be ""')
+    expect(() => readBehaviours('silent,')).toThrow('invalid --byzantine ""')
   })
 
   it('fail a run in which they never misbehaved, unless it is the control', () => {
