@@ -7,6 +7,7 @@ export type { CryptoSuite } from '../base/crypto/suite.js'
 export type { KeyCurve } from '../metrology/formats/frozen/public-key.js'
 export type { QuantityText } from '../metrology/formats/frozen/quantity.js'
 export type { ArchiveRecord, ClosingRecord } from '../metrology/rules/pki/archive.js'
+export type { ResultFinding } from '../metrology/rules/pki/findings/results.js'
 export type {
   HistoryEntry,
   InstrumentKey,

@@ -210,7 +210,8 @@ describe('the findings of a result', () => {
     expect(bench.signed('weak', 1, { signed }).value.quality).toEqual({ findings: ['weak-curve'] })
   })
 
-  it('are null for unsigned raw data', () => {
-    expect(new DeviceBench().withProgram().record().value.quality).toBeNull()
+  it('are absent for unsigned raw data', () => {
+    const { outcome, quality } = new DeviceBench().withProgram().record().value
+    expect([outcome, quality]).toEqual(['measured', undefined])
   })
 })

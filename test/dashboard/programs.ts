@@ -76,7 +76,10 @@ export async function recordPrograms(processes: Processes) {
     return { '~': await falseResult('~', 'old-tank', record), 123: await falseResult('123', 'old-tank', record) }
   }
 
-  /** The system `shop` has results with a tare of 200, the last one late, and then a tare of 210. Returns the late one's folder. */
+  /**
+   * The system `shop` has results with a tare of 200, and then a tare of 210. The last result is late, and comes after
+   * the instrument's verification has expired. Returns that result's folder.
+   */
   const withDeviceValues = async (): Promise<string> => {
     const range = ['--device-parameters', '{"tare":{"minimum":0,"maximum":500}}', '--device-values', '{"tare":50}']
     await approved('scale', 'net.js', ...range)
@@ -90,6 +93,8 @@ export async function recordPrograms(processes: Processes) {
     await as('maker', 'measure', 'register', 'shop', 'scale', '--instrument', 's-1')
     await as('maker', 'measure', 'calibrate', 'shop', '1.0.0', '{"tare":200}', '--reason', 'factory')
     for (const counter of ['1', '3', '2']) {
+      if (counter === '2')
+        await as('notified', 'meter', 'set-verification', 's-1', '--since', '1000', '--until', '2000')
       const options = ['--counter', counter, '--instrument-key', pem, '--out', at(`shop-${counter}.json`)]
       await as('maker', 'measure', 'run', 'shop', '1.0.0', '{"gram":700}', ...options)
     }
@@ -100,6 +105,7 @@ export async function recordPrograms(processes: Processes) {
   return {
     withoutProfile,
     withDeviceValues,
+    revokeScale: () => as('nmi', 'meter', 'revoke', 's-1', '--since', '1000', '--reason', 'key was read out'),
     secret,
     wasi,
     js,

@@ -1015,7 +1015,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1115,7 +1115,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1163,7 +1163,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1269,7 +1269,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was signed, and absent before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }

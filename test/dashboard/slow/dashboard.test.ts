@@ -764,25 +764,34 @@ test.skipIf(!isInstalled)(
     const page = await open('measuring?system=shop&program=scale+1.0.0')
     const program = page.getByRole('region', { name: 'Program scale 1.0.0' })
     expect(await program.textContent()).toMatch(/Profile1Device parameter tare0 to 500.*Device valuestare\s=\s50/)
-    await page.getByRole('definition').filter({ hasText: 'tare = 210 (revision 2)' }).waitFor()
+    await page.getByRole('definition').filter({ hasText: 'tare = 210 (revision 2, from counter 4)' }).waitFor()
     const log = page.getByRole('region', { name: 'Results of shop' })
     await log.getByRole('cell', { name: 'registered' }).waitFor()
     const cells = await log.locator('[data-label="Device values"]').allTextContents()
     expect(cells.map((it) => it.replaceAll('\u00a0', ' '))).toEqual([
-      'tare: 200 → 210 (notified)',
+      'tare: 200 → 210, from counter 4 (notified)',
       ...Array(3).fill('tare = 200 (revision 1)'),
       'tare: – → 200 (maker)',
       '–',
     ])
 
     const late = log.getByRole('row').filter({ hasText: 'This late result fills a gap.' })
+    const expired = /period of verification of the instrument had ended/
+    expect(await late.locator('[data-label="Result"]').textContent()).toMatch(expired)
+    await (await programs()).revokeScale()
     await late.getByRole('link', { name: 'Compute again' }).click()
     await page.getByLabel('Salt file').setInputFiles(join(folder, 'salt.txt'))
     await page.getByLabel('Raw data file').setInputFiles(join(folder, 'raw-data'))
-    expect(await computeAgain(page)).toMatch(/^Your browser computed the same result.net500.*tare\s=\s200.*fills a gap/)
+    const again = await computeAgain(page)
+    expect(again).toMatch(/^Your browser computed the same result.net500.*tare\s=\s200.*revoked.*fills a gap/)
+    expect(again).toMatch(expired)
     expect(await violations(page)).toEqual([])
     await page.setViewportSize(PHONE)
     expect(await overflowing(page)).toEqual([])
+
+    await page.goto(`${processes.url(0)}/#/transaction/${/result=(\w+)/.exec(page.url())?.[1]}`)
+    await page.getByText(/^NOT VALID: the key was not entitled/).waitFor()
+    await page.getByRole('definition').filter({ hasText: expired }).waitFor()
     await close(page)
   },
 )

@@ -19,8 +19,8 @@ export type Origin = {
     readonly fillsGap?: boolean
   } | null
   /**
-   * Findings on the instrument and its key at block time, with the codes of signed records. It is `null` if nothing was
-   * signed, and absent before `measuring` 1.4.0.
+   * Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was
+   * signed, and before `measuring` 1.4.0.
    */
-  readonly quality?: { readonly findings: readonly ResultFinding[] } | null
+  readonly quality?: { readonly findings: readonly ResultFinding[] }
 }

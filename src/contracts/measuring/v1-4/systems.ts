@@ -28,7 +28,7 @@ function examine(ctx: MethodContext, system: SystemRecord, version: string, orig
     trackVersion(ctx, used)
   }
 
-  if (origin.signed === null) return { ...origin, quality: null }
+  if (origin.signed === null) return origin
   const instrument = instrumentOf(pki, system)
   const key = instrument && keyOf(instrument, origin.signed.key)
   assert(instrument !== undefined && key !== undefined, 'the key that signed belongs to the instrument')
