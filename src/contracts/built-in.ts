@@ -71,7 +71,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   return runtimeWith(options, new Deployments(options.suite))
 }
 
-/** Like `createRuntime`, with another source of the deployed contracts. */
+/** Like `createRuntime`, but the caller provides the source of deployed contracts. */
 export function runtimeWith(options: RuntimeOptions, deployed: DeployedCode): Runtime {
   const contracts = withAllVersions(options.contracts)
   const initial = initialVersions(contracts, options.genesis)
@@ -87,8 +87,8 @@ export function runtimeWith(options: RuntimeOptions, deployed: DeployedCode): Ru
 }
 
 /**
- * A built-in contract stands for all its versions, because a program cannot name those of later releases. A version that
- * the program defines itself takes the place of a later built-in one with the same number.
+ * Expands each built-in contract to all its versions, because an embedding program cannot list the versions that later
+ * releases add. If the program defines a version itself, it replaces a later built-in version with the same number.
  */
 function withAllVersions(chosen: readonly Contract[]): readonly Contract[] {
   const isBuiltIn = (contract: Contract): boolean => BUILT_IN_CONTRACTS.includes(contract)
@@ -104,7 +104,10 @@ function withAllVersions(chosen: readonly Contract[]): readonly Contract[] {
 const has = (list: readonly Contract[], name: string, version?: string): boolean =>
   list.some((contract) => contract.name === name && contract.version === (version ?? contract.version))
 
-/** A program may leave out a built-in contract, or replace it with its own, also if the genesis names it. */
+/**
+ * Returns the contract versions that the genesis names, without the built-in ones that the embedding program has left
+ * out or replaced with its own contract.
+ */
 function initialVersions(contracts: readonly Contract[], genesis: Genesis): Genesis['contracts'] {
   const isLeftOut = ([name, version]: readonly [string, string]): boolean =>
     !has(contracts, name, version) && has(BUILT_IN_CONTRACTS, name, has(contracts, name) ? version : undefined)

@@ -14,7 +14,7 @@ interface Wrong {
   readonly problem: string
 }
 
-/** An algorithm that selects its part of the inputs and parameters. */
+/** A built-in algorithm. It reads the property named by `kind` from the inputs and from the parameters. */
 export interface Shipped {
   readonly kind: Kind
   readonly summary: string
@@ -57,7 +57,9 @@ function ship<K extends Kind>(
   return [name, shipped]
 }
 
-/** The revisions that `measuring` 1.0.0 offers. A further one would change its receipts, so it needs a new version. */
+/**
+ * The built-in algorithms of `measuring` 1.0.0. Adding one would change receipts, so it needs a new contract version.
+ */
 export const ALGORITHMS: ReadonlyMap<string, Shipped> = new Map([
   ship('brake-1', 'brake', brake1),
   ship('brake-2', 'brake', brake2),

@@ -29,7 +29,7 @@ export function findingHash(crypto: CryptoSuite, finding: Finding): Digest {
   return hashText(crypto, `etalon measuring finding 1\n${encodeCanonical(finding)}`)
 }
 
-/** The parts of a version of software that decide a finding. */
+/** The fields of a software version that determine a finding. */
 export type Evaluating = Pick<
   SoftwareRecord,
   'software' | 'version' | 'algorithm' | 'codeHash' | 'parameters' | 'parametersHash'
@@ -40,10 +40,10 @@ export function evaluating(record: SoftwareRecord): Evaluating {
   return { software, version, algorithm, codeHash, parameters, parametersHash }
 }
 
-/** A finding with its hash, or why the raw data have none. */
+/** A finding with its hash, or the reason why the raw data produces no finding. */
 export type Evaluated = { readonly finding: Finding; readonly hash: Digest } | { readonly problem: string }
 
-/** The task of a measurement. */
+/** Computes a measurement's finding and its hash. This is a task, so replicas can run it ahead of the block. */
 export function evaluateMeasurement(
   { inputs }: { readonly inputs: InputsOf },
   software: Evaluating,
@@ -71,12 +71,14 @@ function findingOf(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf): R
   return 'problem' in computed ? computed : { finding: findingFrom(crypto, record, inputs, computed) }
 }
 
-/** Adds to the output of an algorithm its verdict, and what it was computed from. */
+/**
+ * Builds a finding from an algorithm's output, adding the verdict and the hashes of the code, parameters and raw data.
+ */
 export function findingFrom(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf, computed: Computed): Finding {
   return findingWith(record, inputHash(crypto, inputs), computed)
 }
 
-/** The same for raw data of which only the hash is known. */
+/** Like `findingFrom`, but takes the hash of the raw data instead of the data itself. */
 export function findingWith(record: Omit<Evaluating, 'parameters'>, rawDataHash: Digest, computed: Computed): Finding {
   const { software, version, algorithm, codeHash, parametersHash } = record
   const { checks } = computed
@@ -102,7 +104,10 @@ export type VersionProblem =
   | 'superseded'
   | 'code-changed'
 
-/** @param canRun returns whether the approved code is at hand */
+/**
+ * Returns why a version cannot be used at this height, or `undefined` if it can.
+ * @param canRun returns whether the approved code is available
+ */
 export function versionProblem(
   record: SoftwareRecord | undefined,
   height: Height,

@@ -8,7 +8,7 @@ import { System } from './methods/systems.js'
 import { logs, type SoftwareRecord, softwareVersions, systems } from './records.js'
 import { Inputs } from './schemas.js'
 
-/** WELMEC 7.2, P1/U2: the software identifies itself on request. */
+/** Creates the `identify` query. WELMEC 7.2 (P1/U2) requires software to identify itself on request. */
 export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) => boolean) =>
   defineQuery({
     summary: "A system's software: versions, hashes, approvals, and which version may be used at a given height.",
@@ -34,7 +34,6 @@ export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) 
     },
   })
 
-/** Queries of the contract. */
 export const queries = {
   algorithms: defineQuery({
     summary: "This release's algorithms and their code hashes.",

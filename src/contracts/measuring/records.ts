@@ -3,7 +3,7 @@ import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'
 import type { ParametersOf } from './schemas.js'
 
-/** State of the contract. */
+/** The records and tables that make up the state of the `measuring` contract. */
 
 /** One organization's approval of a software version. */
 export type Approval = Moment & { readonly organization: string }
@@ -35,10 +35,13 @@ export type SoftwareRecord = {
   readonly withdrawn: (Approval & { readonly reason: string }) | null
 }
 
-/** No name of a shipped algorithm has a colon, so code cannot pass for one. Only 1.1.0 writes such names. */
+/**
+ * The prefix of custom algorithms' names, used since 1.1.0. Built-in names contain no colon, so a custom algorithm
+ * cannot impersonate a built-in one.
+ */
 export const CODE_PREFIX = 'code:'
 
-/** Returns whether the algorithm of a version or of a finding is code on the ledger. */
+/** Returns whether a version or a finding uses a custom algorithm, whose code is stored on the ledger. */
 export const isCode = ({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): boolean => algorithm.startsWith(CODE_PREFIX)
 
 /** A measuring system. */
@@ -69,10 +72,10 @@ export type LogRecord = Moment & { readonly counter: number; readonly last: stri
 export const APPROVALS_MAX = 100
 
 export const softwareVersions = table<SoftwareRecord, [software: string, version: string]>('software')
-/** Organization that proposed the first version of a software. */
+/** The organization that proposed the first version, by software name. */
 export const makers = table<string>('makers')
 export const systems = table<SystemRecord>('systems')
-/** Ends of the event logs, by system. */
+/** The end of each system's event log. */
 export const logs = table<LogRecord>('logs')
 
 /** Full state keys, for proven reads by clients. */

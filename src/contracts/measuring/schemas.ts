@@ -52,7 +52,7 @@ export const SpeedInputsSchema = object({
     minItems: 1,
     maxItems: PASSAGES_MAX,
   }),
-  /** True speed, for tests of the system. */
+  /** The known true speed, given when the system is being tested. */
   reference: Type.Optional(object({ centiKilometrePerHour: upTo(100_000) })),
 })
 
@@ -105,16 +105,16 @@ export const EnergyParametersSchema = object({
     object({ days: Type.Union([Type.Literal('workday'), Type.Literal('weekend')]), fromMinute: Minute, tariff: Name }),
     { minItems: 2, maxItems: BANDS_MAX },
   ),
-  /** Offset of the local time from UTC, from a time on. */
+  /** The offsets of local time from UTC, each with the time from which it applies. */
   offsets: Type.Array(object({ fromMs: Time, minutes: upTo(840, -720) }), {
     minItems: 1,
     maxItems: OFFSETS_MAX,
   }),
-  /** Expanded (k = 2), relative to the energy. */
+  /** The relative expanded uncertainty (k = 2) of the energy. */
   energyUncertaintyPpm: Ppm,
 })
 
-/** Exactly one of them must be present: the one of the algorithm. */
+/** The schema of raw data. Exactly one property must be present, and it must match the algorithm's kind. */
 export const Inputs = object({
   speed: Type.Optional(SpeedInputsSchema),
   brake: Type.Optional(BrakeInputsSchema),

@@ -10,7 +10,7 @@ import { Parameters } from '../schemas.js'
 export const Version = Type.String({ minLength: 5, maxLength: 14, pattern: '^\\d{1,4}\\.\\d{1,4}\\.\\d{1,4}$' })
 const Reason = Type.String({ minLength: 1, maxLength: 256 })
 
-/** Ends the replaced version where the approved one starts. */
+/** Marks the replaced version as superseded, from the first height at which the newly approved version can be used. */
 function supersede(
   state: MutableStateView,
   { software, version, supersedes, allowedFrom }: SoftwareRecord,
@@ -23,7 +23,9 @@ function supersede(
   softwareVersions.set(state, [software, supersedes], { ...old, supersededBy: { version, fromHeight } })
 }
 
-/** The arguments that follow the parameters in every proposal. */
+/**
+ * The arguments that all proposal methods share: the certificate, the first allowed height and the replaced version.
+ */
 export const TERMS = {
   certificate: Type.String({ minLength: 1, maxLength: 128 }),
   certificateHash: Type.Optional(Hash),
@@ -46,7 +48,7 @@ export const PROPOSAL_REFUSALS = [
   'measuring/already-superseded',
 ] as const
 
-/** Records a proposal whose algorithm and parameters are checked. */
+/** Records a proposed version. The caller must already have validated its algorithm and parameters. */
 export function addVersion(
   ctx: MethodContext<(typeof PROPOSAL_REFUSALS)[number], 'measuring/proposed' | 'measuring/approved'>,
   args: Static<typeof Proposal>,

@@ -35,7 +35,10 @@ export const REGISTER_REFUSALS = [
   'measuring/unknown-organization',
 ] as const
 
-/** @param more further members of the record, the event and the result */
+/**
+ * Registers a system and starts its event log.
+ * @param more extra fields for the record, the event and the result
+ */
 export function addSystem<M extends Pick<SystemRecord, 'instrument'>>(
   ctx: MethodContext<(typeof REGISTER_REFUSALS)[number], 'measuring/registered'>,
   { system, software, operator = ctx.caller.organization }: ObjectOf<typeof REGISTRATION>,
@@ -93,7 +96,9 @@ export const retire = defineMethod({
   },
 })
 
-/** Returns a system for which the caller may submit raw data. */
+/**
+ * Returns a system's record. Refuses the call if the system is unknown or retired, or the caller is not its operator.
+ */
 export function operatedSystem(
   ctx: MethodContext<'measuring/unknown-system' | 'measuring/retired' | 'measuring/not-operator', never>,
   system: string,
@@ -106,18 +111,21 @@ export function operatedSystem(
   return record
 }
 
-/** How a method gets the finding of a version. */
+/**
+ * The steps of a measurement that differ between methods: checking that a version can run, and computing its finding.
+ */
 interface Computer {
   canRun(used: SoftwareRecord): boolean
   compute(used: SoftwareRecord): Evaluated
-  /** Stands for the inputs if the call has only their hash. */
+  /** The hash of the raw data, for calls that carry only the hash. It is used instead of hashing `inputs`. */
   readonly inputHash?: Digest
 }
 
 /**
- * An attempt with a version that is not allowed ends with an outcome, not with a refusal. A refused transaction changes
- * nothing, so the attempt would be missing from the log of the system, which WELMEC 7.2 (extension D) does not permit.
- * @param more further members of the result and of the event
+ * Computes a result and appends it to the system's log. An attempt with a version that is not allowed succeeds with the
+ * outcome `refused-version` instead of being refused. A refused transaction changes nothing, so the attempt would be
+ * missing from the log, which WELMEC 7.2 (extension D) does not permit.
+ * @param more extra fields for the result and the event of a successful measurement
  */
 export function logMeasurement<M extends { readonly [key: string]: Json }>(
   ctx: MethodContext<'measuring/bad-input', 'measuring/measured' | 'measuring/version-refused'>,

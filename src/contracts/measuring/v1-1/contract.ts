@@ -54,7 +54,7 @@ const added = {
   },
 }
 
-/** Anyone may send a query, so it runs no stranger's algorithm. */
+/** Refuses to run custom algorithms, because anyone can send a query and the code is untrusted. */
 const reevaluate: typeof queries.reevaluate = {
   ...queries.reevaluate,
   handler(ctx, args: { readonly software: string; readonly version: string }) {

@@ -6,10 +6,7 @@ import type { ResultFinding } from '../../../metrology/rules/pki/findings/result
  */
 export type Origin = {
   readonly origin: 'instrument' | 'operator'
-  /**
-   * `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this
-   * one.
-   */
+  /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
   readonly signed: {
     readonly instrument: string
     readonly key: number
@@ -19,8 +16,8 @@ export type Origin = {
     readonly fillsGap?: boolean
   } | null
   /**
-   * Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was
-   * signed, and before `measuring` 1.4.0.
+   * Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw
+   * data was not signed, and before `measuring` 1.4.0.
    */
   readonly quality?: { readonly findings: readonly ResultFinding[] }
 }

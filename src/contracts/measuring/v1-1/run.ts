@@ -13,7 +13,7 @@ import { object, type Schema, Type } from '../../engine/type.js'
 import { type Code, machineOfCalls, Programs, parseMessage, sandboxed } from '../../sandbox/sandbox.js'
 import { type Evaluated, type Evaluating, findingFrom, findingHash } from '../evaluation.js'
 
-/** Runs an algorithm from the ledger. Replicas, the command line and the dashboard all compute with this file. */
+/** Runs a custom algorithm from the ledger. Replicas, the CLI and the dashboard all use this module. */
 
 /**
  * Fuel for a measurement with a custom algorithm, including loading its code.
@@ -36,7 +36,10 @@ const ENTRIES_MAX = 32
  */
 const TEXT_LENGTH_MAX = 256
 
-/** No character may move the cursor of a terminal, begin a line, or reorder what people read. Classes of Unicode differ between versions of Node. */
+/**
+ * Rejects characters that could move a terminal's cursor, start a new line or reorder the displayed text. The ranges
+ * are listed explicitly, because Unicode character classes differ between Node versions.
+ */
 const Text = Type.String({
   minLength: 1,
   maxLength: TEXT_LENGTH_MAX,
@@ -44,7 +47,10 @@ const Text = Type.String({
 })
 const Decimal = Type.String({ maxLength: 40, pattern: '^-?(0|[1-9]\\d*)(\\.\\d+)?$' })
 
-/** It is closed, so code cannot set the verdict or the hashes of its finding. */
+/**
+ * Returns the schema of an algorithm's result, with at most `maxItems` entries per list. It rejects unknown properties,
+ * so an algorithm cannot set the verdict or the hashes of its finding.
+ */
 export function resultWithUpTo(maxItems: number): Schema {
   const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems })
   return object({
@@ -73,7 +79,7 @@ const programs = new Programs(LOADED_ALGORITHMS_BYTES_MAX)
 
 type Problem = { readonly problem: string }
 
-/** Parses raw data or parameters of their own shape, by the rules for the arguments of a call. */
+/** Parses free-form raw data or parameters as a JSON object, under the same rules as a call's arguments. */
 export function parseObject(text: string, what: string): { readonly value: object } | Problem {
   const parsed = parseArguments(utf8(text))
   if ('problem' in parsed) return { problem: parsed.problem.replace('the arguments', what) }
@@ -83,7 +89,10 @@ export function parseObject(text: string, what: string): { readonly value: objec
     : { problem: `${what} are no JSON object` }
 }
 
-/** The code gets canonical JSON, because the order of members is no part of a hash and so must not change a result. */
+/**
+ * Runs an algorithm in the sandbox. Its input is canonical JSON, because property order does not affect the hashes and
+ * so must not affect the result either.
+ */
 function compute(code: Code, inputs: object, parameters: object, noteFuel: (fuel: number) => void): Computed | Problem {
   const { image, fuel: loadFuel } = programs.get(code)
   const machine = machineOfCalls()
@@ -91,7 +100,7 @@ function compute(code: Code, inputs: object, parameters: object, noteFuel: (fuel
     throw new ContractMistake('an algorithm cannot use the ledger')
   })
   try {
-    // Each call pays for the loading, because a replica may have dropped the code from its cache.
+    // Every call is charged for loading the code, so that the fuel used does not depend on the replica's cache.
     machine.charge(loadFuel)
     const [kind, answer] = parseMessage(machine.send(encodeCanonical([inputs as Json, parameters as Json])))
     machine.end()
@@ -105,8 +114,8 @@ function compute(code: Code, inputs: object, parameters: object, noteFuel: (fuel
 }
 
 /**
- * Computes the finding of a version that is code.
- * @param text returns the file, whose hash the caller has compared with that of the version
+ * Computes the finding for a version with a custom algorithm.
+ * @param text returns the code file. The caller must have checked it against the version's hash
  * @throws SandboxFault, SandboxFailed
  */
 export function evaluateCode(

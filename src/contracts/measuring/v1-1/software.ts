@@ -23,16 +23,22 @@ const KEPT_FILES_MAX = 256
 
 export const ParametersText = Type.String({ maxLength: PARAMETERS_LENGTH_MAX })
 
-/** Number of approved files, by the manufacturer whose version had each one first. */
+/** The number of approved files per manufacturer. A file counts against the first manufacturer to have it approved. */
 const keptFiles = table<number>('kept-code')
 
-/** Code that was approved while a vote had brought back 1.0.0 is not kept, so it may vanish, and must not run. */
+/**
+ * Returns whether a version's code is available. Code that was approved while the network was downgraded to 1.0.0 is
+ * not stored permanently. It could be deleted at any time, so it must not run.
+ */
 export const canRun = (state: StateView, record: SoftwareRecord): boolean =>
   isCode(record) ? codeFiles.get(state, record.codeHash)?.isApproved === true : isShipped(record)
 
 const CODE_REFUSALS = ['measuring/unknown-code', 'measuring/too-much-code'] as const
 
-/** Demands that the ledger has the code of a version and room for it, and keeps it once the version is approved. */
+/**
+ * Refuses the call if a version's code is not on the ledger, or would exceed the manufacturer's limit. Once the version
+ * is approved, stores the code permanently.
+ */
 function keepCode(ctx: MethodContext<(typeof CODE_REFUSALS)[number], never>, software: string, version: string): void {
   const record = softwareVersions.expect(ctx.state, [software, version])
   if (!isCode(record)) return

@@ -23,15 +23,18 @@ import { canRun } from './software.js'
  * @limit characters: `runtime/invalid-arguments`
  */
 export const INPUTS_LENGTH_MAX = 40_000
-/** It pays for the fuel of the algorithm, and for a signature. */
+/** The cost of `measureCode`, which covers the algorithm's fuel and one signature check. */
 const CODE_COST = 1_000
 
-/** The last counter that gave a result, by instrument. So neither another system nor another key lets a counter count twice. */
+/**
+ * The highest counter that produced a result, by instrument. It is not tracked per system or key, so switching to
+ * another system or key does not allow a counter to be reused.
+ */
 export const lastCounters = table<number>('counters')
 
-/** Decides which of an instrument's counters may give a result. */
+/** Decides which of an instrument's counters can still produce a result. */
 export interface CounterRules {
-  /** Refuses a counter that may not, or returns how it relates to the earlier ones. */
+  /** Refuses the call if the counter cannot be used. Otherwise returns whether it leaves a gap or fills one. */
   place(ctx: MethodContext, instrument: string, counter: number): { readonly gap: number; readonly fillsGap?: boolean }
   use(ctx: MethodContext, instrument: string, counter: number): void
 }
@@ -89,7 +92,10 @@ interface Measurement {
 
 export type StatementOf = (about: Omit<SignedRawData, 'inputs'>) => string
 
-/** Refuses raw data that the instrument of the system has not signed, or whose counter has given a result. */
+/**
+ * Returns the origin of raw data. If the system has an instrument, refuses data that the instrument did not sign, or
+ * whose counter cannot be used.
+ */
 export function originOf(
   ctx: MethodContext,
   { system, instrument }: SystemRecord,
@@ -116,7 +122,10 @@ export function originOf(
   return { origin: 'instrument', signed: { instrument, key, counter, ...counters.place(ctx, instrument, counter) } }
 }
 
-/** Call it only for a result. An attempt with a version that is not allowed has none, so its raw data can be submitted again. */
+/**
+ * Marks the counter as used. Call this only if the measurement produced a result, so that raw data from an attempt with
+ * a disallowed version can be submitted again.
+ */
 export function useCounter(ctx: MethodContext, { signed }: Origin, counters = RISING_COUNTERS): void {
   if (signed !== null) counters.use(ctx, signed.instrument, signed.counter)
 }
@@ -124,7 +133,7 @@ export function useCounter(ctx: MethodContext, { signed }: Origin, counters = RI
 /** The rules for a measurement that differ between versions of the contract. */
 export interface MeasurementRules {
   readonly counters: CounterRules
-  /** Makes further checks once the signature has passed, and returns the origin to record. */
+  /** Runs additional checks after the signature is verified, and returns the origin to record. */
   examine?(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin
 }
 

@@ -23,10 +23,10 @@ import {
  * @limit files: The next upload removes the oldest one. Since `measuring` 1.3.0, pending proposals keep theirs.
  */
 export const DRAFTS_MAX = 10
-/** The magic number and version 1. */
+/** The start of a WebAssembly module: the magic number, followed by version 1. */
 const WASM_HEADER = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0)
 
-/** Each manufacturer's files that are not kept, oldest first. */
+/** Each manufacturer's drafts, oldest first. A draft is an uploaded file that no approved version uses yet. */
 export const drafts = table<readonly Digest[]>('draft-files')
 
 const partNumbers = (bytes: number): readonly number[] => Array.from({ length: partCount(bytes) }, (_, part) => part)
@@ -52,7 +52,10 @@ export function fileContent(state: StateView, organization: string, hash: Digest
   return record && joinParts(partNumbers(record.bytes).map((part) => fileParts.get(state, [organization, hash, part])))
 }
 
-/** Only looks at the file. Compiling WebAssembly can exhaust a machine, so no block does it. */
+/**
+ * Returns the kind of program in a file, or `null` if it is not a program. It does not compile the file, because
+ * compiling WebAssembly can exhaust a machine's resources and must not happen during block execution.
+ */
 export function kindOfFile(content: Uint8Array): ProgramKind | null {
   if (equalBytes(content.subarray(0, WASM_HEADER.length), WASM_HEADER)) return 'wasi'
   const text = content.length <= CODE_LENGTH_MAX ? fromUtf8(content) : undefined

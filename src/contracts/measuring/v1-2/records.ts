@@ -28,12 +28,12 @@ export type FileRecord = {
   readonly kind: ProgramKind | null
 }
 
-/** Each manufacturer has its own files, so none can block a hash with wrong parts. */
+/** Files are stored per manufacturer, so that nobody can block another's upload by sending wrong parts for its hash. */
 export const files = table<FileRecord, [organization: string, hash: Digest]>('files')
 /** Parts in base64, numbered from 0. */
 export const fileParts = table<string, [organization: string, hash: Digest, part: number]>('file-parts')
 
-/** Raw data, by the SHA-256 of its file, with the result that the program must give for it. */
+/** A test vector: the SHA-256 of a raw data file, and the result that the program must produce for it. */
 export type TestVector = { readonly rawData: Digest; readonly result: Computed }
 
 /** A version whose algorithm is a program. */
@@ -43,7 +43,7 @@ export type ProgramRecord = SoftwareRecord & {
   readonly vectors: readonly TestVector[]
 }
 
-/** The algorithm of a program is this prefix and its kind. */
+/** A program's algorithm name is this prefix followed by its kind, such as `program:wasi`. */
 export const PROGRAM_PREFIX = 'program:'
 
 /** Returns the kind of a version's or a finding's program, or `undefined` if it has none. */

@@ -30,13 +30,16 @@ export const VECTORS_MAX = 4
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 
-/** The size of each manufacturer's kept files. */
+/** The total size of each manufacturer's kept files, in bytes. */
 const keptBytes = table<number>('kept-bytes')
 
-/** What a program prints. */
+/** The schema of a program's output. */
 export const ProgramResult = Result as Schema<Computed>
 
-/** A program that was approved while a vote had brought back an earlier version is not kept, so it must not run. */
+/**
+ * Returns whether a version's code is available. A program that was approved while the network was downgraded to an
+ * earlier contract version is not stored permanently, so it must not run.
+ */
 export function canRun(state: StateView, record: SoftwareRecord): boolean {
   if (!isProgram(record)) return before.canRun(state, record)
   return files.get(state, [record.organization, record.codeHash])?.status === 'kept'
@@ -50,7 +53,10 @@ function needComplete(ctx: Refusing<'measuring/unknown-code'>, organization: str
   return ctx.refuse('measuring/unknown-code', `${organization} has no complete file ${hash}`)
 }
 
-/** Demands that the ledger has a version's files and room for them, and keeps them once the version is approved. */
+/**
+ * Refuses the call if a version's files are not complete on the ledger, or would exceed the manufacturer's limit. Once
+ * the version is approved, stores the files permanently.
+ */
 function keepProgram(ctx: MethodContext<(typeof FILE_REFUSALS)[number], never>, record: ProgramRecord): void {
   const { organization, approved } = record
   const hashes = new Set(filesOf(record))

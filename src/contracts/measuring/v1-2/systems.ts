@@ -20,12 +20,12 @@ import * as before from '../v1-1/systems.js'
 import { type Attestation, isProgram } from './records.js'
 import { canRun, ProgramResult } from './software.js'
 
-/** An Ed25519 signature in base64. */
+/** The length of an Ed25519 signature in base64. */
 const SIGNATURE_LENGTH = 88
 
 /** Settings that organizations change by vote. */
 export const Settings = object({
-  /** Voters that must attest a program's result. At least f + 1 are always needed, and at most all. */
+  /** The number of voters that must attest a program's result. It is clamped between f + 1 and the number of voters. */
   attestersMin: Type.Integer({ minimum: 1, maximum: LIMITS.replicasMax }),
 })
 
@@ -40,7 +40,7 @@ export const signedResultOf = (result: Schema<Computed>) =>
   })
 const SignedResult = signedResultOf(ProgramResult)
 
-/** Returns the view that orders this block. The newest one may begin only later. */
+/** Returns the view that orders this block. This is not always the newest view, which may start at a later height. */
 function viewInForce(ctx: MethodContext): ViewRecord {
   const governance = ctx.other(GOVERNANCE)
   let view = views.expect(governance, register.get(governance).view)
@@ -126,7 +126,10 @@ export const measureAttested = defineMethod({
   },
 })
 
-/** The earlier methods would log a program as code that has changed. */
+/**
+ * Wraps a measuring method from 1.1.0 so that it refuses programs. Otherwise it would log the attempt with the
+ * misleading reason `code-changed`.
+ */
 export const refusingPrograms = <M extends Method<unknown, Json>>(method: M): M => ({
   ...method,
   handler(ctx, args: { readonly system: string; readonly version: string }) {

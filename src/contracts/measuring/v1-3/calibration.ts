@@ -23,7 +23,10 @@ const STORED_VALUES_MAX = 256
 
 const RECALIBRATING_ROLES = ['notified-body', 'nmi', 'surveillance'] as const
 
-/** The manufacturer sets each parameter's first value. From then on the parameter is sealed, also against the manufacturer. */
+/**
+ * Refuses the call unless the caller may set this parameter. Only the manufacturer can set the first value. After that
+ * the parameter is sealed: only another organization with one of the `RECALIBRATING_ROLES` can change it.
+ */
 function demandRight(
   ctx: MethodContext<'measuring/sealed', never>,
   { organization: maker }: SoftwareRecord,

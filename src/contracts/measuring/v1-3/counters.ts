@@ -22,15 +22,16 @@ type Window = {
 
 const windows = table<Window>('counter-windows')
 
-/** Moves a bitmap up by a number of counters. */
+/** Shifts a bitmap after the highest counter has risen by `steps`, dropping the bits that leave the window. */
 const shifted = (bits: bigint, steps: number): bigint =>
   steps > COUNTER_WINDOW ? 0n : (bits << BigInt(steps)) & WINDOW_MASK
 
 const lowBits = (count: number): bigint => (1n << BigInt(Math.min(count, COUNTER_WINDOW))) - 1n
 
 /**
- * Earlier versions store only the highest counter, and this one keeps that up to date for a vote back. Whatever they
- * passed over counts as used, because nobody knows which of those counters had a result.
+ * Returns an instrument's window, or `undefined` if it has no results. Earlier contract versions store only the highest
+ * counter, and this version keeps that value up to date in case of a downgrade. Counters that an earlier version
+ * skipped count as used, because there is no record of which ones had a result.
  */
 function windowOf(
   state: StateView,
@@ -44,7 +45,10 @@ function windowOf(
   return { highest, lowest: stored.lowest, unused: shifted(BigInt(`0x${stored.unused}`), highest - stored.highest) }
 }
 
-/** Each counter gives one result, in any order within the window. The gaps minus the results that fill one are the missing results. */
+/**
+ * Accepts each counter once, in any order within the window. The number of missing results is the sum of all gaps,
+ * minus the number of results that fill a gap.
+ */
 export const COUNTERS_IN_WINDOW: CounterRules = {
   place(ctx, instrument, counter) {
     const window = windowOf(ctx.state, instrument)

@@ -13,7 +13,10 @@ import {
 
 export type Problem = { readonly problem: string }
 
-/** Returns why these are not permitted values of the declared parameters. Some parameters may be absent. */
+/**
+ * Returns why the values are invalid for the declared parameters, or `undefined` if they are valid. Not every parameter
+ * needs a value.
+ */
 export function valuesProblem(declared: readonly DeviceParameter[], values: object): string | undefined {
   for (const name of Object.keys(values).sort()) {
     const value: unknown = (values as DeviceValues)[name]
@@ -26,13 +29,13 @@ export function valuesProblem(declared: readonly DeviceParameter[], values: obje
   return undefined
 }
 
-/** Returns why a program cannot run with exactly these values. */
+/** Like `valuesProblem`, but also requires a value for every declared parameter. */
 export function completeValuesProblem(declared: readonly DeviceParameter[], values: object): string | undefined {
   const missing = declared.find(({ name }) => !Object.hasOwn(values, name))
   return missing === undefined ? valuesProblem(declared, values) : `${missing.name} has no value`
 }
 
-/** Returns the parameters that a program receives: those of its version, and the device values beside them. */
+/** Returns the parameters that a program receives: its version's parameters, merged with the device values. */
 export const mergedParameters = (parameters: object, values: DeviceValues | undefined): object => ({
   ...parameters,
   ...values,

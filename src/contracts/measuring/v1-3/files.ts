@@ -20,9 +20,15 @@ const PENDING_MAX = 32
 
 type VersionId = [software: string, version: string]
 
-/** Each manufacturer's proposals. Decided ones are dropped when the next is added, whichever contract version decided them. */
+/**
+ * Each manufacturer's pending proposals. Approved and withdrawn ones are removed only when the next proposal is added,
+ * so it does not matter which contract version approved or withdrew them.
+ */
 const proposals = table<readonly VersionId[]>('pending-programs')
-/** Files that have left the drafts, oldest first. They are listed apart, so that 1.2.0 never has to delete many at once. */
+/**
+ * Files that have dropped out of the drafts list but are not deleted yet, oldest first. They have their own list so
+ * that, after a downgrade, 1.2.0 never has to delete many files at once.
+ */
 const heldFiles = table<readonly Digest[]>('held-files')
 
 const pendingOf = (state: StateView, organization: string): readonly ProgramRecord[] =>

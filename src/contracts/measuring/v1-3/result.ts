@@ -15,5 +15,5 @@ const PROGRAM_ENTRIES_MAX = 256
  */
 export const PROGRAM_RESULT_BYTES_MAX = 32 * 1024
 
-/** What a program with a profile prints. */
+/** The output schema for a program with a profile. */
 export const ProgramResult = resultWithUpTo(PROGRAM_ENTRIES_MAX) as Schema<Computed>

@@ -36,7 +36,7 @@ export const DeviceParameters = Type.Array(
   { minItems: 1, maxItems: DEVICE_PARAMETERS_MAX },
 )
 
-/** Returns why a version with these parameters cannot declare these device parameters. */
+/** Returns why the declared device parameters are invalid or clash with the version's parameters, or `undefined`. */
 export function declarationProblem(declared: readonly DeviceParameter[], parameters: object): string | undefined {
   for (const [at, { name, minimum, maximum }] of declared.entries()) {
     if (minimum > maximum) return `the minimum of ${name} is above its maximum`
@@ -115,7 +115,7 @@ export const approve = defineMethod({
   handler(ctx, { deviceParameters = [], ...args }) {
     const result = before.approve.handler(ctx, args as never)
     const declared = deviceParametersOf(softwareVersions.expect(ctx.state, [args.software, args.version]))
-    // A tool that does not know of device parameters must not approve ranges that it never showed.
+    // The approval must cite the ranges, so that an older tool cannot approve ranges that it never displayed.
     if (encodeCanonical(deviceParameters) !== encodeCanonical(declared))
       return ctx.refuse(
         'measuring/other-parameters',

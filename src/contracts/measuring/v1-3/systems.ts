@@ -22,7 +22,7 @@ import { ProgramResult } from './result.js'
 /** Settings that organizations change by vote. */
 export const Settings = object({
   attestersMin: Type.Integer({ minimum: 1, maximum: LIMITS.replicasMax }),
-  /** Whether a voter of neither the operator nor the manufacturer must be among the attesters. */
+  /** Whether at least one attester must belong to an organization other than the operator and the manufacturer. */
   independentAttester: Type.Optional(Type.Boolean()),
 })
 
@@ -64,7 +64,10 @@ interface Verified {
   readonly calibration: Calibration | null
 }
 
-/** The voters sign the hash of the merged parameters, so their signatures cover the device values now in force. */
+/**
+ * Verifies the attestation of a program's result. The voters sign the hash of the merged parameters, so their
+ * signatures also cover the device values that apply to this measurement.
+ */
 function verifyRun(
   ctx: MethodContext,
   record: SystemRecord,

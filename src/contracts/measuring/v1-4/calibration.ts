@@ -42,7 +42,8 @@ export const calibrate = defineMethod({
       const { organization } = ctx.caller
       // The manufacturer can only set first values, and anyone else can only change values.
       const isChange = organization !== used.organization
-      // Former operators count too, or an operator could transfer the instrument away for the time of the change.
+      // Former operators count too. Otherwise an operator could transfer the instrument, change the values, and take it
+      // back.
       if (isChange && hasOperated(ctx.other('pki'), system, organization)) {
         const owner = system.instrument ?? system.system
         return ctx.refuse('measuring/sealed', `${organization} operates or has operated ${owner}`)

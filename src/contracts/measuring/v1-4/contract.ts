@@ -34,5 +34,8 @@ export const changes = {
   methods: { approve, calibrate, measure, measureSigned, measureCode, measureAttested },
 } satisfies ContractChanges
 
-/** Applies each calibration from a counter, keeps operators from choosing their values, and reports on the instrument. */
+/**
+ * Applies each calibration from a given counter, prevents operators from choosing their own device values, and adds
+ * findings on the instrument to each signed result.
+ */
 export const measuring14 = nextVersion(measuring13, changes)

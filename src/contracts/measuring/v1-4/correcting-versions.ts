@@ -16,7 +16,10 @@ import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records
  */
 const TRACKED_VERSIONS_MAX = 16
 
-/** The approved versions that declare device parameters, by software. Methods cannot list `softwareVersions`. */
+/**
+ * The approved versions that declare device parameters, by software. This index exists because methods cannot iterate
+ * over `softwareVersions`.
+ */
 const correctingVersions = table<readonly string[]>('correcting-versions')
 
 const statusAt = (record: SoftwareRecord, height: Height) => versionProblem(record, height, () => true)

@@ -4,7 +4,7 @@ import type { StateView } from '../../engine/contract.js'
 import { instruments } from '../../pki/records.js'
 import type { SystemRecord } from '../records.js'
 
-/** Relates a system's operator to the operator that `pki` has for its instrument. */
+/** Compares a system's operator with the current and former operators of its instrument, as recorded in `pki`. */
 
 /** Returns the system's instrument, or `undefined` if it has none. `pki` never deletes an instrument. */
 export const instrumentOf = (pki: StateView, { instrument }: SystemRecord): InstrumentRecord | undefined =>

@@ -51,7 +51,7 @@ function storedTimeline(state: StateView, system: SystemRecord, name: string, va
   return stored?.at(-1)?.value === value ? stored : undefined
 }
 
-/** A value from 1.3.0 applies to every counter. */
+/** Returns the timeline for a value that 1.3.0 set. Such a value applies to every counter. */
 function undatedTimeline({ revision, entry, organization }: CalibrationRecord, value: number): readonly DatedValue[] {
   return [{ value, revision, entry, organization, fromCounter: 0 }]
 }

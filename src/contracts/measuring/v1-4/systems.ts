@@ -14,7 +14,10 @@ import { ignoredValueProblem, trackVersion } from './correcting-versions.js'
 import { formerOperatorProblem, instrumentOf } from './operators.js'
 import { calibrationAt } from './revisions.js'
 
-/** Refuses a former operator and a version that avoids a device value, and adds the findings on the instrument. */
+/**
+ * Refuses the call if it comes from a former operator, or if its version ignores a device value that another version
+ * applies. Otherwise returns the origin, with the findings on the instrument if the raw data was signed.
+ */
 function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
   const pki = ctx.other('pki')
   const transferred = formerOperatorProblem(pki, system)
