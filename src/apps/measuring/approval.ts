@@ -8,7 +8,7 @@ import type { Height } from '../../protocol/types/index.js'
 
 /**
  * The proven record of an approved version. A version's code, parameters and profile never change, so a proof from any
- * height gives them. Only a withdrawal can be missing from an old one.
+ * height establishes them. However, an old proof does not show a later withdrawal.
  */
 export interface ProvenApproval {
   readonly record: SoftwareRecord
@@ -20,7 +20,10 @@ function approvalIn({ value, height }: VerifiedState, { codeHash }: Finding): Pr
   return record?.codeHash === codeHash && record.approved !== null ? { record, height } : undefined
 }
 
-/** Reads the proof in a dispute folder. @throws EtalonError `proof/not-proven`, and those of `readStateFile` */
+/**
+ * Reads and verifies the proof of approval in a dispute folder.
+ * @throws EtalonError `proof/not-proven`, and the errors of `readStateFile`
+ */
 export function readApproval(light: LightClient, path: string, finding: Finding): ProvenApproval {
   const { software, version } = finding
   const state = readStateFile(light, nativeSuite.sha256, readTextFile(path))
@@ -31,7 +34,7 @@ export function readApproval(light: LightClient, path: string, finding: Finding)
   })
 }
 
-/** Returns `undefined` if the replica has not reached the approval yet. */
+/** Fetches the proven approval from a replica. Returns `undefined` if the replica's state does not have it yet. */
 export async function fetchApproval(client: EtalonClient, finding: Finding): Promise<ProvenApproval | undefined> {
   return approvalIn(await client.state(measuringKeys.software(finding.software, finding.version)), finding)
 }

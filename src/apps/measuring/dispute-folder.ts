@@ -8,7 +8,10 @@ import { createFile } from '../../node/files/create-file.js'
 import { readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
 import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js'
 
-/** What a dispute needs besides the receipt. They are plain files, so that any WASI runtime can recompute the result. */
+/**
+ * The data that is needed to settle a dispute, in addition to the receipt. It is saved as plain files, so that any WASI
+ * runtime can recompute the result.
+ */
 export interface DisputeFiles {
   readonly rawData: Uint8Array
   readonly salt: Uint8Array
@@ -23,13 +26,16 @@ export interface DisputeFiles {
   }
 }
 
-/** The folder beside a receipt. The receipt alone reveals no raw data, so it can be shared without it. */
+/**
+ * The folder next to a receipt that holds its `DisputeFiles`. The receipt itself reveals no raw data, so it can be
+ * shared without the folder.
+ */
 export class DisputeFolder {
   readonly path: string
   readonly rawData: string
   readonly salt: string
   readonly parameters: string
-  /** Release 0.6.0 did not save it. */
+  /** The path of the proof of approval. Folders from release 0.6.0 do not have this file. */
   readonly approval: string
 
   constructor(receipt: string) {
@@ -45,7 +51,8 @@ export class DisputeFolder {
   }
 
   /**
-   * Returns the salt of an interrupted run with the same raw data, whose transaction may have been executed.
+   * Returns the salt that an interrupted run saved for the same raw data, because its transaction may have been
+   * executed. Returns `undefined` if the folder does not exist.
    * @throws EtalonError `cli/exists` if the folder holds anything else
    */
   earlierSalt(rawData: Uint8Array): Uint8Array | undefined {
@@ -56,7 +63,10 @@ export class DisputeFolder {
     throw new EtalonError('cli/exists', `${this.path} already exists, and is not for this raw data`)
   }
 
-  /** Syncs the files. It keeps the raw data and salt of an earlier run, but not its program, which may be another version. */
+  /**
+   * Writes and syncs the files. The raw data and salt from an earlier run are kept. Its program is replaced, because
+   * that run may have used another version.
+   */
   write({ rawData, salt, program }: DisputeFiles): void {
     createPrivateFolder(this.path)
     const save = (path: string, content: string | Uint8Array): void => {
@@ -72,7 +82,10 @@ export class DisputeFolder {
     save(this.approval, program.approval)
   }
 
-  /** Only the receipt tells which device values were in force, so they are added once it has arrived. */
+  /**
+   * Overwrites the saved parameters. This is used to add the device values, which are known only once the receipt
+   * arrives.
+   */
   replaceParameters(parameters: string): void {
     rmSync(this.parameters, { force: true })
     createFile(this.parameters, parameters, OWNER_ONLY)

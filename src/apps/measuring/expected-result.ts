@@ -16,7 +16,7 @@ import type { Computed } from '../../sealed/contracts/measuring/algorithms/algor
 type Fields = Readonly<Record<string, unknown>>
 
 export interface ExpectedResult {
-  /** Its name in messages. */
+  /** The name that identifies the expected result in messages. */
   readonly source: string
   readonly document: Fields
 }
@@ -24,7 +24,7 @@ export interface ExpectedResult {
 /** The field that identifies an entry of each list. */
 const KEYS = { values: 'name', checks: 'rule', amounts: 'name' } as const
 const NUMBER_FIELDS = ['value', 'uncertainty', 'amount', 'coverageFactor', 'coverageProbability']
-/** Differences that one message lists. */
+/** The maximum number of differences listed in an error message. */
 const DIFFERENCES_SHOWN_MAX = 5
 
 const EXAMPLE = '{"values": [{"name": "heat", "value": "72.04", "tolerance": "0.005"}]}'
@@ -52,7 +52,10 @@ function isWithin(source: string, actual: unknown, expected: unknown, tolerance:
   return compareDecimals(magnitude(subtractDecimals(numberOf(source, actual), wanted)), allowed) <= 0
 }
 
-/** Takes the entry that matches `expected` out of `unmatched`, so that entries with the same name pair up in order. */
+/**
+ * Returns the differences between an expected entry and the actual one. It removes the actual entry from `unmatched`,
+ * so that entries with the same name are paired in order.
+ */
 function differencesOf(source: string, key: string, expected: Fields, unmatched: Fields[]): readonly string[] {
   const { [key]: name, tolerance, ...fields } = expected
   if (typeof name !== 'string' || Object.keys(fields).length === 0)
@@ -69,6 +72,7 @@ function differencesOf(source: string, key: string, expected: Fields, unmatched:
 }
 
 /**
+ * Throws unless a result matches the expected one.
  * @returns the number of entries that were compared, which is at least 1
  * @throws EtalonError `measure/vector-differs`, `cli/bad-arguments`
  */

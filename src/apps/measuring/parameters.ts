@@ -23,9 +23,11 @@ import {
  * approvals run no code. A version with bad parameters would supersede a working one, and then refuse every measurement.
  */
 
-/** Built files of every release check the parameters before the raw data, and report a mismatch with this prefix. */
+/**
+ * Algorithms built by any release validate the parameters before the raw data, and report a mismatch with this prefix.
+ */
 const PARAMETERS_PROBLEM = 'in the parameters, '
-/** No schema accepts `null`, so an algorithm that declares its raw data stops right after the parameters. */
+/** No schema accepts `null`, so an algorithm with a raw data schema stops right after validating the parameters. */
 const NO_RAW_DATA = null
 
 /**
@@ -60,12 +62,15 @@ function rejectionBy(program: Program, parameters: Json): string | undefined {
     return isRejected ? problem : undefined
   } catch (error) {
     if (!(error instanceof SandboxFault)) throw error
-    // An algorithm without a schema for its raw data gets past the parameters, and then trips over the missing data.
+    // An algorithm without a raw data schema may accept the parameters, and then throw because the data is missing.
     return error.kind === 'threw' ? undefined : `with these parameters, ${error.message}`
   }
 }
 
-/** `runAlgorithm` would turn a long problem text into a fault, and so hide that it is about the parameters. */
+/**
+ * Runs the algorithm with `null` as its raw data. It avoids `runAlgorithm`, which would report a long problem
+ * description as a fault, hiding that the parameters are the cause.
+ */
 function answerWithoutRawData({ image }: Program, parameters: Json): readonly unknown[] {
   const machine = machineOfCalls()
   machine.begin(image, LOAD_FUEL_MAX, () => {

@@ -29,13 +29,13 @@ export interface ProgramFile {
   readonly content: Uint8Array
   readonly hash: Digest
   readonly kind: ProgramKind
-  /** Without one, the program runs as in release 0.6.0. */
+  /** Without a profile, the program runs as it did in release 0.6.0. */
   readonly profile?: Profile | undefined
 }
 
 export const sha256Of = (content: Uint8Array): Digest => toHex(nativeSuite.sha256(content))
 
-/** A text in UTF-16 has zero bytes too. */
+/** Detects a binary file by its zero bytes. UTF-16 text contains zero bytes too, so the encoding is also checked. */
 const isBinary = (content: Uint8Array): boolean =>
   content.subarray(0, 256).includes(0) && encodingOf(content) === 'utf-8'
 
@@ -44,7 +44,7 @@ export const isBinaryFile = (path: string): boolean => isBinary(readBinaryFile(p
 
 /**
  * Reads a WASI module, or an algorithm from `etalon code build`.
- * @param expected a hash that the file should have. A file that has it is taken as it is
+ * @param expected the expected hash. A file that matches it is used as is, without normalizing its line endings
  * @throws EtalonError `cli/unreadable`, `code/invalid`
  */
 export function readProgramFile(path: string, expected?: Digest): ProgramFile {
@@ -65,7 +65,10 @@ export function readProgramFile(path: string, expected?: Digest): ProgramFile {
   return { content: utf8(built.text), hash: built.hash, kind: 'js' }
 }
 
-/** Returns parameters as a program gets them. @throws EtalonError `measuring/bad-parameters` */
+/**
+ * Encodes parameters as the canonical JSON that a program receives.
+ * @throws EtalonError `measuring/bad-parameters`
+ */
 export function parametersArgument(parameters: object): string {
   const parsed = parseObject(JSON.stringify(parameters), 'the parameters')
   if (!('problem' in parsed)) return encodeCanonical(parsed.value as Json)
@@ -107,13 +110,16 @@ export function warnOfLimits({ timeMs, memoryBytes = 0 }: ProgramRun, say: Say):
   }
 }
 
-/** Returns whether tail calls are all that keeps a program outside the profile. */
+/** Returns whether tail calls are the only feature that the program uses outside the profile. */
 const needsOnlyTailCalls = ({ kind, content }: ProgramFile): boolean =>
   kind === 'wasi' &&
   profileProblem(content) !== undefined &&
   profileProblem(content, { ignoreTailCalls: true }) === undefined
 
-/** Returns the profile for a new program. Tail calls gave right results before profiles existed, so they must keep working. */
+/**
+ * Returns the profile for a new program. A program that violates the profile only by using tail calls gets none,
+ * because such programs gave correct results before profiles existed and must keep working.
+ */
 export const defaultProfile = (program: ProgramFile): Profile | undefined =>
   needsOnlyTailCalls(program) ? undefined : NEWEST_PROFILE
 
@@ -121,7 +127,7 @@ export const defaultProfile = (program: ProgramFile): Profile | undefined =>
 export function checkProgram(program: ProgramFile, say: Say): void {
   const { kind, content, profile } = program
   if (kind !== 'wasi') return
-  // Any other feature is named first, because tail calls alone would not stop a new program.
+  // Report other features before tail calls, because tail calls alone do not prevent proposing a new program.
   const problem =
     profile === undefined ? undefined : (profileProblem(content, { ignoreTailCalls: true }) ?? profileProblem(content))
   if (problem !== undefined) {
@@ -135,7 +141,10 @@ export function checkProgram(program: ProgramFile, say: Say): void {
   if (warning !== undefined) say(`warning: ${warning}`)
 }
 
-/** Shows a run's logs, its invalid output and its backtrace. The indent sets the program's text apart from ours. */
+/**
+ * Prints a run's log, its invalid output and its backtrace. The program's lines are indented to set them apart from
+ * ours.
+ */
 export function sayDiagnostics({ stderr, stdout, backtrace }: ProgramRun, say: Say): void {
   const sections = { "the program's log": stderr, "the program's output": stdout, backtrace }
   for (const [title, text = ''] of Object.entries(sections)) {

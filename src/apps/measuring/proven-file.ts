@@ -6,7 +6,7 @@ import { joinParts } from '../../contracts/measuring/v1-2/files.js'
 import { type FileRecord, fileParts, files, partCount } from '../../contracts/measuring/v1-2/records.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** Parts that are read or uploaded at once. */
+/** The number of file parts that are read or uploaded concurrently. */
 export const PARTS_AT_ONCE = 16
 
 /**

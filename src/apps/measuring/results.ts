@@ -24,9 +24,9 @@ import { summarize } from '../verify/receipt-summary.js'
 export interface Measured extends Partial<Origin> {
   readonly finding: Finding
   readonly findingHash: string
-  /** Only a program's result has it. */
+  /** Present only in a program's result. */
   readonly attestation?: Attestation | null
-  /** Only a program's result has it, since `measuring` 1.3.0. */
+  /** Present only in a program's result, since `measuring` 1.3.0. */
   readonly calibration?: Calibration | null
 }
 
@@ -47,10 +47,10 @@ export function measuredReceipt(light: LightClient, path: string): MeasuredRecei
   return { events, result: result as Measured, height, timeMs: Date.parse(time) }
 }
 
-/** What a result was computed with, besides its raw data. Its finding has the hashes of both parts. */
+/** The parameters and code that a result was computed with. Its finding contains the hashes of both. */
 export interface Software {
   readonly parameters: object
-  /** The file of an algorithm that is code. */
+  /** The code file of a custom algorithm, or `undefined` for a built-in one. */
   readonly code: string | undefined
 }
 
@@ -70,7 +70,10 @@ export async function readAlgorithm(client: EtalonClient, record: SoftwareRecord
   throw new EtalonError('measure/other-code', `the ledger lacks the code ${record.codeHash}`, { remedy })
 }
 
-/** @throws EtalonError `measure/other-code` unless the file, or else this installation, has the code with this hash */
+/**
+ * Checks that `code` has the expected hash. Without `code`, checks this installation's built-in algorithm instead.
+ * @throws EtalonError `measure/other-code`
+ */
 export function demandCode(
   { algorithm, codeHash }: Pick<Finding, 'algorithm' | 'codeHash'>,
   code: string | undefined,
@@ -93,7 +96,10 @@ export function demandHash(what: string, hash: string, recorded: string): void {
     throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, the receipt has ${recorded}`)
 }
 
-/** Computes a result again on this machine. @throws EtalonError `measure/input-differs`, `measure/other-code` */
+/**
+ * Recomputes a result on this machine.
+ * @throws EtalonError `measure/input-differs`, `measure/other-code`
+ */
 export function evaluateAgain({ finding }: Measured, inputs: object, { parameters, code }: Software): Evaluated {
   demandHash('raw data', inputHash(nativeSuite, inputs), finding.inputHash)
   demandHash('parameters', parametersHash(nativeSuite, parameters as Json), finding.parametersHash)

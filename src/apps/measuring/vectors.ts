@@ -10,13 +10,13 @@ export interface Vector {
   readonly rawData: Uint8Array
   /** The version's parameters, merged with the vector's device values. */
   readonly parameters: object
-  /** The result on the ledger. */
+  /** The result that the proposal on the ledger states for this vector. */
   readonly proposed?: Computed
 }
 
 /**
- * Runs a test vector as a replica would, then with another clock and random stream, and then with short reads.
- * @throws EtalonError `measure/vector-differs`, and as `resultOf`
+ * Runs a test vector three times: as a replica would, with a different clock and random bytes, and with short reads.
+ * @throws EtalonError `measure/vector-differs`, and the errors of `resultOf`
  */
 export async function runVector(program: ProgramFile, vector: Vector, say: Say): Promise<Computed> {
   const { name, rawData, proposed } = vector

@@ -1,13 +1,13 @@
 import { formatDecimal, parseDecimal } from '../../../sealed/formats/decimal.js'
 
-/** The values that Parquet, DuckDB and PostgreSQL all hold without a change. */
+/** The column types, whose values Parquet, DuckDB and PostgreSQL can all store without loss. */
 
 export type ColumnType = 'text' | 'integer' | 'decimal' | 'boolean' | 'time' | 'json'
 
-/** A time is in ms since 1970. Decimals and JSON are texts. */
+/** A cell's value. Times are milliseconds since 1970. Decimals and JSON are strings. */
 export type Cell = string | number | boolean | null
 
-/** Digits of a decimal column, and how many of them follow the point. DuckDB has no wider type. */
+/** A decimal column's total digits, and its digits after the point. DuckDB supports no higher precision. */
 export const DECIMAL = { precision: 38, scale: 18 } as const
 
 /** The type of a column in DuckDB and PostgreSQL. JSON is also valid as `jsonb`. */
@@ -25,7 +25,7 @@ const LAST_MS = Date.parse('9999-12-31T23:59:59.999Z')
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value)
 
-/** Converts any JSON value. The result is null if the column cannot hold the value exactly. */
+/** Converts a JSON value to a cell, by column type. The cell is null if the column cannot hold the value exactly. */
 export const CELL_OF: Readonly<Record<ColumnType, (value: unknown) => Cell>> = {
   text: (value) => (typeof value === 'string' ? textCell(value) : null),
   integer: (value) => (isInteger(value) ? value : null),
@@ -35,24 +35,30 @@ export const CELL_OF: Readonly<Record<ColumnType, (value: unknown) => Cell>> = {
   json: (value) => (value === undefined || value === null ? null : jsonCell(value)),
 }
 
-/** PostgreSQL cannot hold NUL, so ␀ stands for it. A ␀ or ␛ of the text gets a ␛ in front. */
+/** Replaces NUL with ␀, because PostgreSQL cannot store it. A literal ␀ or ␛ is escaped with a leading ␛. */
 const textCell = (text: string): string => text.toWellFormed().replace(/[␀␛]/g, '␛$&').replaceAll('\0', '␀')
 
 /** An escaped backslash is matched too, so that a `u0000` after it is not taken for an escape. */
 const JSON_ESCAPES = /\\\\|\\u0000|\\ud[89a-f][0-9a-f]{2}|[␀␛]/g
 
-/** Returns JSON whose strings and names have the form of `textCell`. */
+/** Serializes a value as JSON, escaping its strings and property names as `textCell` does. */
 function jsonCell(value: unknown): string {
   return JSON.stringify(value).replace(JSON_ESCAPES, (found) =>
     found === '\\\\' ? found : textCell(JSON.parse(`"${found}"`) as string),
   )
 }
 
-/** Returns the value of a JSON cell. It gives the same cells as the original, but lacks its lone surrogates. */
+/**
+ * Parses a JSON cell. Lone surrogates in the original value are lost, but the parsed value still produces the same
+ * cells.
+ */
 export const parseJsonCell = (cell: string): unknown =>
   JSON.parse(cell.replace(/␛(.)|␀/g, (_, escaped?: string) => escaped ?? '\\u0000'))
 
-/** Returns a number without exponent and without trailing zeros after the point. */
+/**
+ * Normalizes a decimal so that it has no exponent and no trailing zeros after the point. Returns null if it is
+ * malformed or does not fit the column.
+ */
 function decimalCell(text: string): string | null {
   const decimal = parseDecimal(text)
   if (decimal === undefined) return null

@@ -24,9 +24,9 @@ export interface Table {
    * may refer only to fields that `StoredEvent` in rows.ts provides.
    */
   readonly added?: number
-  /** The path of a list. If present, each of its items gives a row. */
+  /** The path of a list. If present, the table gets one row per list item. */
   readonly items?: string
-  /** If present, only events with this value at this path give rows. */
+  /** If present, only events that have this value at this path produce rows. */
   readonly only?: readonly [path: string, value: number | string]
 }
 
@@ -45,7 +45,10 @@ export const boolean = columnOf('boolean')
 export const time = columnOf('time')
 export const json = columnOf('json')
 
-/** Returns the columns of a measured number: one to compute with, and one that keeps its resolution. */
+/**
+ * Returns two columns for a measured number: a decimal for calculations, and a text that preserves the digits as
+ * written.
+ */
 export const decimal = (name: string, from: string | readonly string[], about: string): readonly Column[] => [
   columnOf('decimal')(name, from, about),
   text(`${name}_text`, from, 'the same number, as written'),

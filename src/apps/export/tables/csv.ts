@@ -4,17 +4,17 @@ import type { Cell, ColumnType } from './cells.js'
 import type { Row } from './rows.js'
 import type { Table } from './schema.js'
 
-/** Without it, spreadsheets guess another encoding than UTF-8. */
+/** Without a byte order mark, spreadsheet programs do not detect UTF-8. */
 const BYTE_ORDER_MARK = '\ufeff'
 
-/** Returns a file of RFC 4180. Null is an empty field, and an empty text is `""`. */
+/** Serializes rows as RFC 4180 CSV. Null becomes an empty field, and an empty string becomes `""`. */
 export function csvFile({ columns }: Table, rows: readonly Row[]): Uint8Array {
   const header = columns.map(({ name }) => name).join(',')
   const lines = rows.map((row) => columns.map(({ type }, index) => fieldOf(type, row[index] ?? null)).join(','))
   return Buffer.from(`${BYTE_ORDER_MARK}${[header, ...lines].join('\r\n')}\r\n`)
 }
 
-/** Returns the rows of such a file by the names of their columns. Null becomes an empty text. */
+/** Parses a file from `csvFile` into objects keyed by column name. Null is read as an empty string. */
 export function readCsv(file: Uint8Array): readonly object[] {
   const records = parse<Record<string, string>>(file, { bom: true, columns: true })
   return records.map((it) => Object.fromEntries(Object.entries(it).map(([name, cell]) => [name, unmarked(cell)])))

@@ -13,11 +13,11 @@ import { duckdbViews } from './views.js'
 const MANIFEST = 'tables.json'
 const LOCK = 'export.lock'
 
-/** Estimated size of the rows in memory at which they are written, as one part. */
+/** Buffered rows are written as one part once their estimated size reaches this many bytes. */
 const PART_BYTES = 48 * 1024 * 1024
-/** What a cell is estimated to take besides its characters. */
+/** The estimated memory overhead of a cell, in addition to its characters. */
 const CELL_BYTES = 16
-/** Time after which rows are written even if they are few, so that an interrupted run loses little. */
+/** Buffered rows are written after this long even if there are few, so that an interrupted run loses little work. */
 const PART_MS = 60_000
 
 const PREVIOUS_HASH = TABLES.blocks.columns.findIndex(({ name }) => name === 'previous_hash')
@@ -26,13 +26,14 @@ export interface FolderOptions {
   /** The id of the network, in hexadecimal. */
   readonly network: string
   readonly fileFormat: FileFormat
-  /** The first block, if the folder has none yet. */
+  /** The height to start from, if the folder has no blocks yet. */
   readonly from: Height
 }
 
 /**
- * A folder with one folder of files per table. The files of a part are synced before the manifest names its blocks, so
- * after a crash the manifest tells which files count.
+ * An export folder, with one subfolder per table. Rows are written in parts, each covering a range of blocks. A part's
+ * files are synced before the manifest includes its blocks, so after a crash the manifest determines which files are
+ * valid.
  */
 export class TableFolder {
   readonly #path: string
@@ -67,12 +68,12 @@ export class TableFolder {
     }
   }
 
-  /** What is on disk. */
+  /** The manifest as last written. It does not include buffered blocks. */
   get manifest(): Manifest {
     return this.#manifest
   }
 
-  /** Gives the later tables the rows that an earlier release left out. It must precede `add`. */
+  /** Backfills the tables that were added after an earlier release wrote this folder. Call this before `add`. */
   async fill(onProgress: (height: Height) => void): Promise<void> {
     const { fillingFrom } = this.#manifest
     if (fillingFrom === undefined) return
@@ -93,7 +94,10 @@ export class TableFolder {
     this.#commit({ ...this.#manifest, fillingFrom: undefined, tables })
   }
 
-  /** Takes the next verified block. @throws EtalonError `export/cannot-continue` if it is of another chain */
+  /**
+   * Buffers the next verified block, and writes a part if one is due.
+   * @throws EtalonError `export/cannot-continue` if the block does not follow the previous one
+   */
   add(block: ProvenBlockDocument): void {
     const rows = rowsOf(block)
     if (this.#hash !== '' && rows.blocks[0]?.[PREVIOUS_HASH] !== this.#hash) {
@@ -105,7 +109,7 @@ export class TableFolder {
     if (this.#waitingBytes >= PART_BYTES || Date.now() - this.#writtenMs >= PART_MS) this.write()
   }
 
-  /** Writes the blocks that were added as one part. After an error, only `close` may follow. */
+  /** Writes the buffered blocks as one part. If this throws, only `close` may be called afterwards. */
   write(): void {
     const blocks = this.#waiting
     this.#waiting = []
@@ -123,7 +127,7 @@ export class TableFolder {
     this.#commit({ ...this.#manifest, to: to + blocks.length, hash: this.#hash, tables })
   }
 
-  /** Writes the remaining blocks, and lets other processes continue. */
+  /** Writes the remaining blocks and releases the lock. */
   close(): void {
     try {
       this.write()
@@ -138,7 +142,7 @@ export class TableFolder {
     this.#writtenMs = Date.now()
   }
 
-  /** Removes what an interrupted run left of a table, and checks that no file is lost. */
+  /** Deletes a table's leftover files from an interrupted run, and checks that none of its files is missing. */
   #tidy(table: TableName): void {
     const { from, to, fillingFrom, tables } = this.#manifest
     const folder = join(this.#path, table)
@@ -155,7 +159,7 @@ export class TableFolder {
   }
 }
 
-/** Returns the manifest of an earlier run, if that wrote a block. */
+/** Returns the manifest of an earlier run, or `undefined` if no run has written a block yet. */
 function continued(folder: string, { network, fileFormat }: FolderOptions): Manifest | undefined {
   const path = join(folder, MANIFEST)
   const manifest = existsSync(path) ? readManifest(path) : undefined
@@ -168,7 +172,10 @@ function continued(folder: string, { network, fileFormat }: FolderOptions): Mani
   return manifest
 }
 
-/** Gives the folder of an earlier release the tables that it lacks, each with an empty part. A crash only repeats this. */
+/**
+ * Adds the tables that are missing from an earlier release's folder, each with an empty part. This is safe to repeat
+ * after a crash.
+ */
 function withNewTables(folder: string, parts: Parts, manifest: Manifest): Manifest {
   if (manifest.schemaVersion === SCHEMA_VERSION) return manifest
   const tables = { ...manifest.tables }

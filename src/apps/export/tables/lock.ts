@@ -2,8 +2,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { EtalonError } from '../../../base/errors.js'
 
 /**
- * Creates a file with the id of this process, so that a scheduled export does not start while the previous one runs. The
- * file of a process that has ended is replaced.
+ * Creates a lock file containing this process's id, so that a scheduled export cannot start while the previous one is
+ * running. A stale lock file, whose process has exited, is replaced.
  * @returns a function that removes the file
  * @throws EtalonError `export/busy`
  */
@@ -15,7 +15,7 @@ export function lock(path: string): () => void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
     const pid = Number(readFileSync(path, 'utf8'))
-    // In a container, each run may have the same id.
+    // In a container, every run may get the same process id, so a lock with our own id is stale.
     if (pid !== process.pid && isRunning(pid)) throw new EtalonError('export/busy', `process ${pid} holds ${path}`)
     unlock()
     create()

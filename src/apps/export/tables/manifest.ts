@@ -9,7 +9,9 @@ export type FileFormat = 'parquet' | 'csv'
 
 const FORMAT = 'etalon-tables-1'
 
-/** What a folder of tables holds. Files of later blocks are left over from an interrupted run. */
+/**
+ * Describes the contents of an export folder. Any files for blocks above `to` are leftovers from an interrupted run.
+ */
 export interface Manifest {
   readonly format: typeof FORMAT
   readonly schemaVersion: number
@@ -20,7 +22,10 @@ export interface Manifest {
   readonly to: Height
   /** Hash of the block at `to`. Empty while there is none. */
   readonly hash: string
-  /** While present, the later tables may lack rows from this height on, and their numbers in `tables` may be too low. */
+  /**
+   * Set while a backfill is pending. The `LATER_TABLES` may lack rows from this height on, and their counts in `tables`
+   * may be too low.
+   */
   readonly fillingFrom?: Height | undefined
   readonly tables: Readonly<Record<TableName, { readonly rows: number; readonly files: number }>>
 }
@@ -33,7 +38,7 @@ export function emptyManifest(network: string, fileFormat: FileFormat, from: Hei
 export const cannotContinue = (message: string): EtalonError => new EtalonError('export/cannot-continue', message)
 
 /**
- * Reads a manifest. One of an earlier schema version lacks the later tables.
+ * Reads a manifest. If it has an earlier schema version, it has no entries for the tables added since.
  * @throws EtalonError `export/cannot-continue`, `release/newer`
  */
 export function readManifest(path: string): Manifest {

@@ -34,7 +34,7 @@ export function parquetFile({ columns }: Table, rows: readonly Row[]): Uint8Arra
   return new Uint8Array(parquetWriteBuffer({ schema, columnData, rowGroupSize: Math.max(1, rows.length) }))
 }
 
-/** Returns the rows of such a file by the names of their columns. */
+/** Parses a file from `parquetFile` into objects keyed by column name. */
 export const readParquet = (file: Uint8Array): Promise<readonly object[]> =>
   parquetReadObjects({ file: new Uint8Array(file).buffer })
 
@@ -42,7 +42,7 @@ function storedAs(type: ColumnType, cell: Cell): Cell | bigint {
   if (cell === null) return null
   if (type === 'integer' || type === 'time') return BigInt(cell)
   if (type !== 'decimal') return cell
-  // The writer takes a bigint as the unscaled value. It would round a number.
+  // Pass the unscaled value as a bigint, because the writer would round a `number`.
   const [whole, fraction = ''] = String(cell).split('.')
   return BigInt(`${whole}${fraction.padEnd(DECIMAL.scale, '0')}`)
 }

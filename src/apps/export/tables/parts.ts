@@ -10,14 +10,14 @@ import { LATER_EVENTS, LATER_TABLES, TABLES, type TableName } from './schema.js'
 
 export const UNFINISHED = '.unfinished'
 
-/** A part is named by the first height that it covers. */
+/** A part's file name is the first height that it covers, padded to this many digits. */
 const HEIGHT_DIGITS = 12
 export const PART_NAME = /^\d{12,}\.(parquet|csv)(\.unfinished)?$/
 
 export const writeWhole = (path: string, content: string | Uint8Array): void =>
   replaceFile(path, content, 0o666, UNFINISHED)
 
-/** The files with the rows of a folder of tables. */
+/** Reads and writes the part files, which hold the rows of an export folder's tables. */
 export class Parts {
   readonly #folder: string
   readonly #format: FileFormat
@@ -41,7 +41,10 @@ export class Parts {
     writeWhole(this.#pathOf(table, from), (this.#format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
   }
 
-  /** A part that does not exist has no rows. @throws EtalonError `export/cannot-continue` */
+  /**
+   * Returns a part's rows, or an empty list if the part does not exist.
+   * @throws EtalonError `export/cannot-continue`
+   */
   async read<T>(table: TableName, from: Height): Promise<readonly T[]> {
     const path = this.#pathOf(table, from)
     if (!existsSync(path)) return []
@@ -52,13 +55,14 @@ export class Parts {
     }
   }
 
-  /** Gives the later tables the rows that they lack for one part of `events`. Repeating it changes nothing. */
+  /** Backfills the `LATER_TABLES` from the part of `events` that starts at `from`. This is idempotent. */
   async fill(from: Height): Promise<void> {
     const events = await this.storedEvents(from, LATER_EVENTS)
     for (const table of LATER_TABLES) {
       const rows = rowsOfStored(table, events)
       if (rows[0] === undefined) continue
-      // The new part is named by its first row, so that it replaces no finished part unless that is empty and of the same block.
+      // The new part is named after the height of its first row. That way, the only existing part that it can replace
+      // is an empty one that starts at the same block.
       const first = Number(rows[0][0])
       const stored = [...(await this.read(table, from)), ...(await this.read(table, first))]
       if (stored.length === 0) this.write(table, first, rows)

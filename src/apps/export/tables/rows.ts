@@ -10,7 +10,7 @@ import { TABLE_NAMES, TABLES, type Table, type TableName } from './schema.js'
 /** Cells in the order of the columns. */
 export type Row = readonly Cell[]
 
-/** What the paths of the schema can name. `rowsOf` changes one such object as it walks through a block. */
+/** The object that column paths are resolved against. `rowsOf` reuses and mutates one instance as it walks a block. */
 interface Source {
   readonly hash: string
   readonly header: BlockHeader
@@ -26,7 +26,7 @@ interface Source {
   item?: unknown
 }
 
-/** Returns a function that finds the first of some paths with a value. */
+/** Returns a function that tries the paths in order, and returns the first value that is not null or `undefined`. */
 function finder(paths: readonly string[]): (source: Source) => unknown {
   const routes = paths.map((path) => path.split('.'))
   return (source) => {
@@ -69,7 +69,10 @@ for (const name of TABLE_NAMES) {
 
 const shortNameOf = (event: string): string => event.slice(event.indexOf('/') + 1)
 
-/** Returns the rows that a table gets from an event without its block. @param event has members of `Source` */
+/**
+ * Returns the rows that a single event produces in a table, without needing its block.
+ * @param event an object with the fields of `Source` that the table reads
+ */
 export function rowsOfEvent(table: TableName, event: object): readonly Row[] {
   const rows: Row[] = []
   PROJECTIONS[table](event as Source, rows)
@@ -88,7 +91,9 @@ export interface StoredEvent {
   readonly result: string | null
 }
 
-/** Returns the rows that `rowsOf` gives a table for these events. It needs no block, which may be pruned by now. */
+/**
+ * Returns the same rows as `rowsOf`, but from stored events. It does not need their blocks, which may have been pruned.
+ */
 export function rowsOfStored(table: TableName, events: readonly StoredEvent[]): readonly Row[] {
   const own = events.filter(({ name }) => TABLES[table].events?.includes(name))
   return own.flatMap((it) =>
@@ -106,8 +111,8 @@ export function rowsOfStored(table: TableName, events: readonly StoredEvent[]): 
 }
 
 /**
- * Returns the rows of a verified block, in the order of their keys. They depend only on its header and receipts, so all
- * replicas give the same rows. A value of an unexpected type gives null.
+ * Returns the rows of a verified block, in primary key order. They depend only on the block's header and receipts, so
+ * they are the same whichever replica served it. A value of an unexpected type becomes null.
  */
 export function rowsOf(block: ProvenBlockDocument): Readonly<Record<TableName, readonly Row[]>> {
   const sealed = decodeHeader(nativeSuite.sha256, fromBase64(block.proof.header) ?? new Uint8Array())

@@ -2,7 +2,10 @@ import { SQL_TYPES } from './cells.js'
 import type { FileFormat } from './manifest.js'
 import { type Column, TABLE_NAMES, TABLES, type TableName } from './schema.js'
 
-/** Does what `unmarked` of formats/spreadsheet.ts does to a marked cell. DuckDB's expressions have no lookahead. */
+/**
+ * The SQL equivalent of `unmarked` in formats/spreadsheet.ts, for cells that `marked` produced. The patterns differ
+ * because DuckDB's regular expressions do not support lookahead.
+ */
 const UNMARKED = String.raw`CREATE OR REPLACE MACRO unmarked(cell) AS regexp_replace(
   regexp_replace(cell, '^''(''*\d[\d.,:/eE''+-]*)$', '\1'),
   '(^|[,;\t\r\n])''([\p{Zs}\v\f\x{2028}\x{2029}\x{feff}"'']*[=+\-@\x{ff1d}\x{ff0b}\x{ff0d}\x{ff20}])', '\1\2', 'g');`
