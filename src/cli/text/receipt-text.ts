@@ -12,7 +12,7 @@ import { entryRows } from './entry-text.js'
 import { fieldsText, valueRows } from './value-text.js'
 import { findingRows } from './verdict-text.js'
 
-/** Returns the reading of an anchored record, which would be hard to find in the result. */
+/** Returns a separate row for an anchored record's reading, which would otherwise be hard to spot in the result. */
 function quantityRows(result: unknown): readonly (readonly [string, string])[] {
   const { quantity } = (result ?? {}) as { readonly quantity?: QuantityText | null }
   // Another contract may mean something else by this field.

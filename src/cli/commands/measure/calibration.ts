@@ -16,7 +16,7 @@ import { readJsonOrFile } from '../../options/arguments.js'
 import { usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 
-/** Device parameters, whose values differ between the instruments of one type. */
+/** Commands and options for device parameters, whose values differ between instruments of the same type. */
 
 export const calibrate = submitting('calibrate')
   .description("set an instrument's device values, within the ranges of an approved version")
@@ -35,7 +35,11 @@ export const calibrate = submitting('calibrate')
     await submitCall('measuring', 'calibrate', args, options, summary)
   })
 
-/** @param feature a plural noun @throws EtalonError `runtime/unknown-method` */
+/**
+ * Throws unless the network runs at least this version of `measuring`.
+ * @param feature a plural noun that names the feature in the error message
+ * @throws EtalonError `runtime/unknown-method`
+ */
 export async function demandMeasuring(client: EtalonClient, version: string, feature: string): Promise<void> {
   if (await runsVersion(client, 'measuring', version)) return
   const remedy = `Upgrade all replicas, run \`etalon org propose contract measuring ${version}\`, and vote for it.`
@@ -73,7 +77,10 @@ export interface DeviceOptions {
 
 const DECLARATION = '{"gainPpm": {"minimum": -5000, "maximum": 5000}}'
 
-/** Reads a proposal's device parameters and each vector's values, and makes the contract's checks before any upload. */
+/**
+ * Reads a proposal's device parameters and each vector's values. It validates them as the contract would, so that
+ * mistakes are caught before anything is uploaded.
+ */
 export function readDeviceOptions(
   { deviceParameters: text, deviceValues = [] }: DeviceOptions,
   parameters: object,

@@ -9,7 +9,7 @@ import { columns } from '../../table.js'
 import { deviceValuesRows, provenanceRows } from '../../text/receipt-text.js'
 import { type Calibrated, changesText } from './calibration.js'
 
-/** The commands with which an inspector examines a system. */
+/** The commands that an inspector uses to examine a system. */
 
 export const identify = reading('identify')
   .description("show a system's software: versions, hashes, approvals and status")
@@ -58,7 +58,7 @@ export const showLog = reading('log')
     )
   })
 
-/** Returns the last two columns of the log: what happened, and who answers for it. */
+/** Returns the last two columns of a log row: what happened, and who is responsible for it. */
 function eventCells(name: string, data: Readonly<Record<string, unknown>>): readonly string[] {
   if (name === 'measuring/calibrated')
     return [`${data.version} ${changesText(data as Calibrated)}`, `by ${data.organization}: ${data.reason}`]

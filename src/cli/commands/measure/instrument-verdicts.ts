@@ -14,7 +14,10 @@ interface Sources {
   readonly client: EtalonClient | undefined
 }
 
-/** Judges the instrument behind a disputed result by the newest state available, which may have a later revocation. */
+/**
+ * Judges the instrument behind a disputed result. It uses the newest available state, which may include a later
+ * revocation.
+ */
 export async function disputedVerdicts(
   receipt: AnchoringReceipt,
   { light, proof, client }: Sources,

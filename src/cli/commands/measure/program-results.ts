@@ -21,7 +21,7 @@ import type { SubmitOptions } from '../../command.js'
 import { say, usage } from '../../output.js'
 import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
 
-/** What `measure run` does for a program. */
+/** Implements `measure run` for programs. */
 
 interface Measurement {
   readonly system: string
@@ -52,7 +52,7 @@ export async function measureWithProgram(
   const signed = sign(inputHash)
   const { client, submit } = journallingSubmitter(options)
   const program = folder && used && (await programOf(client, used, minHeight))
-  // The signatures and the salt differ from run to run, so they cannot identify a command that is repeated.
+  // Identifies a repeated command. The signatures and the salt are left out, because they differ from run to run.
   const intent = [system, version, sha256Of(rawData), signed?.counter]
   const saveAndSubmit = (args: unknown): Promise<VerifiedReceipt> => {
     if (folder !== undefined) folder.write({ rawData, salt, ...defined({ program }) })

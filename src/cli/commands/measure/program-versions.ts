@@ -133,7 +133,7 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
     const sent = calls.splice(0, PARTS_AT_ONCE).map((args) => client.submit('measuring', 'uploadFile', args))
     for (const receipt of await Promise.all(sent)) failIfRefused(receipt)
   }
-  // For a file that was there, this keeps the uploads that follow from removing it.
+  // If the file was already uploaded, this makes it the newest draft, so that the next uploads do not evict it.
   failIfRefused(await client.submit('measuring', 'completeFile', { hash }))
 }
 

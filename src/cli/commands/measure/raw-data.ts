@@ -21,7 +21,7 @@ import { card } from '../../table.js'
 export const RAW_DATA =
   'raw data as JSON, interval data as a table (CSV, xlsx, ZIP), or a series; any bytes for a program; @FILE reads a file, - standard input'
 
-/** The options that settle what a table leaves open. */
+/** The options that resolve ambiguities in a table. */
 const TABLE_OPTIONS = {
   part: ['--part <name>', 'which worksheet (xlsx) or ZIP entry to read, if there are several'],
   zone: ['--zone <zone>', 'time zone of a table whose times have no offset, such as Europe/Berlin or +01:00'],
@@ -56,7 +56,7 @@ const intervalsIn = (source: string, text: string, options: IntervalOptions & Ne
   readIntervals(text, options, isSeries(text) ? genesisOf(options) : undefined).catch(inFile(source))
 
 /**
- * Reads raw data. For a table, it says on standard error what it understood.
+ * Reads raw data. For a table or a series, it prints to standard error how the data was interpreted.
  * @throws EtalonError `cli/bad-arguments`, `cli/bad-table`, `cli/unreadable`, `cli/usage`
  */
 export async function readRawData(

@@ -29,7 +29,7 @@ import { say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { readRawBytes } from './raw-data.js'
 
-/** What `measure reevaluate` does for a program. */
+/** Implements `measure reevaluate` for programs. */
 
 interface RecomputeOptions extends NetworkOptions {
   readonly salt?: string
@@ -47,7 +47,10 @@ interface Given {
 /** `sawNaN` is set only for a run without a profile. */
 export type Recomputed = Evaluated & { readonly sawNaN?: boolean | undefined }
 
-/** Each part comes from its option, or else from the folder beside the receipt, or else from the ledger. */
+/**
+ * Recomputes a program's result. Each input comes from the command line if given, and otherwise from the folder next to
+ * the receipt. The program and its parameters can also come from the ledger.
+ */
 export async function recomputeProgram(
   measured: Measured,
   kind: ProgramKind,
@@ -77,7 +80,8 @@ export async function recomputeProgram(
     parametersPath === undefined
       ? (await version()).parameters
       : parseArguments(readTextFile(parametersPath), parametersPath)
-  // A file may lack the device values. If it has them, they must be the receipt's, because other runtimes will use them.
+  // The parameters file may omit the device values. If it has them, they override the receipt's, so that the hash check
+  // catches a mismatch. This matters because other runtimes use the file as it is.
   const merged = { ...calibration?.values, ...stated }
   const parameters = parametersArgument(merged)
   demandHash('parameters', parametersHash(nativeSuite, merged as Json), finding.parametersHash)
@@ -106,7 +110,10 @@ export async function recomputeProgram(
   return { finding: again, hash: findingHash(nativeSuite, again), sawNaN }
 }
 
-/** Only the version's record names its profile. Without it, a result of `measuring` 1.3.0 or later may have had one or not. */
+/**
+ * Returns the profiles that the program may have run under. Only the version's record states the profile. Without the
+ * record, a result from `measuring` 1.3.0 or later could have been computed with or without one.
+ */
 function possibleProfiles(
   { calibration }: Measured,
   { kind, content }: ProgramFile,
@@ -117,7 +124,10 @@ function possibleProfiles(
   return mayHaveProfile ? [NEWEST_PROFILE, undefined] : [undefined]
 }
 
-/** Nobody may choose the profile, and with it the verdict, by withholding the proof of the approval. */
+/**
+ * Returns the first run if all runs agree, and throws otherwise. This prevents anyone from choosing the profile, and
+ * thereby the verdict, by withholding the proof of approval.
+ */
 function agreedRun(runs: readonly ProgramRun[]): ProgramRun {
   const outcomes = runs.map((run) => ('result' in run ? encodeCanonical(run.result) : 'rejected' in run))
   if (new Set(outcomes).size === 1) return runs[0] as ProgramRun

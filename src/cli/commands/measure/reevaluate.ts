@@ -32,8 +32,8 @@ import { measuredText } from './systems.js'
 const REPLICA_TIMEOUT_MS = 10_000
 
 /**
- * Computes a disputed result again without trusting anyone. The receipt is verified against the genesis. It has the
- * hashes of the raw data, the parameters and the code, so these may come from anywhere.
+ * Recomputes a disputed result without trusting anyone. The receipt is verified against the genesis, and contains the
+ * hashes of the raw data, the parameters and the code, so these can come from any source.
  */
 export const reevaluate = withTableOptions(reading('reevaluate'))
   .description("recompute a receipt's result locally from its raw data")

@@ -78,7 +78,7 @@ export const propose = submitting('propose')
     )
   })
 
-/** Returns the algorithm of this installation with its hash. */
+/** Looks up a built-in algorithm, and returns its name and code hash. */
 function shippedAlgorithm(algorithm: string): { readonly algorithm: string; readonly codeHash: string } {
   const shipped = ALGORITHMS.get(algorithm)
   if (shipped === undefined) {

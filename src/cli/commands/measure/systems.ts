@@ -52,7 +52,7 @@ export const run = withTableOptions(submitting('run'))
     const found = record && (await currentState(client, measuringKeys.software(record.software, version)))
     const used = found?.value as SoftwareRecord | undefined
     const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system }
-    // This gets the contract's refusal of a mistyped system, without putting raw data on the ledger.
+    // For an unknown system, get the contract's refusal through a call that does not put the raw data on the ledger.
     if (record === undefined && (await runsVersion(client, 'measuring', '1.2.0')))
       return submitCall('measuring', 'measureAttested', { system, version, inputHash: '0'.repeat(64) }, options)
     if (used === undefined ? record !== undefined && (await hasProgram(client, system)) : isProgram(used)) {
@@ -67,7 +67,8 @@ export const run = withTableOptions(submitting('run'))
     const signed = signedOf(options, (counter) => rawDataStatement({ ...about, counter, inputs }))
     const args = { system, version, ...defined({ signed }) }
     say('warning: the raw data goes on the ledger, where every organization can read it and nobody can erase it')
-    // Without a version, only this method takes raw data of any shape, so that the log can record the attempt.
+    // If the version is unknown, the attempt must still be logged, and only `measureCode` accepts raw data of any
+    // shape.
     const isOwnShape = used === undefined ? explain(Inputs, inputs) !== undefined : isCode(used)
     if (isOwnShape)
       return submitCall('measuring', 'measureCode', { ...args, inputs: JSON.stringify(inputs) }, options, resultText)
@@ -86,13 +87,19 @@ async function currentState(client: EtalonClient, key: string): Promise<Verified
   return state.value === undefined ? client.state(key, { minHeight: await client.height() }) : state
 }
 
-/** Returns whether a system's software may have a program. Then a mistyped version must not put raw data on the ledger. */
+/**
+ * Returns whether any version of a system's software might be a program. If so, a mistyped version number must not put
+ * the raw data on the ledger.
+ */
 async function hasProgram(client: EtalonClient, system: string): Promise<boolean> {
   const { versions } = await client.query('measuring', 'identify', { system, height: 0 })
   return versions.length >= PAGE_MAX || versions.some((it) => programKind(it) !== undefined)
 }
 
-/** Returns the counter and the signature that the options give, and signs if they give a private key. */
+/**
+ * Returns the counter and signature from the options, or `undefined` for unsigned raw data. If the options name a
+ * private key instead of a signature, it signs with that key.
+ */
 function signedOf(
   options: { readonly counter?: string; readonly signature?: string; readonly instrumentKey?: string },
   statementOf: (counter: number) => string,
