@@ -48,7 +48,9 @@ function viewInForce(ctx: MethodContext): ViewRecord {
   return view
 }
 
-/** Refuses a result unless enough voters signed it. Every signature must be valid, because the result names them all. */
+/**
+ * Refuses a result unless enough voters signed it. Every signature must be valid, because the result names them all.
+ */
 export function verifyAttestation(
   ctx: MethodContext,
   measurement: Omit<Attested, 'network' | 'view' | 'result'>,

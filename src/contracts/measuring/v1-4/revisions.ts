@@ -43,8 +43,9 @@ const timelineId = (system: SystemRecord, name: string): [string, string, string
 ]
 
 /**
- * Returns a parameter's stored timeline, or `undefined` if 1.3.0 set its current value. That version writes no
- * timelines, whether it runs before an upgrade or after a vote to downgrade.
+ * Returns a parameter's stored timeline, or `undefined` if there is none or it does not end with the current value.
+ * That happens if 1.3.0 changed the value, because that version writes no timelines, whether it runs before an upgrade
+ * or after a downgrade.
  */
 function storedTimeline(state: StateView, system: SystemRecord, name: string, value: number) {
   const stored = timelines.get(state, timelineId(system, name))
