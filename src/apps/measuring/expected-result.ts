@@ -9,8 +9,9 @@ import {
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 
 /**
- * Compares a program's result with one from a native build or a reference table. The reference has the shape of a result,
- * but may leave out any entry or field. Numbers must be equal unless it states a `tolerance`, in an entry or at the top.
+ * Compares a program's result with one from a native build or a reference table. The reference has the shape of a
+ * result, but may leave out any entry or field. Numbers must be equal unless it states a `tolerance`, in an entry or at
+ * the top.
  */
 
 type Fields = Readonly<Record<string, unknown>>

@@ -20,7 +20,8 @@ import {
 
 /**
  * Checks the parameters of a custom algorithm. `measuring` does that only for built-in ones, because proposals and
- * approvals run no code. A version with bad parameters would supersede a working one, and then refuse every measurement.
+ * approvals run no code. A version with bad parameters would supersede a working one, and then refuse every
+ * measurement.
  */
 
 /**

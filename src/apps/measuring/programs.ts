@@ -39,7 +39,10 @@ export const sha256Of = (content: Uint8Array): Digest => toHex(nativeSuite.sha25
 const isBinary = (content: Uint8Array): boolean =>
   content.subarray(0, 256).includes(0) && encodingOf(content) === 'utf-8'
 
-/** Returns whether a file comes from a compiler, and not from `etalon code build`. @throws EtalonError `cli/unreadable` */
+/**
+ * Returns whether a file comes from a compiler, and not from `etalon code build`.
+ * @throws EtalonError `cli/unreadable`
+ */
 export const isBinaryFile = (path: string): boolean => isBinary(readBinaryFile(path))
 
 /**

@@ -20,8 +20,8 @@ export interface Table {
   /** The events that produce rows. The tables `blocks`, `transactions` and `events` omit this. */
   readonly events?: readonly string[]
   /**
-   * The schema version that added the table, if it is above 1. Such a table is backfilled from stored rows, so its paths
-   * may refer only to fields that `StoredEvent` in rows.ts provides.
+   * The schema version that added the table, if it is above 1. Such a table is backfilled from stored rows, so its
+   * paths may refer only to fields that `StoredEvent` in rows.ts provides.
    */
   readonly added?: number
   /** The path of a list. If present, the table gets one row per list item. */

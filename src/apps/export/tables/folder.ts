@@ -45,7 +45,9 @@ export class TableFolder {
   #hash: string
   #writtenMs = Date.now()
 
-  /** @throws EtalonError `cli/exists`, `export/busy`, `export/other-network`, `export/cannot-continue`, `release/newer` */
+  /**
+   * @throws EtalonError `cli/exists`, `export/busy`, `export/other-network`, `export/cannot-continue`, `release/newer`
+   */
   constructor(path: string, options: FolderOptions) {
     this.#path = path
     this.#parts = new Parts(path, options.fileFormat)

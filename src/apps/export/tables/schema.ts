@@ -38,7 +38,10 @@ export const TABLE_NAMES = Object.keys(ALL) as readonly TableName[]
 export const tablesAfter = (version: number): readonly TableName[] =>
   TABLE_NAMES.filter((name) => (TABLES[name].added ?? 1) > version)
 
-/** The tables that an earlier release's export or database may lack. They are backfilled from `events` and `transactions`. */
+/**
+ * The tables that an earlier release's export or database may lack. They are backfilled from `events` and
+ * `transactions`.
+ */
 export const LATER_TABLES: readonly TableName[] = tablesAfter(1)
 
 /** The events that produce rows in those tables. */

@@ -77,7 +77,10 @@ export async function readRawData(
   return parseArguments(text, source)
 }
 
-/** Reads a program's raw data, byte for byte. An argument that is not JSON names a file. @throws EtalonError `cli/unreadable`, `cli/usage` */
+/**
+ * Reads a program's raw data, byte for byte. An argument that is not JSON names a file.
+ * @throws EtalonError `cli/unreadable`, `cli/usage`
+ */
 export function readRawBytes(argument: string, options: object = {}): Uint8Array {
   if (Object.keys(options).some((name) => name in TABLE_OPTIONS)) {
     const remedy = 'Convert the table with `etalon measure read --out FILE`, and pass that file.'
