@@ -2,7 +2,9 @@ import { NodeBuffer } from './node-buffer.js'
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-/** V8 keeps arrays of up to 64 bytes on its heap. Passing one to native code moves it out, which costs more than a copy. */
+/**
+ * V8 keeps arrays of up to 64 bytes on its heap. Passing one to native code moves it out, which costs more than a copy.
+ */
 const smallCopy = new Uint8Array(64)
 
 /** Encodes as lower-case hexadecimal. */
@@ -82,7 +84,8 @@ export function writeUtf8(text: string, target: Uint8Array, at: number): number 
 /** Decodes UTF-8 strictly. Returns `undefined` when the bytes are not well-formed. */
 export function fromUtf8(bytes: Uint8Array): string | undefined {
   try {
-    // This is faster, but replaces malformed bytes with U+FFFD. Only a text with that character needs the strict decoder.
+    // This is faster, but replaces malformed bytes with U+FFFD. The strict decoder is only needed if that character
+    // appears.
     const text = NodeBuffer?.prototype.utf8Slice?.call(bytes, 0, bytes.length)
     return text?.includes('\ufffd') === false ? text : decoder.decode(bytes)
   } catch {

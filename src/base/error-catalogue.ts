@@ -1,6 +1,7 @@
 /**
- * Every error of the program: what happened and what the reader can do. The types of `EtalonError`, the HTTP problems of a replica and
- * docs/reference/errors.md are made from this catalogue. Codes are never renamed or reused. Contracts describe their refusals themselves.
+ * Every error of the program: what happened and what the reader can do. The types of `EtalonError`, the HTTP problems
+ * of a replica and docs/reference/errors.md are made from this catalogue. Codes are never renamed or reused. Contracts
+ * describe their refusals themselves.
  */
 
 export interface ErrorEntry {
@@ -8,7 +9,7 @@ export interface ErrorEntry {
   readonly title: string
   /** What the reader can do: imperative sentences. */
   readonly remedy: string
-  /** HTTP status, for errors that a replica answers with. */
+  /** The HTTP status, for errors that a replica returns. */
   readonly status?: number
 }
 

@@ -63,7 +63,7 @@ export function newerRelease(
   return new EtalonError(code, message, { remedy: ERRORS['release/newer'].remedy })
 }
 
-/** Returns the error for a parsed document of a newer format, or nothing for any other value. */
+/** Returns an error if a parsed document has a newer format than this release supports, and `undefined` otherwise. */
 export function newerFormat(document: unknown, what: string): EtalonError | undefined {
   const { format } = (document ?? {}) as { readonly format?: unknown }
   const [name, kind = '', number] = (typeof format === 'string' ? FORMAT_NAME.exec(format) : null) ?? []

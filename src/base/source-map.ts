@@ -1,8 +1,8 @@
 import { nodeProcess } from './node-process.js'
 
 /**
- * Returns a function that gives the source of a generated line and column as `file:line:column`, all counted from 1.
- * It uses Node's reader of source maps, so there is none in a browser.
+ * Returns a function that maps a generated line and column to its source, as `file:line:column`. All numbers count from
+ * 1. Returns `undefined` in browsers, because it relies on Node's source map reader.
  */
 export function sourceFinder(map: object): ((line: number, column: number) => string | undefined) | undefined {
   if (nodeProcess === undefined) return undefined

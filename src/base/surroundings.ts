@@ -5,7 +5,7 @@ import { nodeProcess } from './node-process.js'
  * time zone or the environment), to see whether its result changes. Everything is restored before any other code runs.
  */
 
-/** The direction in which a source is changed. With 0, it gives its true values. */
+/** The direction in which a source's values are shifted. With 0, the source returns its real values. */
 export type Shift = -1 | 0 | 1
 
 type Restore = () => void
@@ -70,7 +70,7 @@ const random: Source = {
   isUnsteady: true,
   change(shift, onRead) {
     const draw = Math.random
-    // Only the first number is extreme, because code may draw until it gets another one.
+    // Only the first number is extreme, because code may keep drawing until it gets a different one.
     const first = shift === 0 ? [] : [shift < 0 ? 0 : 1 - Number.EPSILON]
     const changed = (): number => {
       onRead()

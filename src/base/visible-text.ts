@@ -5,8 +5,9 @@
 const DECEPTIVE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
 
 /**
- * Returns a text as one line, with deceptive characters replaced by their escapes in JSON. Titles, cells and messages
- * pass through it. Call it for any other text from a file or the ledger that becomes part of a result.
+ * Returns a string as a single line, with deceptive characters replaced by their JSON escapes. Titles, cells and
+ * messages are escaped this way already. Call it for any other text from a file or the ledger that appears in the
+ * output.
  */
 export const escaped = (text: string): string =>
   text.replaceAll(DECEPTIVE, (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`)

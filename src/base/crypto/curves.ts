@@ -20,7 +20,7 @@ interface Curve {
 
 const hex = (text: string): Uint8Array => fromHex(text) as Uint8Array
 
-/** Created on first use, because most processes need few curves. */
+/** Defers creating a curve until its first use, because most processes need only a few curves. */
 function once<T>(make: () => T): () => T {
   let made: T | undefined
   return () => {
@@ -61,7 +61,7 @@ const secp192r1 = once(() =>
 
 const EC_PUBLIC_KEY = hex('06072a8648ce3d0201')
 
-/** Tag and length of a DER value below 256 bytes. */
+/** Encodes the tag and length of a DER value that is shorter than 256 bytes. */
 const derHead = (tag: number, length: number): Uint8Array =>
   length < 0x80 ? Uint8Array.of(tag, length) : Uint8Array.of(tag, 0x81, length)
 

@@ -19,12 +19,12 @@ const ZERO = new Uint8Array(66)
 
 const INTEGER = 0x02
 const SEQUENCE = 0x30
-/** SEQUENCE of two INTEGERs of at most 66 bytes (P-521). */
+/** The maximum length of a DER signature: a SEQUENCE of two INTEGERs of up to 66 bytes each (P-521). */
 const DER_BYTES_MAX = 139
 
 /**
- * A point in SEC 1 encoding, compressed (02, 03) or uncompressed (04). Hybrid forms (06, 07) and infinity (00) are
- * rejected.
+ * Returns whether bytes have the SEC 1 form of a compressed (02, 03) or uncompressed (04) point. Hybrid forms (06, 07)
+ * and infinity (00) are rejected.
  */
 export function isPointForm(curve: EcdsaCurve, point: Uint8Array): boolean {
   const { bytes } = CURVES[curve]

@@ -17,7 +17,7 @@ export type Sha256 = CryptoSuite['sha256'] & {
 export const HASH_LENGTH = 32
 export const PAIR_LENGTH = 2 * HASH_LENGTH
 
-/** Enough for a transaction or a receipt. Longer input gets memory of its own. */
+/** The size of the shared buffer, enough for a transaction or a receipt. Longer input gets its own allocation. */
 const SHARED_LENGTH = 68 * 1024
 
 /** Shared by all calls, because an allocation outside the heap costs more than the hash of a small input. */

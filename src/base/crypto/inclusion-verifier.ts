@@ -14,7 +14,7 @@ interface Climber {
   readonly path: readonly Uint8Array[]
   /** Position in the current level. */
   index: number
-  /** Number of hashes of the path that are used up. */
+  /** The number of hashes consumed from the audit path so far. */
   step: number
   /** Offset of the current node's hash. */
   at: number

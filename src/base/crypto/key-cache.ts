@@ -46,7 +46,7 @@ export class KeyCache<K> {
   #placeFor(name: string): number | undefined {
     const size = this.#missed.length
     if (this.#ring.length < size) return this.#ring.length
-    // The seed changes, so that two keys do not take each other's slot for ever.
+    // The seed changes over time, so that two colliding keys do not keep overwriting each other's fingerprint.
     const fingerprint = fingerprintOf(name, Math.floor(this.#misses++ / size))
     const slot = (fingerprint >>> 0) % size
     const isBack = this.#missed[slot] === fingerprint
@@ -62,7 +62,7 @@ export class KeyCache<K> {
   }
 }
 
-/** FNV-1a of the end of a name, which is a part of the key itself. */
+/** Computes FNV-1a over the end of a cache name, which consists of key material. */
 function fingerprintOf(name: string, seed: number): number {
   let hash = 0x811c9dc5 ^ Math.imul(seed, 0x9e3779b1)
   for (let i = Math.max(0, name.length - 8); i < name.length; i++)

@@ -130,7 +130,7 @@ export function cryptoAnswers(suite: CryptoSuite): readonly KnownAnswer[] {
       const good = goodSignature(curve)
       const { scheme, key, signature } = good
       return [
-        // High S is what instruments send half of the time, and what strict verifiers reject.
+        // Instruments produce high-S signatures half the time, and strict verifiers would reject them.
         [`a good signature on ${curve}`, () => suite.verifyEcdsa(scheme, key, MESSAGE, withHighS(good))],
         [`a bad signature on ${curve}`, () => !suite.verifyEcdsa(scheme, key, OTHER_MESSAGE, signature)],
       ]

@@ -10,12 +10,12 @@ declare const WebAssembly: {
   readonly Instance: new (module: object) => { readonly exports: KernelExports }
 }
 
-/** Message lengths up to which the kernel beats OpenSSL, bytes. */
+/** The message length in bytes up to which the kernel is faster than OpenSSL. */
 const BREAK_EVEN = { withShaInstructions: 503, without: 4_096 } as const
 
 /**
- * Returns whether OpenSSL uses SHA instructions, which Node does not reveal. SHA-256 is faster than SHA-512 only with them.
- * A wrong guess only costs time.
+ * Returns whether OpenSSL uses SHA instructions, which Node does not reveal. SHA-256 is faster than SHA-512 only with
+ * them. A wrong guess only costs time.
  */
 export function usesShaInstructions(): boolean {
   const data = new Uint8Array(32 * 1024)
@@ -28,7 +28,10 @@ export function usesShaInstructions(): boolean {
   return fastest('sha256') < fastest('sha512')
 }
 
-/** A WebAssembly memory reserves up to 10 GiB. Under `ulimit -v`, that must be left to the sandbox, which has no fallback. */
+/**
+ * A WebAssembly memory reserves up to 10 GiB. Under `ulimit -v`, that must be left to the sandbox, which has no
+ * fallback.
+ */
 function isAddressSpaceLimited(): boolean {
   const limits = '/proc/self/limits'
   return existsSync(limits) && /^Max address space\s+\d/m.test(readFileSync(limits, 'utf8'))
@@ -48,7 +51,10 @@ export function instantiateKernel(): KernelExports {
 
 let loaded: { readonly kernel?: BatchHasher; readonly problem?: string } | undefined
 
-/** Returns this thread's kernel, or why it has none. OpenSSL then computes the same hashes one by one. */
+/**
+ * Returns this thread's kernel, or the reason why it is unavailable. Without it, OpenSSL computes the hashes one by
+ * one.
+ */
 export function loadKernel(): NonNullable<typeof loaded> {
   if (loaded !== undefined) return loaded
   try {

@@ -16,7 +16,7 @@ type SodiumNative = typeof sodiumNative
 
 /** Per-thread memory budget for imported keys. It holds about 24,000 keys. */
 const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
-/** Memory of an imported key with its name, most of it in OpenSSL. */
+/** Estimated memory per imported key, including its cache name. Most of it is allocated by OpenSSL. */
 const KEY_BYTES = 2_800
 
 const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')

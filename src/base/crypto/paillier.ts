@@ -6,7 +6,7 @@ import type { CryptoSuite } from './suite.js'
  * Multiplying ciphertexts adds their plaintexts. Contracts verify and multiply; clients supply all randomness.
  */
 
-/** Length of N, bits, exactly. */
+/** The exact length of N, in bits. */
 export const PAILLIER_BITS = 2_048
 /** Hexadecimal digits of N, and of a number modulo N². */
 export const MODULUS_DIGITS = PAILLIER_BITS / 4
@@ -78,7 +78,7 @@ export function modulusProblem(n: bigint): string | undefined {
   return n % 2n === 0n ? 'N is even' : undefined
 }
 
-/** Takes about 6,500 divisions when there is no small factor. */
+/** Returns a small factor of N, or `undefined` if it has none. The latter case takes about 6,500 divisions. */
 export function smallFactorOf(n: bigint): bigint | undefined {
   smallPrimes ??= primesBelow(SMALL_FACTOR_MAX)
   return smallPrimes.find((prime) => n % prime === 0n)

@@ -40,7 +40,10 @@ export function isRsaModulus(bytes: Uint8Array): boolean {
   return isSized && (bytes[0] as number) >= 0x80 && (bytes[bytes.length - 1] as number) % 2 === 1
 }
 
-/** The whole encoding is compared, so no padding and no second form of the digest is accepted. Never throws. */
+/**
+ * Verifies an RSA signature, and never throws. It compares the entire encoded message, so it accepts no alternative
+ * padding or digest encoding.
+ */
 export function verifyRsa(
   { hash }: RsaScheme,
   modulus: Uint8Array,

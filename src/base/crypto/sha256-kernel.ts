@@ -1,7 +1,7 @@
 import { assert } from '../assert.js'
 import { type BatchHasher, HASH_LENGTH, hashInto, joined, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
 
-/** The exports of sha256-kernel.wat. Its globals are addresses. */
+/** The exports of sha256-kernel.wat. Its globals are offsets into its memory. */
 export interface KernelExports
   extends Record<'starts' | 'lengths' | 'digests' | 'pairs' | 'messages', { readonly value: number }> {
   readonly memory: { readonly buffer: ArrayBuffer }
