@@ -9,7 +9,7 @@ export interface Format2Certificate extends Format2Statement {
   readonly signatures: readonly ReplicaSignature[]
 }
 
-/** Explains why such a certificate is invalid under the keys of a view. Returns nothing if it is valid. */
+/** Returns why a format-2 certificate is invalid under a view's keys, or `undefined` if it is valid. */
 export function format2CertificateProblem(
   certificate: Format2Certificate,
   { view, members }: { readonly view: View; readonly members: Members },

@@ -17,7 +17,10 @@ import {
 } from './reads/event-chain.js'
 import { readStateFile, type StateFile } from './reads/state-file.js'
 
-/** Listings and exports of the logbook (docs/explanation/contracts/logbook.md): chains of entries, read backwards with proofs. */
+/**
+ * Listings and exports of the logbook (docs/explanation/contracts/logbook.md): chains of entries, read backwards with
+ * proofs.
+ */
 
 /** Selects the log entries of a subject or a category. */
 export interface LogChain {

@@ -2,7 +2,10 @@ import { p256 } from '@noble/curves/nist.js'
 import { looseSignature } from '../base/crypto/ecdsa.js'
 import type { ClientSigner } from './keys.js'
 
-/** Returns a P-256 signature as replicas accept it: r || s with low s. A malformed one stays as it is, and they refuse it. */
+/**
+ * Normalizes a P-256 signature to the form that replicas accept: r || s with low s. A malformed signature is returned
+ * unchanged, and replicas will reject it.
+ */
 export function withLowS(signature: Uint8Array): Uint8Array {
   const compact = looseSignature('p256', signature)
   if (compact === undefined) return signature

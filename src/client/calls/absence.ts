@@ -6,7 +6,7 @@ import type { Requests } from '../transport/requests.js'
 import type { EncodedTransaction } from './transaction.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
-/** Blocks that are requested at the same time. */
+/** The number of blocks that are requested concurrently. */
 const BLOCKS_AT_ONCE = 8
 
 export const timeOf = (block: ProvenBlockDocument): TimeMs => Date.parse(block.time)

@@ -30,7 +30,9 @@ export function cancellableCall<T>(
   return cancellable(options, work, (why) => abandonedCall(why, options.idempotencyKey !== undefined, transaction))
 }
 
-/** Waits for the receipt of a transaction that was sent before. Returns `undefined` if `find` proves that it expired. */
+/**
+ * Waits for the receipt of a transaction that was sent before. Returns `undefined` if `find` proves that it expired.
+ */
 export function cancellableOutcome<T>(
   options: WaitOptions,
   transaction: EncodedTransaction,

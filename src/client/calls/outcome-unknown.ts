@@ -31,6 +31,8 @@ export class OutcomeUnknownError extends EtalonError {
   }
 }
 
-/** Returns whether a refusal shows a mistake in the transaction itself, so that no earlier attempt can have executed. */
+/**
+ * Returns whether a refusal shows a mistake in the transaction itself, so that no earlier attempt can have executed.
+ */
 export const isInvalid = ({ code }: { readonly code: string }): boolean =>
   /^transaction\/(malformed|too-large|wrong-network|valid-too-long)$/.test(code)

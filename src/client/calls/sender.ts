@@ -34,7 +34,7 @@ export type Delivery =
 
 export interface SenderModules {
   encode(args: object): Promise<EncodedTransaction>
-  /** Opens a channel to one replica each, in order of preference. */
+  /** One function per replica that opens a channel to it, in order of preference. */
   readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'>>)[]
   /** Submits a transaction that one replica has rejected to the others, like `EtalonClient.submitEncoded`. */
   confirm(transaction: EncodedTransaction): Promise<{ readonly proven: ProvenReceipt }>
@@ -120,7 +120,7 @@ export class Sender {
   async #deliver(args: object): Promise<Delivery> {
     const { encode, stopping } = this.#modules
     let transaction: EncodedTransaction | undefined
-    /** A transaction of this call that a replica may have taken. */
+    /** This call's transaction, if a replica may have accepted it and its outcome is still unknown. */
     let open: EncodedTransaction | undefined
     while (!stopping.aborted) {
       transaction ??= await encode(args)
@@ -152,7 +152,9 @@ export class Sender {
     return open === undefined ? { kind: 'unsent' } : { kind: 'unknown', transaction: open }
   }
 
-  /** One replica's rejection may be a lie, so it counts only if f + 1 replicas give it. */
+  /**
+   * Checks a rejection with the other replicas. One replica may be faulty, so a rejection counts only if f + 1 agree.
+   */
   async #secondOpinion(transaction: EncodedTransaction): Promise<Submitted> {
     try {
       return { kind: 'final', proven: (await this.#modules.confirm(transaction)).proven }
@@ -194,7 +196,7 @@ export class Sender {
     this.#threshold = this.#window
   }
 
-  /** Resolves to nothing if no replica opens a channel. */
+  /** Resolves to `undefined` if no channel can be opened to any replica. */
   #connect(): Promise<OpenChannel | undefined> {
     this.#channel ??= this.#openNext().catch((error: unknown) => {
       if (!(error instanceof EtalonError)) throw error

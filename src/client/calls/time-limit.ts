@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { checkWaitOptions, type WaitOptions } from './call-options.js'
 
-/** Longer delays make `setTimeout` fire at once, ms. */
+/** The longest delay that `setTimeout` supports, in ms. With a longer one, it fires immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** Why a program stopped waiting. */

@@ -13,7 +13,7 @@ import { Answers, type ReplicaAttestation } from './attestation-answers.js'
  * @limit ms: It also asks the next replica.
  */
 export const PATIENCE_MS = 30_000
-/** Longest pause that a busy replica can ask for, ms. */
+/** The longest pause that a busy replica can request, in ms. */
 const BUSY_PAUSE_MS_MAX = 2_000
 
 export interface Voter {
@@ -90,7 +90,9 @@ export class AttestationRound {
     return this.#answers
   }
 
-  /** Asks more voters only if the open requests could not settle the outcome. Returns false if nothing is left to do. */
+  /**
+   * Asks more voters only if the open requests could not settle the outcome. Returns false if nothing is left to do.
+   */
   async #step(): Promise<boolean> {
     const { signatures, independent, demandsIndependent } = this.#needs
     const { agreeing, refusals, isIndependent } = this.#answers

@@ -28,23 +28,26 @@ export interface AttestersSetting {
   readonly height: Height
 }
 
-/** What a replica says about itself. Its signature proves the id later. */
+/** A replica's self-reported status. Its id is only proven later, by its signature. */
 interface Status {
   readonly replica: ReplicaId
   readonly timeMsMax: number
   readonly waiting: number
 }
 
-/** How long the settings and a status are reused, ms. That saves round trips, and the contract checks the settings again. */
+/**
+ * How long the settings and a status are cached, in ms. This saves round trips, and is safe because the contract checks
+ * the settings again.
+ */
 const REUSED_MS = 10_000
-/** The highest time limit that a replica can have for a program, ms. Replicas of 0.6.0 do not report theirs. */
+/** The highest time limit that a replica can set for a program, in ms. Release 0.6.0 does not report its limit. */
 const PROGRAM_MS_MAX = 600_000
 /**
  * Time the SDK waits for one replica's attestation, whatever its time limit and its queue.
  * @limit ms: `measure/too-few-attesters`
  */
 const ATTESTATION_MS_MAX = 3_600_000
-/** Systems whose operator and manufacturer a client remembers. */
+/** The maximum number of systems whose operator and manufacturer a client caches. */
 const SYSTEMS_MAX = 4_096
 
 const notAttesting = (url: string, why: string) => ({
@@ -74,7 +77,7 @@ export class Attesters {
     this.#suite = suite
   }
 
-  /** Returns the setting as of `minHeight` or later, and reads it unless a recent call has. */
+  /** Returns the settings as of `minHeight` or later, from the cache if they were read recently. */
   async setting(minHeight: Height, read: () => Promise<AttestersSetting>): Promise<AttestersSetting> {
     const nowMs = this.#requests.clock.monotonicMs()
     const known = this.#setting
@@ -84,7 +87,10 @@ export class Attesters {
     return setting
   }
 
-  /** Returns a system's operator and manufacturer, which never change. @param read returns none for an unknown system */
+  /**
+   * Returns a system's operator and manufacturer, which never change.
+   * @param read returns none for an unknown system
+   */
   async parties(system: string, read: () => Promise<readonly string[]>): Promise<readonly string[]> {
     const pending = this.#parties.get(system)
     const known = pending === undefined ? [] : await pending.catch(() => [])
@@ -191,7 +197,7 @@ export class Attesters {
     return { statement: toHex(this.#suite.sha256(statement)), attestation }
   }
 
-  /** Returns the refusal of f + 1 replicas, or else an error that tells what each address answered. */
+  /** Returns the refusal that f + 1 replicas agree on, or otherwise an error that lists each URL's response. */
   errorOf({ agreeing, dissent, failures, isIndependent }: Answers, needs: Needs): EtalonError {
     const refusal = confirmedRefusal(failures, this.#requests.witnesses)
     if (refusal !== undefined) return refusal

@@ -51,7 +51,10 @@ export interface AttestedMeasurement {
   readonly receipt: VerifiedReceipt<MethodResult<'measuring', 'measureAttested'>>
   /** Store this with the raw data. The result cannot be recomputed without it. */
   readonly salt: Uint8Array
-  /** Voters that signed a different result. Either they or the attesters are faulty, or the program is not deterministic. */
+  /**
+   * Voters that signed a different result. Either they or the attesters are faulty, or the program is not
+   * deterministic.
+   */
   readonly dissent: readonly ReplicaAttestation[]
   /** Replicas that were asked but did not sign, by URL. */
   readonly failures: readonly { readonly url: string; readonly error: EtalonError }[]
@@ -68,7 +71,7 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
   state(key: string, minHeight: Height): Promise<VerifiedState>
 }
 
-/** Collects signatures and submits them, again if the network has moved on in between. */
+/** Collects signatures and submits them. Starts over if the network's state changes in between and invalidates them. */
 export async function measureProgram(
   { attesters, light, suite, ownHeight, refreshView, newestHeight, state, submit }: MeasureModules,
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,

@@ -10,10 +10,10 @@ import { withoutMark } from '../../base/file-text.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
- * Confidential documents (docs/explanation/contracts/privacy.md). A document is a list of named fields, each with its own salt. The
- * ledger stores the root of the Merkle tree over the fields and the hash of the ciphertext. The envelope is not on the
- * ledger. It holds the ciphertext and the content key, sealed to each recipient: X25519 (RFC 7748), HKDF-SHA-256 (RFC
- * 5869), XChaCha20-Poly1305.
+ * Confidential documents (docs/explanation/contracts/privacy.md). A document is a list of named fields, each with its
+ * own salt. The ledger stores the root of the Merkle tree over the fields and the hash of the ciphertext. The envelope
+ * is not on the ledger. It holds the ciphertext and the content key, sealed to each recipient: X25519 (RFC 7748),
+ * HKDF-SHA-256 (RFC 5869), XChaCha20-Poly1305.
  */
 
 /** A named field of a confidential document. */

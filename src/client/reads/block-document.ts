@@ -12,7 +12,7 @@ import type { Height } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
 import { UnknownView, unproven } from './state-answer.js'
 
-/** Explains why a block or one of its receipts is not proven. Returns nothing if all are. */
+/** Returns why a block or one of its receipts is not proven, or `undefined` if all of them are. */
 export function blockProblem(
   light: LightClient,
   sha256: Sha256,

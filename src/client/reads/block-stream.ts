@@ -40,7 +40,7 @@ const AHEAD_MAX = 64
  * @limit ms: `api/too-many-requests`
  */
 export const LIMITED_MS_MAX = 30_000
-/** Time between attempts, ms. */
+/** The delay between attempts, in ms. */
 export const RETRY_MS = 1_000
 /** How often the iterator checks whether it has fallen behind and can prefetch, in blocks. */
 const LOOK_EVERY = 64
@@ -55,7 +55,7 @@ export class BlockStream {
   readonly #requests: Requests
   readonly #options: BlocksOptions
   readonly #isPositional: boolean
-  /** One for each open request, because Node warns of a signal with more than ten listeners. */
+  /** One controller per open request, because Node warns if a signal has more than ten listeners. */
   readonly #aborts = new Set<AbortController>()
   #isInOutage = false
 
@@ -130,7 +130,7 @@ export class BlockStream {
     return this.#blocks.ask(height, request.signal).finally(() => this.#aborts.delete(request))
   }
 
-  /** Repeats a request for as long as the options allow. Returns nothing if the signal aborts. */
+  /** Retries a request for as long as the options allow. Returns `undefined` if the signal aborts. */
   async #persist<T>(ask: () => Promise<BlockAnswer<T>>): Promise<T | undefined> {
     const { to, wait = false, signal } = this.#options
     const { clock, views } = this.#requests

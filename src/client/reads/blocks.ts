@@ -72,7 +72,7 @@ export class Blocks {
   }
 
   /**
-   * Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none.
+   * Returns the first or last block that one replica claims to hold, or `undefined` if it claims to have none.
    * @param onStatus receives the replica's status
    */
   async edgeOf(

@@ -10,7 +10,7 @@ import { type Question, type Requests, readJson } from '../transport/requests.js
 import { atLeast, fileAnswer, readStateAnswer, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
 
-/** Reads that one replica answers, at a given height or above. */
+/** Reads that a single replica serves, at a given height or above. */
 
 /** Options for a read. They are the same as for a query. */
 export interface ReadOptions extends QueryOptions {}

@@ -91,7 +91,7 @@ export function readFiledAnswer(
   return stateOf(proven)
 }
 
-/** Verifies an answer and returns it in the form for files, without the replica that answered. */
+/** Verifies a response and returns it in the form that is stored in files, which omits the responding replica's id. */
 export function fileAnswer(
   light: LightClient,
   sha256: CryptoSuite['sha256'],

@@ -10,7 +10,9 @@ export interface TransactionContent {
   readonly organization: string
   /** The key that signed it, or the client that its organization vouched for. */
   readonly authentication: Authentication
-  /** The caller's name within its organization. For a signed call it is unproven, and absent if the replica gives none. */
+  /**
+   * The caller's name within its organization. For a signed call it is unproven, and absent if the replica gives none.
+   */
   readonly member?: string
   readonly contract: string
   /** The contract's version at the call's height. It is unproven, and absent if the replica gives none. */

@@ -99,7 +99,10 @@ export function readBatchRecord(
   return { ...facts, ...verdicts }
 }
 
-/** Verifies a receipt, and returns the data of the event that anchored a batch. @throws EtalonError `proof/not-proven` */
+/**
+ * Verifies a receipt, and returns the data of the event that anchored a batch.
+ * @throws EtalonError `proof/not-proven`
+ */
 export function batchOfReceipt<T extends { readonly root: string }>(
   light: LightClient,
   receipt: string,

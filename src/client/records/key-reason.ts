@@ -1,6 +1,6 @@
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 
-/** The reason for a verdict on a key. The Python client and the SQL of the how-to use the same words. */
+/** The reasons for a verdict on a key. The Python client and the SQL in the how-to guide use the same wording. */
 export const KEY_REASONS = {
   entitled: 'the key was entitled at the time of the record',
   late: 'the record is dated before the revocation, but was not anchored by then; a stolen key can state any time',

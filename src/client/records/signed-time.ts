@@ -41,7 +41,7 @@ export function signedTimeOfRecord(of: {
   readonly instrument: string
   readonly record: BareRecord
 }): SignedTime | null {
-  // What a record says does not depend on the curve of its key.
+  // Any curve will do here, because a record's contents do not depend on it.
   const read = readCorrectedRecord('p256', { ...of.record, instrument: of.instrument })
   return isProblem(read) ? null : signedTime(read.timeMs, read.readings.at(-1)?.localMs, read.clock)
 }

@@ -16,7 +16,10 @@ import { exactDecimal, exactText, sumOf } from './values.js'
 /** The result of comparing a billed amount with the signed energy. Numbers are exact decimal strings. */
 export interface BillVerdict {
   readonly billedKWh: string
-  /** What an amount such as `3.900` means if its point separates thousands. Present only if that seems to be meant. */
+  /**
+   * The value of an amount such as `3.900` if its point is a thousands separator. Present only if that reading seems to
+   * be the intended one.
+   */
   readonly asThousandsKWh?: string
   /**
    * `matches` if the billed amount equals, at its own number of decimal places, the signed energy rounded half up, the
@@ -36,9 +39,9 @@ export interface BillVerdict {
   readonly mostKWh: string | null
 }
 
-/** The amount on a bill in kWh, with the places that it states. */
+/** The amount on a bill in kWh, with as many decimal places as the bill states. */
 export interface Billed extends Decimal {
-  /** What an amount such as `3.500` means where a point separates thousands. */
+  /** The value of an amount such as `3.500` if its point is a thousands separator. */
   readonly asThousands?: Decimal
 }
 
@@ -67,21 +70,24 @@ export function parseBilled(text: string): Billed {
   return maySeparateThousands ? { ...amount, asThousands: inKWh(whole + fraction) } : amount
 }
 
-/** An amount with more than nine places is a binary fraction, such as the difference of two readings in a backend. */
+/**
+ * Rounds an amount with more than nine decimal places to six. Such digits are floating-point noise, for example from a
+ * backend that subtracted two readings.
+ */
 export const withoutNoise = (amount: Decimal): Decimal =>
   amount.places > 9 ? exactDecimal(exactText(roundDecimal(amount, 6, 'half-up'))) : amount
 
 /**
- * Compares a bill with the sum of the energies of its meters.
- * @param energies with `null` for a meter that lacks the billed register
- * @param isCovered whether they leave out no part of the period
+ * Compares a bill with the total energy of its meters.
+ * @param energies one entry per meter, or `null` if the meter lacks the billed register
+ * @param isCovered whether the energies cover the whole period
  */
 export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | null)[], isCovered = true): BillVerdict {
   const signed = total(energies, 'kWh')
   const least = total(energies, 'leastKWh')
   const most = isCovered ? total(energies, 'mostKWh') : undefined
   const judge = (stated: Decimal): BillVerdict['verdict'] => {
-    // Digits below both a watt hour and the last one of the signed energy do not count.
+    // Ignore digits that are finer than both one watt hour and the precision of the signed energy.
     const places = Math.min(stated.places, Math.max(3, signed?.places ?? stated.places))
     const rounded = (value: Decimal): Decimal => roundDecimal(value, places, 'half-up')
     /** Compares the amount with each way in which an honest bill gets a total: exactly, or from rounded parts. */
@@ -134,11 +140,11 @@ function figureOf(energy: SeriesEnergy | null, figure: Figure): Decimal | undefi
   return text ? exactDecimal(text) : undefined
 }
 
-/** Adds up one figure of all energies. Returns nothing if one lacks it. */
+/** Sums one figure over all energies. Returns `undefined` if any of them lacks it. */
 export const total = (energies: readonly (SeriesEnergy | null)[], figure: Figure): Decimal | undefined =>
   sumOfAll(energies.map((it) => figureOf(it, figure)))
 
-/** A bill often rounds each charge, or subtracts readings that were truncated or rounded. */
+/** Computes a total as many bills do: by rounding each charge, or by subtracting truncated or rounded readings. */
 function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number, readings: ReadingRounding): Decimal {
   const { basis, first, kWh, range, charges } = energy
   const isExact = figure === 'kWh' || (kWh === range?.leastKWh && kWh === range.mostKWh)
@@ -152,7 +158,10 @@ function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number, 
   return round(sumOf([...parts.map(round), rest, decimalOf(unknown, places)]))
 }
 
-/** If the counters do not tell the number, each watt hour that no known charge explains may be a charge of its own. */
+/**
+ * Returns an upper bound on the number of lost records. If the counters do not give that number, each watt hour that no
+ * known charge accounts for could be a separate charge.
+ */
 function lostRecordsMax(energy: SeriesEnergy): number {
   if (energy.missingRecords !== null) return energy.missingRecords
   const known = energy.charges.map((it) => exactDecimal((it.whole ? it.mostKWh : it.kWh) ?? '0'))

@@ -5,13 +5,13 @@ import { energiesOf, hasGapsIn, type Register, type SeriesEnergy } from './energ
 import type { SeriesFinding } from './findings.js'
 import type { BillLine } from './sources.js'
 
-/** Chooses the register that a bill means. */
+/** Determines which register a bill refers to. */
 
 const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
 /** The four totals of imported energy that OCMF reserves for charging. */
 const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
 
-/** Returns what a register counts. The totals of import differ only by the loss in the cable. */
+/** Returns the quantity that a register measures. All import totals count as one, as they differ only by cable loss. */
 export const quantityOf = (register: string): string =>
   IMPORTED_TOTAL.test(register) || CHARGED_TOTAL.test(register) ? 'import' : register
 
@@ -19,8 +19,8 @@ export const isExport = ({ register }: Pick<SeriesEnergy, 'register'>): boolean 
   /^1-\w+:(?:2|19[2-5])\./.test(register)
 
 /**
- * Returns the energy of every register and of the billed one, and all findings.
- * @param before the findings that concern no single register
+ * Returns the energy of every register, the energy of the billed one, and all findings.
+ * @param before the findings that are not specific to a register
  */
 export function billedEnergy(
   registers: readonly Register[],
@@ -44,7 +44,10 @@ export function billedEnergy(
   return { energies, energy: energy ?? null, findings }
 }
 
-/** A bill that names no register more likely means the import than the export, and that may be in missing records. */
+/**
+ * Returns whether the energy is an export while records are missing. A bill that names no register more likely refers
+ * to the import, whose readings may be in the missing records.
+ */
 export const mayLackImport = (energy: SeriesEnergy | null | undefined, findings: readonly SeriesFinding[]): boolean =>
   Boolean(energy && isExport(energy)) && hasGapsIn(findings)
 
@@ -56,7 +59,10 @@ function named(energies: readonly SeriesEnergy[], wanted: string): SeriesEnergy 
   return fitting.length === 1 ? fitting[0] : undefined
 }
 
-/** Returns the registers that a bill may mean if it names none: the totals of import, or else the only one that is no export. */
+/**
+ * Returns the candidate registers for a bill that names none: the import totals, or otherwise the only register that is
+ * not an export.
+ */
 function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnergy[] {
   if (energies.length === 1) return energies
   const matching = (form: RegExp): readonly SeriesEnergy[] => energies.filter(({ register }) => form.test(register))
@@ -69,13 +75,16 @@ function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnerg
   return others.length === 1 ? others : []
 }
 
-/** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
+/**
+ * Picks the register that best matches the bill. A station may sign its energy both with and without cable loss, and
+ * bills do not state which one they use.
+ */
 function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy[]): SeriesEnergy | undefined {
   const verdicts = energies.map((it) => billed && compareBill(billed, [it]).verdict)
   return energies[verdicts.indexOf('matches')] ?? energies[verdicts.indexOf('undecided')] ?? energies[0]
 }
 
-/** Finds a charge that ends in another register of import, and not in the billed one. */
+/** Reports a charge whose end appears in another import register, but not in the billed one. */
 function changeOf({ register, basis, ends }: Register, registers: readonly Register[]): readonly SeriesFinding[] {
   const known = new Set(ends.flatMap(({ counted, timeMs }) => [counted, timeMs]))
   const others = registers.filter((it) => basis === 'transactions' && !isExport(it)).flatMap((it) => it.ends)

@@ -6,7 +6,9 @@ import { judgedTime } from '../../metrology/rules/pki/record-verdict.js'
 import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
-/** The chain of an instrument's records, as gateways build it and verifiers follow it (docs/reference/proofs.md#series). */
+/**
+ * The chain of an instrument's records, as gateways build it and verifiers follow it (docs/reference/proofs.md#series).
+ */
 
 type Sha256 = CryptoSuite['sha256']
 
@@ -29,7 +31,7 @@ export const nextLink = (sha256: Sha256, link: Uint8Array, entry: Uint8Array): U
  */
 export const chainValue = (closing: number, link: Uint8Array): Uint8Array => concatBytes(u64(closing), link)
 
-/** Decodes a hash whose form was checked. */
+/** Decodes a hexadecimal hash that has already been validated. */
 export const hashBytes = (hash: Digest): Uint8Array => fromHex(hash, 32) ?? new Uint8Array()
 
 /** The state key of an organization's current archive. */

@@ -2,26 +2,28 @@ import { compareDecimals, type Decimal } from '../../metrology/formats/frozen/de
 import { riseOf, type Value } from './sources.js'
 import { exactText } from './values.js'
 
-/** Builds charges from the values of one register, whatever file they came in. Broken charges are kept. */
+/** Groups one register's values into charging sessions, whatever their file format. Incomplete charges are kept. */
 
 export interface Charge {
   user: string | undefined
   outlet: string | undefined
-  /** Its first and last shown value. They need not be its begin and its end. */
+  /** Its first and last disclosed values, which are not necessarily its start and end. */
   readonly first: Value
   last: Value
-  /** A charge that is signed at a power failure ends again later. */
+  /** Its end values. There can be several, because a charge that a power failure interrupts ends again later. */
   readonly ends: Value[]
-  /** The latest copy of its begin. */
+  /** The most recent copy of its start value, which later records may repeat. */
   begin?: Value
-  /** Whether the signatures show that its last end belongs to its begin. */
+  /** Whether the signatures prove that its last end value and its start value belong to the same charge. */
   isConnected: boolean
-  /** The values between which it lies for certain: its own, or those of its neighbours at the outlet. */
+  /**
+   * The values that are certain to enclose it: its own start and end, or values of adjacent charges at the same outlet.
+   */
   low?: Value | undefined
   high?: Value | undefined
-  /** The most energy that it can have. */
+  /** An upper bound on its energy. */
   most?: Decimal
-  /** Where another charge claims the same part of the register. */
+  /** The value at which its range of the register overlaps with another charge's. */
   overlap?: Value
 }
 
@@ -31,11 +33,14 @@ export interface Charge {
  */
 const PARALLEL_CHARGES_MAX = 16
 
-/** Returns whether the meter has signed that a charge began or finally ended with this value. */
+/** Returns whether the meter signed this value as the start of a charge, or as its final end. */
 export const isFirm = ({ marks, isAssumed, isInterrupted }: Value): boolean =>
   marks !== undefined && !isAssumed && !isInterrupted
 
-/** @param isStated the first and the last value of a charge count as firm, because the bill states them as such */
+/**
+ * Groups values into charges, and determines their bounds and overlaps.
+ * @param isStated whether the bill states each charge's start and end, so that they count as firm (see `isFirm`)
+ */
 export function chargesOf(values: readonly Value[], isStated: boolean): readonly Charge[] {
   const charges = paired(values.filter(({ isPlain }) => !isPlain))
   const outlets = new Map<string, Charge[]>()
@@ -54,7 +59,9 @@ export function chargesOf(values: readonly Value[], isStated: boolean): readonly
 
 const agree = (a: string | undefined, b: string | undefined): boolean => a === undefined || b === undefined || a === b
 
-/** Gives each value to a charge of its meter, outlet and card. Records may repeat the values of their charge. */
+/**
+ * Assigns each value to a charge with the same meter, outlet and card. A record may repeat its charge's earlier values.
+ */
 function paired(values: readonly Value[]): readonly Charge[] {
   const charges = new Set<Charge>()
   const byValue = new Map<string, readonly Charge[]>()
@@ -91,7 +98,7 @@ const connects = ({ breaks, counted: { session } }: Value, end: Value): boolean 
 function addBounds(charges: readonly Charge[], isStated: boolean): void {
   const isOwn = (value: Value, marks: Value['marks']): boolean => value.marks === marks && (isStated || isFirm(value))
   const begins = charges.flatMap(({ begin }) => begin ?? [])
-  // Neighbours bound nothing if the register may start from zero for each charge.
+  // Adjacent charges provide no bounds if the register may restart from zero for each charge.
   const isCumulative = begins.length > 0 && begins.every(({ kWh }) => kWh.unscaled > 0n)
   for (const [index, charge] of charges.entries()) {
     const { first, last } = charge

@@ -7,9 +7,12 @@ import type { Period, SeriesFinding, SeriesFindingCode } from './findings.js'
 import { fitsName } from './line.js'
 import type { ProvenChain } from './proof.js'
 
-/** Findings on what surrounds the records of a series: the legal life of the meter, its users, and what the file leaves out. */
+/** Findings on the context of a series: the meter's legal status and history, its users, and what the file omits. */
 
-/** Returns the part of a period that lies between the exchanges of an instrument, and a finding for each. */
+/**
+ * Returns the part of a period during which the instrument was installed, and a finding for each installation or
+ * exchange within the period.
+ */
 export function periodInPlace(
   { history }: InstrumentRecord,
   asked: Period,
@@ -43,8 +46,10 @@ export function legalStatusFindings(
 }
 
 /**
- * Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests.
- * @param counters absent for one session. Entries without a time are other customers' then
+ * Reports hidden entries that could be records of the period, or conflicting versions of the records that an energy is
+ * based on.
+ * @param counters `undefined` when judging a single session. Entries without a time are then assumed to belong to other
+ * customers
  */
 export function hiddenFindings(
   { hidden }: ProvenChain,
@@ -57,7 +62,10 @@ export function hiddenFindings(
   return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
 }
 
-/** Checks that the series begins early enough, that its archive is the one for the period, and that its keys are recent enough. */
+/**
+ * Checks that the series starts early enough, that it comes from the right archive for the period, and that the
+ * instrument's state is at least as recent as the last closing.
+ */
 export function rangeFindings(
   { keys, height, last, startMs }: ProvenChain,
   counted: readonly Counted[],
@@ -65,11 +73,12 @@ export function rangeFindings(
 ): readonly SeriesFinding[] {
   const findings: SeriesFinding[] = []
   const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
-  // A closing may have records up to an hour ahead of its own time.
+  // A closing may contain records that are dated up to an hour after the closing itself.
   if (startMs !== undefined && startMs + HOUR_MS >= earliestMs) {
     findings.push({ code: 'closings-missing', timeMs: startMs })
   }
-  // An organization's first archive also counts for the time before it was opened, because no other can have those records.
+  // An organization's first archive also counts for the time before it was opened, because no other can have those
+  // records.
   const isLater = last.archive > 1 && last.openedMs > fromMs
   if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
     findings.push({ code: 'other-archive', timeMs: null })
@@ -79,8 +88,8 @@ export function rangeFindings(
 }
 
 /**
- * Finds a bill for another meter, and transactions of several users, which no single bill should cover.
- * @param names of the instrument on the ledger
+ * Reports a bill that names another meter, and transactions by several users, which no single bill should cover.
+ * @param names the instrument's id and serial number on the ledger
  */
 export function partyFindings(
   names: readonly string[],
@@ -97,18 +106,21 @@ export function partyFindings(
   return findings
 }
 
-/** Returns the users of the charges that count. */
+/** Returns the users whose charges contribute to the signed energy. */
 export const usersOf = (energies: readonly Pick<Register, 'charges'>[]): readonly string[] => [
   ...new Set(energies.flatMap(({ charges }) => charges).flatMap(({ kWh, user }) => (kWh && user) ?? [])),
 ]
 
-/** Returns the time from the begin to the end of the session that the registers have. It is empty if they have none. */
+/** Returns the period from the start to the end of the registers' session. It is empty if they have no session. */
 export function spanOf(registers: readonly Register[]): Period {
   const times = registers.flatMap(({ steps }) => steps.flat().map(({ timeMs }) => timeMs)).sort((a, b) => a - b)
   return { fromMs: times[0] ?? 0, toMs: times.at(-1) ?? 0 }
 }
 
-/** These findings do not concern one session. They say that other records may exist, or that the meter was exchanged. */
+/**
+ * Findings that do not matter for a single session. They mean that other records may exist, or that the meter was
+ * exchanged.
+ */
 const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
   'begin-unproven',
   'end-unproven',

@@ -11,11 +11,11 @@ import type { Shown } from './proof.js'
 export interface Counted extends Shown {
   readonly counter: number
   readonly signed: SignedRecord
-  /** What the records of its charging session share, if the format does not sign their begin and end. */
+  /** Identifies the record's charging session, for formats that do not sign a session's start and end. */
   readonly session?: string | undefined
   /** How far the true time may be from `timeMs`. Absent if the meter has signed a reliable time. */
   readonly uncertaintyMs?: number
-  /** How far the zone of the reader has moved its times. */
+  /** How far the record's times were shifted by applying the time zone that the user specified, in ms. */
   readonly shiftMs?: number
   /** The times in the record are implausible, so all its values count at `timeMs`. */
   readonly isUndated?: boolean
@@ -32,14 +32,17 @@ export interface SeriesSegment {
   readonly lastMs: TimeMs
 }
 
-/** The records of a stream in the order of their keys and counters, each once. */
+/** The records of one stream, sorted by key and counter, without duplicates. */
 export type Stream = readonly Counted[]
 
 export interface Counters {
-  /** In the order of their names. */
+  /** Sorted by stream name. */
   readonly streams: readonly Stream[]
   readonly segments: readonly SeriesSegment[]
-  /** The times, both included, from the latest record that opens a stream to the earliest one that closes one. */
+  /**
+   * The inclusive range that every stream covers. It runs from the latest of the records that enclose the period's
+   * start to the earliest of those that enclose its end.
+   */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
   readonly findings: readonly SeriesFinding[]
@@ -50,7 +53,10 @@ export const byCounter = (a: Pick<Counted, 'key' | 'counter' | 'timeMs'>, b: typ
 
 type Span = Readonly<Record<'beginMs' | 'endMs', TimeMs>>
 
-/** Some meters write the same counter into every record. Each record then has a whole charge, after that of the one before. */
+/**
+ * Returns whether `after` holds a complete charge that follows the one in `before`. This orders the records of meters
+ * that write the same counter into every record.
+ */
 export function isNextCharge(before: SignedRecord, after: SignedRecord): boolean {
   const [first, second] = [before, after].map(({ readings }) => ({
     beginMs: readings.find(isBegin)?.timeMs ?? Number.NaN,
@@ -65,15 +71,16 @@ export function follows(before: Counted, { key, counter, signed }: Counted): boo
   return step === 1 || (step < 1 && key === before.key && !isNextCharge(before.signed, signed))
 }
 
-/** Returns the position before the first item that is later than a time, or the last position if none is. */
+/** Returns the index just before the first item later than `timeMs`, or the last index if no item is later. */
 export function lastUntil(items: readonly { readonly timeMs: TimeMs }[], timeMs: TimeMs): number {
   const later = items.findIndex((item) => item.timeMs > timeMs)
   return (later === -1 ? items.length : later) - 1
 }
 
 /**
- * Returns the positions of the items that enclose a period: the one before the first that is later than its begin, and
- * the one after the last that is earlier than its end. If there is no such item, its position is just outside the list.
+ * Returns the indexes of the two items that enclose a period. The first precedes the first item after the period's
+ * start, and the second follows the last item before its end. If one does not exist, its index is just outside the
+ * list.
  */
 export function enclosing(
   items: readonly { readonly timeMs: TimeMs }[],
@@ -148,7 +155,8 @@ function addSegments(records: Stream, period: Period, segments: SeriesSegment[],
 /** Returns why two consecutive records of a stream are not in one segment. */
 function breakBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
   const { key, counter, timeMs, signed } = after
-  // The clock went back into the period. Records beyond its end may be hidden, so the one before proves no continuity.
+  // The clock jumped back into the period. Records after the period's end may be hidden, so `before` does not prove
+  // that none is missing.
   if (before.timeMs > toMs && timeMs <= toMs) return { code: 'counter-restarted', timeMs, counter }
   if (follows(before, after)) return key === before.key ? undefined : { code: 'key-changed', timeMs, counter }
   const count = (signed.firstCounter ?? counter) - before.counter - 1

@@ -18,7 +18,7 @@ import {
 import { mayCrossBoundary } from './uncertain-time.js'
 import { exactText, sumOf } from './values.js'
 
-/** Adds up the energy of a line of a bill, exactly, for each register. */
+/** Computes the exact energy for one line item of a bill, per register. */
 
 /** A charge that a bill may cover, as signed by the meter. Fields that the records do not show are `null`. */
 export interface SeriesCharge {
@@ -68,7 +68,7 @@ export interface SeriesEnergy {
   readonly missingRecords: number | null
 }
 
-/** With these findings, the readings prove nothing. */
+/** Findings that make all readings untrustworthy. */
 const AGAINST_ALL: readonly SeriesFindingCode[] = [
   'not-signed',
   'counter-conflict',
@@ -80,13 +80,13 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
   'suspended',
 ]
 /**
- * With these findings, the increase of a register is undecided. A hidden reading may be that of a boundary, whereas a
- * hidden transaction only lowers a sum.
+ * Findings that leave a register's increase undecided. A hidden reading could be the one at a period boundary, whereas
+ * a hidden transaction can only lower a sum.
  */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
-/** With these findings on a register, its values still bound the energy. */
+/** Findings on a register that still allow its values to bound the energy. */
 const KEEP_RANGE: readonly SeriesFindingCode[] = ['boundary-apart', 'begin-missing', 'end-missing']
-/** With these findings, transactions may be missing. */
+/** Findings that mean that transactions may be missing. */
 const GAPS: readonly SeriesFindingCode[] = [
   'counter-gap',
   'counter-restarted',
@@ -99,7 +99,7 @@ const GAPS: readonly SeriesFindingCode[] = [
 export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
   findings.some(({ code }) => GAPS.includes(code))
 
-/** What the values of one register say, before the findings on the series are considered. */
+/** The result for one register's values, before the findings on the whole series are applied. */
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'charges'> {
   readonly steps: readonly Step[]
   /** The last value of each of its charges. */
@@ -111,14 +111,14 @@ export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'cha
 }
 
 type Found = Omit<Register, 'register' | 'findings'> & {
-  /** The spans in which an error of the meter matters. */
+  /** The intervals in which a meter error would affect the energy. */
   readonly spans: readonly Step[]
 }
 
 /** Returns the registers in the order of their names. */
 export function registersOf(streams: readonly Stream[], asked: EnergyQuestion): readonly Register[] {
   const { serial, inPlace, session } = asked
-  // A serial number that no record has is that of the whole instrument, or of another one.
+  // If no record has the serial number, do not filter by it. It names either the whole instrument or a different one.
   const question = serial !== undefined && namesSerial(streams, serial) ? asked : { ...asked, serial: undefined }
   return [...sourcesOf(streams, inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -212,11 +212,14 @@ function shownCharge(charge: Charge, question: EnergyQuestion): SeriesCharge {
   }
 }
 
-/** Returns what two verdicts on one instrument share if they cover the same charge. */
+/** Returns a key that identifies a charge across verdicts on the same instrument. */
 export const chargeKey = ({ serial, outlet, user, beginMs }: SeriesCharge): string =>
   JSON.stringify([serial, outlet, user, beginMs])
 
-/** Returns the records on which the energies rest: in each stream, from the first one in a step to the last. */
+/**
+ * Returns the records that the energies are based on: in each stream, everything from the first to the last record that
+ * a step uses.
+ */
 export function recordsUsed(streams: readonly Stream[], registers: readonly Register[]): readonly Counted[] {
   const used = new Set<Counted>()
   for (const { steps } of registers) for (const [from, to] of steps) used.add(from.counted).add(to.counted)
@@ -224,10 +227,15 @@ export function recordsUsed(streams: readonly Stream[], registers: readonly Regi
   return streams.flatMap((stream) => stream.slice(stream.findIndex(isUsed), stream.findLastIndex(isUsed) + 1))
 }
 
-/** Returns whether a finding `not-signed` concerns only records whose time is uncertain, and whose energy still counts. */
+/**
+ * Returns whether a finding `not-signed` concerns only records whose time is uncertain, and whose energy still counts.
+ */
 export const concernsOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
 
-/** @param findings those on the records, the counters and the range */
+/**
+ * Returns each register's energy, given the findings on the series.
+ * @param findings the findings on the records, the counters and the range
+ */
 export function energiesOf(
   registers: readonly Register[],
   findings: readonly SeriesFinding[],
@@ -245,7 +253,7 @@ export function energiesOf(
       bounds === undefined
         ? null
         : { leastKWh: exactText(bounds.least), mostKWh: bounds.most === undefined ? null : exactText(bounds.most) }
-    // A charge without an end takes nothing from those that have one.
+    // A charge without an end does not make the completed charges undecided.
     const undecided = against[basis] ?? lack ?? own.find((it) => it.code !== 'end-missing' || steps.length === 0)?.code
     const common = { register, basis, range, charges, missingRecords }
     if (undecided !== undefined) return { ...common, kWh: null, undecided, first: null, last: null, steps: [] }

@@ -7,7 +7,7 @@ import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
 import { entryProblem } from '../records/fleet-batch.js'
 
-/** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */
+/** The series file format: an instrument's records for a period, with the proof that none is omitted. */
 
 /**
  * Length of a series. A year of 15-minute readings takes about half of this.
@@ -28,8 +28,8 @@ export const SERIES_CLOSINGS_MAX = 8_192
 export const SERIES_TIME_MS_MAX = 253_402_300_799_999
 
 /**
- * An entry of a chain in one of three forms: a record with its time and the number of its key, where a text stands for a
- * record in OCMF; the time and the leaf of a record; or only the hash of both.
+ * A chain entry, in one of three forms. A disclosed entry has the time, the key number and the record, where a string
+ * is an OCMF record. A hidden entry has either the time and the record's leaf hash, or only the hash of the two.
  */
 export type SeriesEntry =
   | readonly [timeMs: TimeMs, key: number, record: BareRecord | string]
@@ -41,7 +41,7 @@ export interface SeriesClosing {
   readonly root: Digest
   /** Time of its block. */
   readonly timeMs: TimeMs
-  /** Leads from the end of the chain, or from its absence, to the root. */
+  /** Proves the end of the instrument's chain, or that it has no chain yet, against `root`. */
   readonly proof: {
     readonly siblings: readonly (Digest | null)[]
     readonly other?: { readonly keyHash: Digest; readonly valueHash: Digest } | undefined
@@ -56,9 +56,12 @@ export interface SeriesFile {
   /** The period for which the file was written. */
   readonly fromMs: TimeMs
   readonly toMs: TimeMs
-  /** Texts of the state files of the instrument and of the last closing. */
+  /** The contents of the state files for the instrument and for the last closing. */
   readonly states: { readonly instrument: string; readonly closing: string }
-  /** The digest before the first closing, and the link in that closing. Absent if the series begins with the empty archive. */
+  /**
+   * The digest before the first closing, and the link in that closing. Absent if the series begins with the empty
+   * archive.
+   */
   readonly start?: { readonly digest: Digest; readonly link: Digest } | undefined
   readonly closings: readonly SeriesClosing[]
 }
@@ -106,7 +109,7 @@ const series = record<SeriesFile>({
 export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/too-large', `the series ${excess}`)
 
 /**
- * Reads a series, and checks only its form.
+ * Parses a series and validates its structure, without verifying any proof.
  * @throws EtalonError `proof/too-large`, `proof/not-a-proof`, `proof/not-proven`, `release/newer`
  */
 export function parseSeries(content: string): SeriesFile {
@@ -126,12 +129,12 @@ export function parseSeries(content: string): SeriesFile {
   return file as SeriesFile
 }
 
-/** More values than a series within its bounds has. Parsing millions of them takes seconds and gigabytes. */
+/** An upper bound on the JSON values in a valid series. Parsing many millions of values takes seconds and gigabytes. */
 const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
-/** More levels of nesting than a series has. */
+/** An upper bound on the nesting depth of a valid series. */
 const DEPTH_MAX = 64
 
-/** Counts the values and levels of JSON without parsing it. */
+/** Returns whether JSON exceeds `VALUES_MAX` or `DEPTH_MAX`, without parsing it. */
 function isTooComplex(content: string): boolean {
   let values = 0
   let depth = 0
@@ -141,7 +144,7 @@ function isTooComplex(content: string): boolean {
     if (character === '"') {
       isInText = !isInText
     } else if (isInText) {
-      // An escaped character cannot end the text.
+      // Skip an escaped character, which cannot end the string.
       if (character === '\\') at += 1
     } else if (character === '[' || character === '{') {
       values += 1

@@ -1,6 +1,6 @@
 import type { TimeMs } from '../../protocol/types/index.js'
 
-/** What a verifier can find in a series. */
+/** The findings that a verifier can report on a series. */
 
 const ofRecords = {
   'bad-signature': 'A record is unreadable, or was not signed by the instrument.',

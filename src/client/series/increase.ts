@@ -7,19 +7,19 @@ import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type
 
 /** The energy of a register without transactions: how much it rose in a period. */
 
-/** Meters sign a few seconds after the full hour, so a reading that is this late still serves for a boundary. */
+/** How late a reading may be and still count for a period boundary. Meters sign a few seconds after the full hour. */
 const LATE_MS = 60_000
 
-/** Bounds of an energy. */
+/** Lower and upper bounds on an energy, in kWh. */
 export interface Bounds {
   readonly least: Decimal
-  /** Absent if the records give none. */
+  /** `undefined` if the records establish no upper bound. */
   readonly most: Decimal | undefined
 }
 
 /**
- * Returns the position of the value that serves for a boundary, or why there is none. Adjacent periods take the same
- * value, so their energies add up.
+ * Returns the index of the value to use for a period boundary, or the reason why there is none. Adjacent periods use
+ * the same value, so their energies add up.
  */
 function valueAt(values: readonly Value[], boundaryMs: TimeMs): number | SeriesFindingCode {
   const index = lastUntil(values, boundaryMs)
@@ -34,7 +34,7 @@ function valueAt(values: readonly Value[], boundaryMs: TimeMs): number | SeriesF
   return value === undefined ? 'begin-unproven' : 'counter-gap'
 }
 
-/** Returns the steps from the value of one boundary to that of the other, or why a boundary has no value. */
+/** Returns the steps between the values at the period's two boundaries, or the reason why a boundary has no value. */
 export function increase(
   values: readonly Value[],
   { asked, inPlace }: EnergyQuestion,
@@ -42,7 +42,8 @@ export function increase(
 ): readonly Step[] | SeriesFindingCode {
   const begin = valueAt(values, inPlace.fromMs)
   const end = valueAt(values, inPlace.toMs)
-  // A meter signs nothing before it is installed or after it is removed. So its first or last value serves for such a boundary.
+  // A meter signs nothing before it is installed or after it is removed, so use its first or last value for such a
+  // boundary.
   const low = begin === 'begin-unproven' && inPlace.fromMs !== asked.fromMs ? 0 : begin
   const high = end === 'end-unproven' && inPlace.toMs !== asked.toMs ? values.length - 1 : end
   if (typeof low === 'string') return low
@@ -57,8 +58,8 @@ export function increase(
 }
 
 /**
- * A register only rises. So the energy is at least its rise within the period, and at most that between the nearest
- * values around it. Returns nothing if these values do not rise steadily.
+ * Bounds the energy of a register, which never decreases. The energy is at least the increase within the period, and at
+ * most the increase between the nearest values around it. Returns `undefined` if these values do not rise steadily.
  */
 export function boundsOfIncrease(values: readonly Value[], period: Period): Bounds | undefined {
   const [low, high] = enclosing(values, period)

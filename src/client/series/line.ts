@@ -7,11 +7,11 @@ import type { Period } from './findings.js'
 import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 import { sumOf } from './values.js'
 
-/** Selects the charges of a line of a bill by meter, outlet, card and time, and never by its amount. */
+/** Selects the charges for a bill's line item by meter, outlet, card and time, but never by the billed amount. */
 
-/** A bill may print only the end of a serial number or of an outlet, if that has at least so many characters. */
+/** A bill may show just the end of a serial number or outlet id, provided that it has at least this many characters. */
 const NAME_END_LENGTH_MIN = 6
-/** The time on a receipt is by the clock of the station, and often has no seconds. */
+/** The tolerance for matching a session's times. A receipt shows the station's clock, often without seconds. */
 export const SESSION_APART_MS = 300_000
 
 const plain = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toUpperCase()
@@ -26,7 +26,10 @@ export const fitsOutlet = (name: string, billed: string): boolean =>
 export const isOfMeter = ({ counted }: Pick<Value, 'counted'>, serial: string | undefined): boolean =>
   serial === undefined || (counted.signed.serials ?? []).some((it) => fitsName(it, serial))
 
-/** Returns the charges of the meter, the outlet and the card of a line. What no charge names excludes none. */
+/**
+ * Returns the charges that match a line item's meter, outlet and card. If no charge names an outlet or a card, that
+ * filter is ignored.
+ */
 export function ofParty(charges: readonly Charge[], { serial, outlet, user }: EnergyQuestion): readonly Charge[] {
   const has = (name: 'outlet' | 'user', billed: string | undefined, fits: typeof fitsName) => {
     if (billed === undefined || charges.every((it) => it[name] === undefined)) return () => true
@@ -70,14 +73,20 @@ function isNear(charge: Charge, when: TimeMs | Period): boolean {
   return isBetween(when.fromMs, beginMs, first.timeMs) && isBetween(when.toMs, last.timeMs, endMs)
 }
 
-/** Returns whether a line has the signed times to the second. One whole minute may be any time within it. */
+/**
+ * Returns whether a line item's times match the signed times to the second. A single time on a full minute never does,
+ * because it could stand for any time within that minute.
+ */
 function isExact({ first, last }: Charge, when: TimeMs | Period): boolean {
   const isSame = (a: TimeMs, b: TimeMs): boolean => Math.floor(a / 1_000) === Math.floor(b / 1_000)
   if (typeof when !== 'number') return isSame(when.fromMs, first.timeMs) && isSame(when.toMs, last.timeMs)
   return when % 60_000 !== 0 && (isSame(when, first.timeMs) || isSame(when, last.timeMs))
 }
 
-/** Returns what a charge adds to the signed energy. In a period, each part counts at its end. */
+/**
+ * Returns the steps that a charge contributes to the signed energy. When billing a period, each part of the charge
+ * belongs to the period in which it ends.
+ */
 export function stepsOf({ first, ends, isConnected }: Charge, question: EnergyQuestion): readonly Step[] {
   if (!isConnected) return []
   if (question.session !== undefined) return [[first, ends.at(-1) ?? first]]
@@ -85,13 +94,19 @@ export function stepsOf({ first, ends, isConnected }: Charge, question: EnergyQu
   return steps.filter(([, end]) => isDue(end.timeMs, question))
 }
 
-/** An honest bill may put a charge on a boundary into either period, or split it. */
+/**
+ * Returns the least energy that a charge must contribute. That is 0 if it may cross a period boundary, because an
+ * honest bill can assign it to either period, or split it.
+ */
 export function leastOf(charge: Charge, question: EnergyQuestion): Decimal {
   const isInside = earliestMs(charge) >= question.inPlace.fromMs && isDue(latestMs(charge), question)
   return isInside || question.session !== undefined ? sumOf(stepsOf(charge, question).map(riseOf)) : decimalOf(0)
 }
 
-/** Returns the most energy of a period if charges are missing: the rise between the nearest firm values around it. */
+/**
+ * Returns an upper bound on a period's energy when charges are missing: the increase between the nearest firm values
+ * around the period.
+ */
 export function mostAcrossGaps(charges: readonly Charge[], { inPlace, scope }: EnergyQuestion): Decimal | undefined {
   const values = charges.flatMap(({ first, last }) => [first, last])
   const afterPeriod = values.findLastIndex(({ timeMs }) => timeMs < inPlace.toMs) + 1

@@ -7,7 +7,7 @@ import { exactDecimal, exactText } from './values.js'
  * But a list may also mix precisions, so an amount differs only if it is wrong as written.
  */
 
-/** No bill states more than a tenth of a watt hour on purpose. */
+/** No bill deliberately states an amount more precisely than a tenth of a watt hour. */
 const STATED_PLACES_MAX = 4
 /** Relative error of a single-precision float, with room for the rounding of its last printed digit. */
 const FLOAT_ERROR = 2 ** -22

@@ -10,9 +10,9 @@ import { fleetLeaf } from '../records/fleet-batch.js'
 import { chainValue, entryHash, hashBytes, nextLink } from './chain.js'
 import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './file.js'
 
-/** Proves that the entries of a series are all that its closings added to the chain of the instrument. */
+/** Proves that a series lists every entry that its closings added to the instrument's chain. */
 
-/** A record that a series shows. */
+/** A record that a series discloses. */
 export interface Shown {
   /** Time of its entry. */
   readonly timeMs: TimeMs
@@ -25,14 +25,20 @@ export interface Shown {
 export interface ProvenChain extends ProvenKeys {
   readonly last: ClosingRecord
   readonly firstClosing: number
-  /** Time of the closing up to which the entries are not listed. Absent if the series begins with the empty archive. */
+  /**
+   * The time of the first closing. Entries up to that closing are not listed. `undefined` if the series starts with the
+   * empty archive.
+   */
   readonly startMs: TimeMs | undefined
   readonly shown: readonly Shown[]
-  /** Times of the other entries. `null`: not disclosed. */
+  /** The times of the hidden entries, or `null` where the time is not disclosed either. */
   readonly hidden: readonly (TimeMs | null)[]
 }
 
-/** @throws EtalonError `proof/not-proven`, and as `readStateFile` */
+/**
+ * Verifies a series' entries and closings against the ledger.
+ * @throws EtalonError `proof/not-proven`, and the errors of `readStateFile`
+ */
 export function proveChain(light: LightClient, suite: CryptoSuite, file: SeriesFile, otherState?: string): ProvenChain {
   const { sha256 } = suite
   const { instrument, states, start, closings } = file

@@ -24,10 +24,13 @@ export interface SignatureCheck {
   readonly signed: SignedRecord
 }
 
-/** Twice the delay within which daily closings take every record of a meter that is online. */
+/** The threshold for `closed-late`. Daily closings include an online meter's records within half of this time. */
 const LATE_MS = 48 * HOUR_MS
 
-/** Reads the shown records. @returns nothing for one that is unreadable, or names no key of the instrument */
+/**
+ * Parses the disclosed records.
+ * @returns `undefined` in place of a record that is unreadable, or names a key that the instrument does not have
+ */
 export function readShown({ keys, shown }: ProvenChain): readonly (SignatureCheck | undefined)[] {
   return shown.map(({ key: number, record, timeMs }) => {
     const key = keyOf(keys, number)
@@ -41,8 +44,8 @@ export function readShown({ keys, shown }: ProvenChain): readonly (SignatureChec
 
 /**
  * Returns the records that count, and one finding for each kind of fault.
- * @param verdicts on the signatures of the readable records, in their order
- * @param file the end of the period of the file, and the zone that its reader names
+ * @param verdicts the verdicts on the signatures of the readable records, in the same order
+ * @param file the end of the file's period, and the time zone that the user specified
  */
 export function judgeShown(
   { keys, shown }: ProvenChain,
@@ -102,7 +105,7 @@ function faultOf(
 ): SeriesFindingCode | undefined {
   const legal = judgeKey(keys, key, { timeMs: timeMs || closedMs, anchoredMs: closedMs })
   if (legal.verdict !== 'entitled') return 'not-entitled'
-  // Whoever changes an unsigned zone could move a record out of a suspension.
+  // Check all time zones, because anyone could change an unsigned zone to move a record out of a suspension.
   const isAlwaysEntitled = judgeInAllZones(keys, { key, signed, legal }, closedMs).verdict === 'entitled'
   return isAlwaysEntitled && signed.counter !== undefined && signed.counterSigned ? undefined : 'not-signed'
 }

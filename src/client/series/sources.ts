@@ -5,7 +5,7 @@ import { type Counted, enclosing, follows, type Stream } from './counters.js'
 import type { Period, SeriesFindingCode } from './findings.js'
 import { type EnergyValue, energyValuesOf } from './values.js'
 
-/** Sorts the values of a series by register, and chooses the stream from which each register takes them. */
+/** Groups the values of a series by register, and chooses the stream that each register's values are taken from. */
 
 /** The details of a bill's line item, other than its amount and period. */
 export interface BillLine {
@@ -33,7 +33,10 @@ export interface EnergyQuestion extends BillLine {
   readonly asked: Period
   /** The part of that period in which the instrument was in place. */
   readonly inPlace: Period
-  /** A `file` is about its own charges. A charge `detail` record also states where they begin and end. */
+  /**
+   * The kind of evidence. A `series` covers a whole period, and a `file` covers only the charges in it. A charge
+   * `detail` record also states where its charges start and end.
+   */
   readonly scope: 'series' | 'file' | 'detail'
 }
 
@@ -46,11 +49,14 @@ export interface Value extends EnergyValue {
   readonly place: number
   /** The time in the record. `timeMs` differs from it if the clock or its zone is uncertain. */
   readonly statedMs: TimeMs
-  /** It is the first or last shown value of its session, but the record beyond it is missing, and may be of the session too. */
+  /**
+   * Whether it is only assumed to start or end its session. It is the session's first or last disclosed value, but the
+   * adjacent record is missing and could belong to the same session.
+   */
   readonly isAssumed?: boolean
-  /** Number of breaks of the counters before it. No record is missing between two values with the same number. */
+  /** The number of counter breaks before it. If two values have the same number, no record is missing between them. */
   readonly breaks: number
-  /** Number of its meter. A controller can sign for several with one key. */
+  /** The index of its meter. A controller can sign for several meters with one key. */
   readonly meter: number
   readonly user?: string | undefined
   readonly outlet?: string | undefined
@@ -62,7 +68,10 @@ export type Step = readonly [from: Value, to: Value]
 
 export const riseOf = ([from, to]: Step): Decimal => subtractDecimals(to.kWh, from.kWh)
 
-/** Returns a record that reports an error from one value to another: in their stream, or at that time in any stream. */
+/**
+ * Returns a record that reports an error between two values, either in their stream or, during that time, in any stream
+ * of the same meter.
+ */
 export const errorIn = ([from, to]: Step): Counted | undefined =>
   firstIn(from.errors.ofStream, from.place, to.place) ?? firstIn(from.errors.ofMeter, from.timeMs + 1, to.timeMs)
 
@@ -77,7 +86,7 @@ function firstIn(errors: Errors, least: number, most: number): Counted | undefin
   return at <= most ? record : undefined
 }
 
-/** Returns whether values are of one meter and without errors, and neither they nor their times ever fall. */
+/** Returns whether the values come from one meter, have no errors, and never decrease in energy or time. */
 export const risesSteadily = (values: readonly Value[]): boolean =>
   values.every((value, i) => {
     const before = values[i - 1] ?? value
@@ -104,7 +113,8 @@ export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyM
   const errorsByMeter: Errors[] = []
   for (const stream of streams) {
     for (const [register, values] of valuesByRegister(stream, period, meterOf, errorsByMeter)) {
-      // A complete series may hide any record outside its period, so those within it choose the stream and the basis.
+      // Choose the stream and the basis by the records within the period, since even a complete series may hide all
+      // others.
       const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
       const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
       const rank = (within.length > 0 ? 2 : 0) + (hasTransactions ? 1 : 0)
@@ -153,7 +163,10 @@ function valuesByRegister(
   return byRegister
 }
 
-/** Where a format only names the session of each record, the first record of a session is its begin, and the last its end. */
+/**
+ * Infers start and end marks for formats that only name each record's session. A session's first record counts as its
+ * start, and its last record as its end.
+ */
 function markByPlace(stream: Stream, place: number): Partial<Value> {
   const [before, it, after] = [stream[place - 1], stream[place] as Counted, stream[place + 1]]
   if (it.session === undefined) return {}
@@ -161,16 +174,22 @@ function markByPlace(stream: Stream, place: number): Partial<Value> {
   const isLast = after?.session !== it.session
   const isSureFirst = before !== undefined && follows(before, it)
   const isSureLast = after !== undefined && follows(it, after)
-  // The record before a period is often the only shown one of its session.
+  // The record before a period is often the only disclosed record of its session.
   if (isLast && (!isFirst || (isSureLast && !isSureFirst)))
     return { isPlain: false, marks: 'end', isAssumed: !isSureLast }
   return isFirst ? { isPlain: false, marks: 'begin', isAssumed: !isSureFirst } : { isPlain: false }
 }
 
-/** Lists of serial numbers with which a new one is compared. It keeps a file with ever new numbers from taking long. */
+/**
+ * The maximum number of known meters that a new list of serial numbers is compared with. This bounds the time spent on
+ * a file with many distinct serial numbers.
+ */
 const COMPARED_METERS_MAX = 16
 
-/** Numbers the meters of a stream. A record that names only some of a meter's serial numbers, or more, is of that meter. */
+/**
+ * Returns a function that maps a record's serial numbers to a meter index. A subset or superset of a known meter's
+ * serial numbers counts as that meter.
+ */
 function meterNumbers(): (serials: readonly string[]) => number {
   const numbers = new Map<string, number>()
   const meters: (readonly string[])[] = []

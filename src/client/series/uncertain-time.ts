@@ -6,15 +6,18 @@ import { byCounter, type Counted } from './counters.js'
 import type { Period } from './findings.js'
 import { energyValuesOf } from './values.js'
 
-/** Gives a time to records whose meter signs no zone, or whose clock was not set. Their energy is certain all the same. */
+/**
+ * Estimates the time of records whose meter signs no time zone, or whose clock was not set. Their energy is still
+ * certain.
+ */
 
-/** Returns the offset from UTC at an instant, ms. */
+/** Returns the UTC offset at an instant, in ms. */
 export type OffsetAt = (timeMs: TimeMs) => number
 
 /** Clocks that were never set count from 1970 or from 2000. */
 const PLAUSIBLE_MS_MIN = Date.UTC(2010, 0, 1)
 
-/** Returns whether a record that existed at `knownMs` can have been signed at a time. */
+/** Returns whether `timeMs` is a plausible signing time for a record that is known to have existed at `knownMs`. */
 export const isPlausible = (timeMs: TimeMs, knownMs: TimeMs): boolean =>
   timeMs >= PLAUSIBLE_MS_MIN && timeMs <= knownMs + HOUR_MS
 
@@ -27,9 +30,9 @@ export function statedTimeOf(record: BareRecord, signed: SignedRecord, knownMs: 
 export const hasUncertainTime = ({ timeMs, signed }: Counted): boolean => timeMs === 0 || isLocal(signed.readings)
 
 /**
- * Returns a record at its most likely time.
- * @param untilMs end of the period for which the operator has shown the record
- * @param offsetAt the zone that the reader names for a meter that signs none
+ * Returns a copy of a record with its most likely time, and the uncertainty of that time.
+ * @param untilMs the end of the period for which the operator disclosed the record
+ * @param offsetAt the time zone that the user specified, for a meter that signs none
  */
 export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | undefined): Counted {
   const { record, signed, closedMs } = it
@@ -40,7 +43,8 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
   }
   if (offsetAt === undefined) return { ...it, uncertaintyMs: ZONES.east - ZONES.west }
   const localMs = signed.readings.at(-1)?.localMs ?? it.timeMs
-  // The offset depends on the instant that is sought. A first estimate finds the right one near a change to summer time.
+  // The offset depends on the very instant being computed. Estimating it first gives the right offset near a daylight
+  // saving change.
   const estimateMs = localMs - offsetAt(localMs)
   const timeMs = localMs - offsetAt(estimateMs)
   const shiftMs = timeMs - it.timeMs
@@ -48,7 +52,10 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
   return { ...it, timeMs, shiftMs, uncertaintyMs: Math.abs(shiftMs) + HOUR_MS }
 }
 
-/** A record without a date was signed before those with higher counters, so it takes the time of the next if that is earlier. */
+/**
+ * Moves each undated record back to the time of the next record in its stream, if that is earlier. It must have been
+ * signed before any record with a higher counter.
+ */
 export function beforeSuccessors(counted: readonly Counted[]): readonly Counted[] {
   if (!counted.some(({ isUndated }) => isUndated)) return counted
   const nextMsByStream = new Map<string, TimeMs>()

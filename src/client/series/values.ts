@@ -17,9 +17,9 @@ import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-
 import type { TimeMs } from '../../protocol/types/index.js'
 import { readCorrectedRecord } from '../records/corrected-record.js'
 
-/** The values of energy in a signed record. */
+/** Extracts the energy values from a signed record. */
 
-/** The state of a register of energy that only counts up. */
+/** A reading of a cumulative energy register. */
 export interface EnergyValue {
   /** OBIS code with all groups. Empty if the meter does not name the register. */
   readonly register: string
@@ -31,19 +31,19 @@ export interface EnergyValue {
   readonly isPlain: boolean
   /** Whether it ends a transaction at a power failure, after which the transaction may go on. */
   readonly isInterrupted: boolean
-  /** Whether its own reading has any flag of an error. */
+  /** Whether its own reading has an error flag. */
   readonly isFlagged: boolean
 }
 
-/** Places by which the point moves to the left for kWh. */
+/** For each unit, the number of places to shift the decimal point left to get kWh. */
 const UNITS = new Map([
   ['\\kilo\\watt\\hour', 0],
   ['\\watt\\hour', 3],
 ])
 
 /**
- * Returns the values of a record in the order of their times, and whether and when the meter reports an error in it. A
- * flag on the time alone leaves the energy usable.
+ * Returns a record's values sorted by time, and whether and when the meter reported an error in it. A flag that
+ * concerns only the time does not count as an error.
  */
 export function energyValuesOf(
   record: BareRecord,
@@ -58,7 +58,7 @@ export function energyValuesOf(
     const places = UNITS.get(unit)
     if (decimal === undefined || places === undefined || timeMs === undefined) continue
     if (obis !== undefined && !accumulating) continue
-    // A reading may omit the state of the meter only if it has no value of energy.
+    // A reading with an energy value must state the meter's status.
     if (meter === '') faulty.push(reading)
     const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
     const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined
@@ -82,7 +82,7 @@ function readingsOf(record: BareRecord, signed: SignedRecord): readonly Reading[
   return signed.readings.length > 0 ? withShortCodes(signed) : statedReading(record, signed)
 }
 
-/** PCDF signs the energy of the transaction, and no value at its begin. */
+/** PCDF signs only the transaction's energy and no start value, so this adds a start value of zero. */
 function fromZero([begin, end]: readonly Reading[]): readonly Reading[] {
   if (begin === undefined || end === undefined) return []
   const last = { ...end, accumulating: true }
@@ -91,7 +91,10 @@ function fromZero([begin, end]: readonly Reading[]): readonly Reading[] {
 
 const SHORT_CODE = /"RI"\s*:\s*"(?=\d{1,3}\.\d{1,3}\.\d{1,3}")/g
 
-/** The released reader of OCMF leaves a register such as `2.8.0` unnamed, which would mix import and export. */
+/**
+ * Resolves short OBIS codes such as `2.8.0`. The released OCMF parser leaves such registers unnamed, which would mix up
+ * import and export.
+ */
 function withShortCodes({ stream, seals, readings }: SignedRecord): readonly Reading[] {
   const isUnnamed = readings.some(({ value, obis }) => value !== undefined && obis === undefined)
   if (!isUnnamed || !stream.startsWith('ocmf')) return readings
@@ -120,11 +123,11 @@ function statedReading(
   return [{ timeMs, clock, reason: undefined, value, unit, meter: 'G', errors: '', ...register }]
 }
 
-/** Writes a number exactly, without zeros at the end of its fraction. */
+/** Formats a number exactly, without trailing zeros after the decimal point. */
 export const exactText = (value: Decimal): string =>
   value.places === 0 ? formatDecimal(value) : formatDecimal(value).replace(/\.?0*$/, '')
 
-/** Reads what `exactText` wrote. Signed values may have more digits than `parseDecimal` reads. */
+/** Parses the output of `exactText`. Signed values may have more digits than `parseDecimal` accepts. */
 export function exactDecimal(text: string): Decimal {
   const [whole = '', fraction = ''] = text.split('.')
   return { unscaled: BigInt(whole + fraction), places: fraction.length }

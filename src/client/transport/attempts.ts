@@ -9,9 +9,9 @@ export interface FailedAttempt {
   readonly elsewhere: boolean
   /** An observer's refusal is never counted. */
   readonly observer?: boolean
-  /** Why the replica may lack final blocks, if it says so. */
+  /** Why the replica may be missing final blocks, if it reported that it is stale. */
   readonly stale?: string | undefined
-  /** Time after which a busy replica may accept the same request, ms. */
+  /** The delay after which a busy replica may accept the same request, in ms. */
   readonly retryAfterMs?: number
   /** Whether the response was not read because of its size. */
   readonly isTooLong?: boolean
@@ -34,7 +34,7 @@ export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: num
   return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
 }
 
-/** Errors of the network that occur before a request has left this machine. */
+/** Network errors that occur before a request has left this machine. */
 const NEVER_SENT = new Set([
   'EAI_AGAIN',
   'ECONNREFUSED',
@@ -81,7 +81,7 @@ export function plausiblyLong(attempts: readonly FailedAttempt[]): readonly stri
   return long.length >= contrary.length ? long.map(({ url }) => url) : []
 }
 
-/** Errors that tell nothing about whether an answer exists. */
+/** Errors that give no indication of whether the requested data exists. */
 const NO_OPINION: ReadonlySet<string> = new Set([
   'api/unauthorized',
   'block/pruned',

@@ -3,12 +3,12 @@ import { type ClientClock, machineClock } from './environment.js'
 
 /** The shared policy for retrying requests to busy replicas. */
 
-/** Shortest pause by default, whatever a replica asks for, ms. */
+/** The default minimum pause in ms, even if a replica asks for a shorter one. */
 const PAUSE_MS_MIN = 50
-/** A backoff doubles up to this, ms. */
+/** The upper bound of the exponential backoff, in ms. */
 const BACKOFF_MS_MAX = 1_000
 
-/** Bounds of the retries of one request. */
+/** Limits on retrying one request. */
 export interface RetryLimits {
   readonly clock?: ClientClock
   /** Deadline on the monotonic clock, after which no retry starts. None by default. */
@@ -61,7 +61,7 @@ export async function waitToRetry(askedMs: number, limits: RetryLimits = {}): Pr
 
 /**
  * Repeats an attempt within the limits, and returns the last result.
- * @param askedMsOf returns the pause before the next attempt, or nothing if the result is final
+ * @param askedMsOf returns the pause before the next attempt in ms, or `undefined` if the result is final
  */
 export async function retry<T>(
   limits: RetryLimits,

@@ -28,8 +28,8 @@ export type Submitted =
    */
   | { readonly kind: 'refused'; readonly code: string; readonly detail: string; readonly retryAfterMs: number }
   /**
-   * The connection closed or fell silent first. Whether the transaction was ordered is unknown; the same bytes may be sent to another
-   * replica.
+   * The connection closed or fell silent first. Whether the transaction was ordered is unknown; the same bytes may be
+   * sent to another replica.
    */
   | { readonly kind: 'lost' }
 

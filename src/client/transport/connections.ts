@@ -16,7 +16,7 @@ const replacements = new WeakMap<Dispatcher, Dispatcher | undefined>()
 
 export const socketOptions = (): object => names.socketOptions()
 
-/** Returns the DNS name in an address, or nothing if it names this machine or an IP address. */
+/** Returns a URL's DNS name, or `undefined` if its host is this machine or an IP address. */
 function nameOf(url: string): string | undefined {
   if (nodeProcess === undefined || !URL.canParse(url)) return undefined
   const { hostname } = new URL(url)

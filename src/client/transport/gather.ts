@@ -20,7 +20,7 @@ export function gather<T>(
   cancel?: AbortSignal | null,
 ): Promise<readonly T[]> {
   const answers: T[] = []
-  // One for each address, because Node warns of a signal with more than ten listeners.
+  // Use one controller per URL, because Node warns if a signal has more than ten listeners.
   const requests = urls.map((url) => ({ url, abort: new AbortController() }))
   return new Promise((resolve) => {
     let open = urls.length + 1

@@ -57,7 +57,7 @@ export class NetworkClock {
     this.#refreshView = refreshView
   }
 
-  /** How far the clock of this machine is ahead of the network, ms; 0 while unknown. */
+  /** How far this machine's clock is ahead of the network's, in ms. It is 0 while unknown. */
   get aheadMs(): number {
     return this.#aheadMs
   }

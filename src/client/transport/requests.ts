@@ -16,7 +16,7 @@ import { ReadSigner } from './read-signer.js'
 import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong } from './response-text.js'
 import { staleAttempt, staleError } from './stale.js'
 
-/** Time for which an address that failed is tried after the others, ms. */
+/** How long a URL that failed is tried only after the others, in ms. */
 const AVOIDED_MS = 60_000
 const BLOCK_PATH = /^\/v1\/blocks\/\d+\/receipts/
 
@@ -26,7 +26,7 @@ export interface RequestOptions extends Environment {
   readonly identity?: Identity | undefined
   readonly token?: string | undefined
   readonly tokenUrls?: readonly string[] | undefined
-  /** Timeout per replica, ms. */
+  /** The timeout per replica, in ms. */
   readonly timeoutMs?: number
   readonly onStale?: ((warning: EtalonError) => void) | undefined
 }
@@ -38,7 +38,7 @@ export interface Question extends RequestInit {
    * `member`, credentials are sent immediately. By default, they are only sent to replicas that require them.
    */
   readonly as?: 'token' | 'member' | 'nobody'
-  /** Replaces the client's timeout, ms. */
+  /** Overrides the client's timeout, in ms. */
   readonly timeoutMs?: number
   /** Lifts the usual limit on the size of the response. That is the default for a client with one address. */
   readonly mayBeLong?: boolean

@@ -1,9 +1,9 @@
 import { EtalonError } from '../../base/errors.js'
 import type { FailedAttempt } from './attempts.js'
 
-/** A replica that is behind or cut off says so, and clients pass that on. A faulty one can conceal it. */
+/** Replicas report when they are behind or cut off, and clients pass that on. A faulty replica can conceal it. */
 
-/** The lag at which an observer of release 0.6.0 is unhealthy, ms. */
+/** The lag at which an observer running release 0.6.0 counts as unhealthy, in ms. */
 const OLD_LAG_MS_MAX = 5_000
 
 /** Returns why a replica may lack final blocks, according to its status. */
@@ -16,7 +16,7 @@ export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>):
   return lagMs > OLD_LAG_MS_MAX ? 'it is catching up' : undefined
 }
 
-/** Returns whether a status is that of a voter whose only problem is that it hears too few others. */
+/** Returns whether a status comes from a voter whose only problem is that it is in contact with too few peers. */
 export const isLoneVoter = ({ stale, observer }: Readonly<Record<string, unknown>>): boolean =>
   !observer && typeof stale === 'string' && /^it is cut off from \d+ of \d+ voters, or they are down$/.test(stale)
 

@@ -9,7 +9,7 @@ import { fetchViewsPage } from './views-page.js'
 
 /** No view follows this one, so a replica responds with only the id of its current view. */
 const LAST_VIEW_ID = 999_999_999
-/** Time that one replica has to deliver the links before the next is asked as well, ms. */
+/** How long one replica gets to deliver the links before the next one is asked too, in ms. */
 const HEAD_START_MS = 1_000
 /** A download's deadline is extended by one timeout for every this many links. A full page has more. */
 const LINKS_PER_TIMEOUT = 32
@@ -21,8 +21,8 @@ const SILENT_WAIT_MS_MAX = 500
 const SILENT_FOR_MS = 60_000
 
 /**
- * Returns how many URLs a client waits for. It does not wait for all, because just under a third may be faulty and never
- * respond.
+ * Returns how many URLs a client waits for. It does not wait for all, because just under a third may be faulty and
+ * never respond.
  */
 export const addressesAwaited = (addresses: number): number => addresses - Math.floor((addresses - 1) / 3)
 
