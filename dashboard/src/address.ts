@@ -35,18 +35,18 @@ export function withFilters(path: string, filters: Filters): string {
   return kept.length === 0 ? path : `${path}?${new URLSearchParams(kept)}`
 }
 
-/** Returns the address of this page with other filters. */
+/** Returns the current page's address with the given filters changed. */
 export function filtered(changes: Filters): string {
   const { filters } = parse(location.hash)
   const [path = ''] = location.hash.split('?')
   return withFilters(path, { ...filters, ...changes })
 }
 
-/** Changes filters without a new entry in the history of the browser. */
+/** Changes filters without adding an entry to the browser history. */
 export function setFilters(changes: Filters): void {
   history.replaceState(null, '', filtered(changes) || '#/')
   dispatchEvent(new HashChangeEvent('hashchange'))
 }
 
-/** Address of the page that proves an entry of the state. */
+/** Returns the address of the page that verifies a state entry. */
 export const stateAddress = (key: string): string => `#/state/${encodeURIComponent(key)}`

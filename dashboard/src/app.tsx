@@ -54,7 +54,7 @@ export function App() {
   )
 }
 
-/** Pages whose whole content the browser verifies. Every other page says that it is not proven. */
+/** Pages whose entire content is verified in the browser. All other pages show a note that they are unproven. */
 const PROVEN = ['transaction', 'state']
 
 function Page({ live, page, argument }: { readonly live: Live; readonly page: string; readonly argument: string }) {

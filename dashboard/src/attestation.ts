@@ -23,7 +23,10 @@ export const computationText = ({ attestation }: Attestable): string =>
 export const measurementOf = ({ events, result }: VerifiedReceipt): Attestable | undefined =>
   result !== null && events.some(({ name }) => name === 'measuring/measured') ? (result as Attestable) : undefined
 
-/** Says whether an independent voter signed. Results from before `measuring` 1.3.0 do not tell. */
+/**
+ * Describes whether an independent voter signed. Empty for results from before `measuring` 1.3.0, which do not record
+ * it.
+ */
 export const independenceText = ({ attestation }: Attestable): string =>
   attestation?.independent === undefined ? '' : t(attestation.independent ? 'independentVoter' : 'noIndependentVoter')
 

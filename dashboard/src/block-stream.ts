@@ -2,8 +2,8 @@ import type { BlockEvent } from '../../src/node/api/responses.js'
 import { request } from './request.js'
 
 /**
- * Iterates over final blocks from a height on, until the connection ends. `EventSource` is no choice here, because it
- * cannot send the header that identifies the reader.
+ * Iterates over final blocks starting at a height, until the connection ends. It cannot use `EventSource`, which does
+ * not support the header that authenticates the reader.
  */
 export async function* streamBlocks(from: number, signal: AbortSignal): AsyncGenerator<BlockEvent> {
   const { body } = await request(`/v1/events?from=${from}`, { signal })

@@ -1,20 +1,20 @@
 import { withoutFormula } from '../../src/metrology/formats/spreadsheet.js'
 
-/** Formats rows in the form of RFC 4180, so that a spreadsheet runs no cell as a formula. */
+/** Serializes rows as RFC 4180 CSV, escaping cells that a spreadsheet would run as a formula. */
 export const csvText = (rows: readonly (readonly string[])[]): string =>
   rows.map((cells) => cells.map((cell) => `"${inert(cell).replaceAll('"', '""')}"`).join(',')).join('\r\n')
 
 /** A number or a percentage with a sign, in the notation of any language of the dashboard. */
 const SIGNED_NUMBER = /^[+-]\d[\d.,]*(?:e[+-]?\d+)?\s?%?$/i
 
-/** An apostrophe makes a spreadsheet take the rest as text. */
+/** Escapes formulas with an apostrophe, which makes a spreadsheet treat them as text. Signed numbers are left alone. */
 const inert = (cell: string): string => (SIGNED_NUMBER.test(cell) ? cell : withoutFormula(cell))
 
-/** Rows and characters of one download, which the browser holds in memory. */
+/** Limits on the rows and characters in one download, because the browser holds it in memory. */
 export const CSV_ROWS_MAX = 100_000
 export const CSV_LENGTH_MAX = 100_000_000
 
-/** What one column of a table contributes to a row of its file, by title. Rows may have different titles. */
+/** The CSV fields that one table column contributes to a row, by title. The titles may differ from row to row. */
 export type CsvFields = Readonly<Record<string, string | number | null | undefined>>
 
 /** Returns the header and the rows of a file. The fields of one column stay next to each other. */
@@ -28,7 +28,7 @@ export function csvRows(rows: readonly (readonly CsvFields[])[]): string[][] {
   return [titles.flatMap((names) => [...names]), ...rows.map(cellsOf)]
 }
 
-/** Why a file lacks rows: it has reached a limit, or its source failed. */
+/** Why a file is incomplete: it reached a limit, or its source failed. */
 export type Shortfall = 'limit' | Error
 
 /** Collects all rows of a source, or those up to a limit or a failure. Stops early if `onRow` returns false. */
@@ -50,5 +50,5 @@ export async function collectRows(
   }
 }
 
-/** Fields of records may contain times that no date can represent. */
+/** Formats a time as ISO 8601. Records may contain times outside the range of `Date`, which are written in ms. */
 export const isoTime = (ms: number): string => new Date(ms).toJSON() ?? `${ms} ms`

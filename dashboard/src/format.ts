@@ -6,7 +6,7 @@ export type Clock = (typeof CLOCKS)[number]
 
 const STORED_CLOCK = 'etalon-clock'
 
-/** The clock of all times: UTC unless the reader chose the local one. */
+/** Returns the time zone used for all displayed times: UTC, unless the user chose local time. */
 export const currentClock = (): Clock => (stored(STORED_CLOCK) === 'local' ? 'local' : 'utc')
 export const chooseClock = (clock: Clock): void => store(STORED_CLOCK, clock)
 
@@ -27,14 +27,14 @@ const gigabytes = new Intl.NumberFormat(language, { style: 'unit', unit: 'gigaby
 const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 1 })
 const values = new Intl.NumberFormat(language, { maximumSignificantDigits: 15 })
 
-/** Fields of records may contain times that no date can represent. */
+/** Formats a time with its zone. Records may contain times outside the range of `Date`, which are shown in ms. */
 export const formatTime = (ms: number): string =>
   Number.isNaN(new Date(ms).valueOf()) ? `${ms} ms` : `${clock.format(ms)} ${zoneOf(ms)}`
 
-/** Formats what a clock of an unknown zone showed, given as if it were UTC. */
+/** Formats a local time whose zone is unknown. `localMs` is that wall-clock time interpreted as UTC. */
 export const formatLocalTime = (localMs: number): string => localClock.format(localMs)
 
-/** Returns the time at which the chosen clock shows the same as a clock of an unknown zone did. */
+/** Converts a local time whose zone is unknown to the instant that has the same wall-clock time in the chosen zone. */
 export const onChosenClock = (localMs: number): number =>
   currentClock() === 'utc' ? localMs : Date.parse(new Date(localMs).toISOString().replace('Z', ''))
 
@@ -43,7 +43,9 @@ export const formatClock = (ms: number): string => shortClock.format(ms)
 
 export const formatDate = (ms: number): string => date.format(ms)
 
-/** Returns the time of a clock on a day such as "2026-11-25", in the chosen zone, or `undefined` for any other text. */
+/**
+ * Returns the instant for a day such as "2026-11-25" and a time of day in the chosen zone, or `undefined` if invalid.
+ */
 export function timeOnDay(day: string | undefined, clockText: string): number | undefined {
   const ms = Date.parse(`${day}T${clockText}${currentClock() === 'utc' ? 'Z' : ''}`)
   return Number.isNaN(ms) ? undefined : ms
@@ -62,7 +64,7 @@ export const formatBytes = (bytes: number): string => gigabytes.format(bytes / 1
 
 const UNIT_SYMBOLS = { second: 's', minute: 'min', hour: 'h', day: 'd' } as const
 
-/** Returns the time since `ms`, in the largest unit of which two have passed. */
+/** Returns the time elapsed since `ms`, in the largest unit that gives a count of at least two. */
 function elapsed(ms: number, nowMs: number): readonly [count: number, unit: keyof typeof UNIT_SYMBOLS] {
   const seconds = Math.max(0, Math.round((nowMs - ms) / 1_000))
   if (seconds < 120) return [seconds, 'second']
@@ -89,12 +91,10 @@ export const short = (hash: string): string => (hash.length > 20 ? `${hash.slice
 /** Keeps a number and its unit in one line. */
 const NO_BREAK = '\u00a0'
 
-/** Formats evidence of any size, for example "66.8M : 1". */
+/** Formats odds of any magnitude, for example "66.8M : 1". */
 export const formatOdds = (value: number): string => [compact.format(value), ':', '1'].join(NO_BREAK)
 
-/**
- * Formats millionths as per cent with two digits, for example "-0.52 %", or "-0.52 ± 0.10 %" with their uncertainty.
- */
+/** Formats ppm as a percentage with two decimals, for example "-0.52 %", or "-0.52 ± 0.10 %" with an uncertainty. */
 export function formatPpm(ppm: number, uncertaintyPpm?: number): string {
   const uncertainty = uncertaintyPpm === undefined ? [] : ['±', percents.format(uncertaintyPpm / 10_000)]
   return [percents.format(ppm / 10_000), ...uncertainty, '%'].join(NO_BREAK)

@@ -24,7 +24,7 @@ import { Value } from './parts/value.js'
 import { problemText } from './texts.js'
 import { t } from './verify-texts.js'
 
-/** Gives each file of the verification page its verdict. */
+/** Computes the verdict for each file on the verification page. */
 
 export interface NamedFile {
   readonly name: string
@@ -33,7 +33,7 @@ export interface NamedFile {
 
 export interface Files {
   readonly genesis: readonly NamedFile[]
-  /** Receipts, records of batches, and series. */
+  /** Receipts, batch record files and series. */
   readonly evidence: readonly NamedFile[]
   readonly state: readonly NamedFile[]
   /** Plain files of signed records. */
@@ -58,7 +58,10 @@ const failure = (key: 'notVerified' | 'proofNotUsed' | 'recordNotProven' | 'gene
   sentence: { isGood: false, text: t(key, { problem: problemText(error) }) },
 })
 
-/** Returns a verdict for each file, except for a usable genesis, and for the one state by which a single file is judged. */
+/**
+ * Returns a verdict for each file. A usable genesis gets none, and neither does a single state file that accompanies a
+ * single evidence file.
+ */
 export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged[] {
   const networks: Network[] = []
   const unusable: Judged[] = []
@@ -84,7 +87,7 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
             (it) => it.network === network && instrument !== undefined && it.key === instrumentStateKey(instrument),
           )
           .sort((a, b) => b.height - a.height)[0]
-      // A reader who gives one state for one file expects it to count, so a state that does not fit is an error.
+      // A user who provides one state file for one evidence file expects it to be used, so a mismatch is an error.
       const stateOf = (instrument: string | undefined) => (onlyState ?? newest(instrument))?.text
       const format = formatOf(text)
       if (format === 'etalon-series') {
@@ -96,12 +99,14 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
     if (evidence.length > 0) return onlyState === undefined ? [...judged, ...states] : judged
     return states.length === 1 ? states.map((it) => ({ ...it, sentence: it.alone })) : states
   }
-  // One file can contain the recovery that left the block of another behind, so all links are learned first.
+  // One file may contain the recovery that abandoned another file's block, so a first pass collects all view links.
   if (evidence.length + state.length > 1) judgeAll()
   return [...unusable, ...judgeAll()]
 }
 
-/** Returns the judge of their sum if the files are several series and one genesis. A sum takes no newer states. */
+/**
+ * Returns a judge for the total if the files are several series and one genesis. It does not accept extra state files.
+ */
 export function sumOfFiles({ genesis, evidence, state, records }: Files): Judged | undefined {
   const [only, other] = genesis
   const areSeries = evidence.length > 1 && evidence.every(({ text }) => formatOf(text) === 'etalon-series')
@@ -163,7 +168,10 @@ function judgeRecord({ light }: Network, text: string, stateOf: StateOf): Omit<J
   }
 }
 
-/** @returns also the sentence for a state that is the only file, and its key and height if it is proven */
+/**
+ * Verifies a state file.
+ * @returns its verdict, a separate sentence for when it is the only file, and its key and height if it is proven
+ */
 function judgeState(network: Network, text: string) {
   try {
     const state = readStateFile(network.light, nobleSuite.sha256, text)
@@ -181,7 +189,7 @@ function judgeState(network: Network, text: string) {
       </>
     )
     const sentence = { isGood: true, text: t('validState', { key, height }), note }
-    // The colour of success would speak for a suspect station.
+    // Use a neutral colour, because green would look like an endorsement of a suspect station.
     const alone = { text: t(fuel === undefined ? 'proofAlone' : 'validState', { key, height }), note }
     return { network, key, height, sentence, alone, details }
   } catch (error) {

@@ -60,7 +60,7 @@ function judgeEnergy(
   const ofSession = charges.length === 1
   const outcome = {
     ...({ valid: true, isPart: false, basis: 'transactions', energies, ofSession } as const),
-    // Nothing shows that a plain file has all charges of a bill.
+    // A plain file cannot prove that it contains all of a bill's charges.
     complete: ofSession,
     kWh: signed === undefined ? null : exactText(signed),
     bill: billed === undefined ? null : compareBill(billed, energies),

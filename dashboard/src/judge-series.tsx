@@ -25,7 +25,7 @@ export interface JudgedSeries {
   readonly sessions?: readonly SessionChoice[]
 }
 
-/** Gives the verdict on a series. It takes long enough to need a report of its progress. */
+/** Computes the verdict on a series. This can be slow, so it reports its progress. */
 export type SeriesJudge = (
   question: BillQuestion,
   onProgress: (done: number, all: number) => void,
@@ -34,9 +34,9 @@ export type SeriesJudge = (
 export const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
 
 /**
- * Checks the signatures only for the first question.
+ * Returns a judge that verifies the signatures on its first call, and reuses those results afterwards.
  * @param texts one series, or several that add up to one bill
- * @param proof newer state file of the instrument of a single series
+ * @param proof a newer state file for the instrument, if there is a single series
  */
 export function seriesJudge(light: LightClient, texts: readonly string[], proof?: string): SeriesJudge {
   const signaturesByFile: (readonly CryptographicVerdict[])[] = []

@@ -6,7 +6,9 @@ import { READER } from './session.js'
 import { t } from './texts.js'
 
 const STATUS_MS = 2_000
-/** A replica that hangs or is cut off refuses no connection, so only this time shows that it is gone. */
+/**
+ * A replica that hangs or is cut off does not refuse connections, so only this timeout reveals that it is unreachable.
+ */
 const STATUS_TIMEOUT_MS = 5_000
 const BLOCKS_KEPT = 300
 
@@ -45,7 +47,7 @@ export function useCurrent<T>(load: () => Promise<T>, key: unknown): { readonly 
   return newest
 }
 
-/** Repeats something as long as a component is shown. */
+/** Runs `work` immediately and then every `ms`, for as long as the component is mounted. */
 export function useEvery(ms: number, work: () => void): void {
   useEffect(() => {
     work()

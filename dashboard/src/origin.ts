@@ -10,7 +10,7 @@ export interface Origin {
   readonly networkId: string
   /** Organizations whose replicas signed the block. */
   readonly signers: readonly string[]
-  /** The reasons of the recoveries that lead to these replicas. */
+  /** The stated reasons for the network recoveries that led to the signing view. */
   readonly recoveries: readonly string[]
 }
 
@@ -19,7 +19,7 @@ interface Finality {
   readonly views?: readonly ViewLinkDocument[]
 }
 
-/** The members of a receipt, of a state file and of the record of a batch that lead to a certificate. */
+/** The fields through which a receipt, a state file or a batch record file refers to its certificate. */
 interface ProofFile extends Pick<Finality, 'views'> {
   readonly proof?: Finality
   readonly answer?: Finality
@@ -31,7 +31,7 @@ export function originOf(light: LightClient, file: string): Origin {
   const { receipt, proof, answer, views = proof?.views ?? [] } = JSON.parse(withoutMark(file)) as ProofFile
   if (receipt !== undefined) return originOf(light, receipt)
   const { view = 0, signatures = [] } = (proof ?? answer)?.certificate ?? {}
-  // The replicas of a later view may be others. Only a receipt of format 2 can lack the link to its own view.
+  // Later views may have different replicas. Only a format-2 receipt can lack the link to its own view.
   const { replicas } = view === 0 ? light.genesis : (views[view - 1] ?? light.view)
   const organizations = new Map(replicas.map(({ id, organization }) => [id, organization]))
   return {

@@ -3,7 +3,7 @@ import type { Profile } from '../../src/contracts/measuring/v1-3/records.js'
 import { provideEngine } from '../../src/contracts/sandbox/engine.js'
 import { findNaN, loadProgram, type ProgramInput } from '../../src/node/attestation/program.js'
 
-/** The web worker that compiles and runs a measuring program. It answers with a `ProgramOutcome`. */
+/** The web worker that compiles and runs a measuring program. It posts back a `ProgramOutcome`. */
 
 export interface ProgramTask {
   readonly kind: ProgramKind

@@ -26,7 +26,7 @@ interface ProgramRun {
 }
 
 /**
- * Computes a finding with the ledger's copy of a program. Only a page that needs it loads this module.
+ * Computes a finding with the ledger's copy of a program. This module is loaded on demand.
  * @throws Error after a trap or a limit, because neither shows that the recorded result is wrong
  */
 export async function evaluateProgram(

@@ -72,7 +72,7 @@ async function versionOf({ finding: { software, version }, height }: Recorded): 
   return value as SoftwareRecord
 }
 
-/** Runs the approved code: that of this page, or that of the ledger. */
+/** Runs the approved algorithm, which is either bundled with this page or loaded from the ledger. */
 async function recomputeAlgorithm(recorded: Recorded, given: File | string): Promise<Evaluated> {
   const inputs = JSON.parse(typeof given === 'string' ? given : await given.text()) as InputsOf
   if (inputHash(nobleSuite, inputs) !== recorded.finding.inputHash) throw new Error(t('otherRawData'))
@@ -113,7 +113,7 @@ async function saltOf(given: File | string): Promise<Uint8Array> {
   return salt
 }
 
-/** Returns `undefined` beyond the limit, without reading the file. */
+/** Returns the bytes of a file or string, or `undefined` without reading it if it exceeds the limit. */
 async function bytesOf(given: File | string, bytesMax: number): Promise<Uint8Array | undefined> {
   const blob = new Blob([given])
   return blob.size > bytesMax ? undefined : new Uint8Array(await blob.arrayBuffer())

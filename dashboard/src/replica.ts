@@ -1,4 +1,4 @@
-/** What the dashboard reads from the HTTP API of the replica that serves it. */
+/** Reads from the HTTP API of the replica that serves the dashboard. */
 
 import type { Entries, Genesis, QueryResult, ViewLinks } from '../../src/node/api/responses.js'
 import { request } from './request.js'
@@ -11,7 +11,7 @@ export type Entry<T> = Entries<T>['entries'][number]
 
 const idsOf = ({ replicas }: Genesis | ViewLinks['links'][number]): readonly number[] => replicas.map(({ id }) => id)
 
-/** Loads the members of all views up to one. The first view is in the genesis document. */
+/** Loads the members of every view up to `newest`. The first view comes from the genesis document. */
 export async function loadViews(newest: number): Promise<Views> {
   const views = [idsOf(await get<Genesis>('genesis'))]
   while (views.length <= newest) {
@@ -23,7 +23,7 @@ export async function loadViews(newest: number): Promise<Views> {
 }
 
 const ENTRIES_PAGE = 100
-/** More entries do not fit into a readable list. */
+/** The default limit on listed entries. A longer list would be unreadable. */
 const ENTRIES_MAX = 2_000
 
 /** Iterates over the entries of the state whose keys have a prefix. They are not proven; `#/state/KEY` proves one. */

@@ -4,12 +4,12 @@ import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
 import { BASE, READER, type Reader } from './session.js'
 
-/** Validity of the signature of a read, and of the measured difference between the clocks, ms. */
+/** How long a read's signature and the measured clock offset stay valid, in ms. */
 const VALIDITY_MS = 45_000
 
 interface Network {
   readonly id: Uint8Array
-  /** How far the time of the network is ahead of the clock of this machine, ms. */
+  /** How far the network's time is ahead of this machine's clock, in ms. */
   readonly aheadMs: number
 }
 
@@ -36,7 +36,7 @@ async function authorization(reader: Reader, path: string): Promise<string> {
   const { id, aheadMs } = await network()
   const { signer } = reader.identity
   const validUntilMs = Date.now() + aheadMs + VALIDITY_MS
-  // The browser escapes further characters, and the signature covers what it sends.
+  // Normalize the path as the browser will, because the signature must cover exactly what is sent.
   const { pathname, search } = new URL(path, BASE)
   const signature = await signer.sign(readStatement(id, `${pathname}${search}`, validUntilMs))
   return formatSignedRead({ keyType: signer.keyType, publicKey: signer.publicKey, validUntilMs, signature })
@@ -48,11 +48,14 @@ async function send(path: string, init: RequestInit = {}): Promise<Response> {
   if (response.ok) return response
   // A proxy does not answer with a problem document.
   const { detail = `HTTP ${response.status}`, remedy } = await response.json().catch(() => ({}))
-  // The remedy of 401 is written for programs and commands.
+  // Omit the remedy for a 401, because it is written for SDK and CLI users.
   throw new Error(remedy === undefined || response.status === 401 ? detail : `${detail}. ${remedy}`)
 }
 
-/** Sends a request in the name of the reader who has signed in. @throws Error with the problem that the replica reports */
+/**
+ * Sends a request on behalf of the signed-in user.
+ * @throws Error with the problem that the replica reports
+ */
 export async function request(path: string, init: RequestInit = {}, reader = READER): Promise<Response> {
   if (reader === undefined || path === '/v1/status') return send(path, init)
   const headers = new Headers(init.headers)

@@ -13,7 +13,7 @@ export async function fetchEngine(): Promise<Uint8Array> {
   return new Uint8Array(await response.arrayBuffer())
 }
 
-/** Computes a finding with code from the ledger. Only a page that needs it loads this module and the engine. */
+/** Computes a finding with code from the ledger. This module and the sandbox engine are loaded on demand. */
 export async function evaluateInSandbox(
   client: EtalonClient,
   record: SoftwareRecord,

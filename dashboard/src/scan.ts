@@ -2,7 +2,7 @@ import { type DecodeOpts, decodeQRBatch, type Size } from 'qr/decode.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { parseReceiptCode } from '../../src/protocol/codec/receipt-code.js'
 
-/** What the QR codes in a picture say. Empty if there are none. */
+/** The contents of the QR codes in a picture. Empty if there are none. */
 export interface Scanned {
   /** Text of a receipt file. */
   readonly receipt?: string
@@ -10,7 +10,9 @@ export interface Scanned {
   readonly other?: string
 }
 
-/** Longest side of a picture that is searched, pixels. Larger ones show no more of a code, but need much memory. */
+/**
+ * Pictures are scaled down to this many pixels on their longest side. More would cost memory without helping the scan.
+ */
 const SIDE_MAX = 4_096
 
 /** A code that is blurred at full size can be readable when the picture is smaller. */
@@ -52,14 +54,15 @@ async function scan(picture: CanvasImageSource, size: Size, options: DecodeOpts 
 
 const CAMERA = { facingMode: 'environment', width: { ideal: 1_920 }, height: { ideal: 1_080 } }
 
-/** Leaves the browser time to show the frames. */
+/** The pause between scans, which gives the browser time to render the video. */
 const PAUSE_MS = 100
 
 /**
- * Shows the camera until it sees a receipt, the signal aborts, or the camera ends. Then it turns the camera off.
- * @param show is called with each foreign code
- * @returns the text of the receipt file, if there was one
- * @throws Error if there is no camera, or the reader does not allow it
+ * Shows the camera's video until a receipt is scanned, the signal aborts or the stream ends. Then it turns the camera
+ * off.
+ * @param show called with each QR code that is not a receipt
+ * @returns the text of the receipt file, if one was scanned
+ * @throws Error if there is no camera, or the user denies access
  */
 export async function watchCamera(
   video: HTMLVideoElement,

@@ -33,7 +33,7 @@ function storedReader(): Reader | undefined {
 /** The reader who has signed in, in this tab only. */
 export const READER = storedReader()
 
-/** Keeps the secret until the tab closes, and shows the page again. */
+/** Stores the secret until the tab closes, and reloads the page. */
 export function signIn(secret: Secret): void {
   sessionStorage.setItem(STORED, JSON.stringify(secret))
   location.reload()

@@ -1,6 +1,6 @@
 /** Who led and signed blocks. Regencies count from 1 again in each view, and each view has its own members. */
 
-/** Numbers of the members of each view, in the order in which they lead. */
+/** The replica ids of each view's members, in leader rotation order. */
 export type Views = readonly (readonly number[] | undefined)[]
 
 interface SignedBlock {
@@ -16,7 +16,7 @@ export function leaderOf({ view, regency }: SignedBlock, views: Views): number |
 }
 
 /**
- * Returns the part of the blocks that a replica signed, from 0 to 1. Only blocks of views to which it belonged count.
+ * Returns the fraction of blocks that a replica signed, from 0 to 1. Only blocks from views that it belonged to count.
  * @returns `undefined` if there are none
  */
 export function shareOf(replica: number, blocks: readonly SignedBlock[], views: Views): number | undefined {

@@ -1,4 +1,7 @@
-/** Choices that the browser keeps. Pages that are opened from a file may have no storage. */
+/**
+ * Reads a stored preference. Returns `null` if there is none, or if storage is unavailable, as it may be for a page
+ * opened from a file.
+ */
 export function stored(key: string): string | null {
   try {
     return localStorage.getItem(key)
@@ -7,7 +10,7 @@ export function stored(key: string): string | null {
   }
 }
 
-/** Keeps a choice and shows the page again. */
+/** Stores a preference and reloads the page. */
 export function store(key: string, value: string): void {
   localStorage.setItem(key, value)
   location.reload()

@@ -9,7 +9,7 @@ import { NETWORK } from './texts/network.js'
 import { PROGRAMS } from './texts/programs.js'
 import { STATIONS } from './texts/stations.js'
 
-/** A text in the order of `LANGUAGES`. `{name}` is replaced by a value. */
+/** A text's translations, in the order of `LANGUAGES`. `{name}` is a placeholder for a value. */
 type Translations = readonly [string, string, string]
 
 /** All texts of the dashboard. */
@@ -30,7 +30,7 @@ const STORED = 'etalon-language'
 
 const isLanguage = (text: string | null | undefined): text is Language => LANGUAGES.includes(text as Language)
 
-/** The chosen language, else that of the browser, else English. */
+/** Returns the user's chosen language, falling back to the browser's language and then to English. */
 export function currentLanguage(): Language {
   const chosen = stored(STORED)
   if (isLanguage(chosen)) return chosen
@@ -63,7 +63,10 @@ const PROBLEMS: readonly (readonly [code: RegExp, TextKey])[] = [
   [/^release\/newer$/, 'ofNewerRelease'],
 ]
 
-/** Says why a file is not proven. The message of an error is English, so other languages get its kind. */
+/**
+ * Explains why a file is not proven. Error messages are in English, so other languages get a generic text for that kind
+ * of error.
+ */
 export function problemText(error: unknown): string {
   const { code = '', message } = error as { readonly code?: string; readonly message?: string }
   if (currentLanguage() === 'en') return String(message)

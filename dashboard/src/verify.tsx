@@ -25,12 +25,12 @@ import { currentLanguage } from './texts.js'
 import { t } from './verify-texts.js'
 
 /**
- * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon meter
- * check-record --page` write a copy that contains the genesis document and the proof, and `etalon genesis --page` one that
- * contains only the genesis document.
+ * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon
+ * meter check-record --page` write a copy that contains the genesis document and the proof, and `etalon genesis --page`
+ * one that contains only the genesis document.
  */
 
-/** The files by their kind. The text of a `problem` says why a file is of none of the other kinds. */
+/** The chosen files, by kind. For a `problem` file, `text` explains why it was not accepted. */
 type Chosen = Files & { readonly problem: readonly NamedFile[] }
 
 interface ReadFile extends NamedFile {
@@ -46,7 +46,7 @@ const KINDS = new Map<string | undefined, keyof Files>([
   ['etalon-state', 'state'],
 ])
 
-/** A folder can be dropped, but not read. */
+/** Reads a blob. Returns no bytes if that fails, as it does when the user drops a folder. */
 const bytesOf = async (blob: Blob): Promise<Uint8Array> =>
   new Uint8Array(await blob.arrayBuffer().catch(() => new ArrayBuffer(0)))
 
@@ -64,7 +64,8 @@ async function readFile(file: File): Promise<ReadFile> {
   if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
     return { name, kind: 'problem', text: t('packedFile', { name }) }
   const kind = KINDS.get(formatOf(text)) ?? (formatOf(text) === undefined && hasRecords(text) ? 'records' : undefined)
-  // Otherwise an operator could hand out a network of its own, and have the page of the authority confirm its bills.
+  // Otherwise an operator could hand out the genesis of its own network, and have the authority's page confirm its
+  // bills.
   if (kind === 'genesis' && isPublished) return { name, kind: 'problem', text: t('ownGenesisOnly', { name }) }
   return kind === undefined ? { name, kind: 'problem', text: t('otherFile', { name }) } : { name, kind, text }
 }
@@ -81,7 +82,7 @@ async function readPicture(file: File): Promise<ReadFile> {
 function withFiles(known: Files, added: readonly ReadFile[]): Chosen {
   const of = (kind: keyof Chosen) => added.filter((file) => file.kind === kind)
   const kept = (kind: keyof Files) => (of(kind).length > 0 ? of(kind) : known[kind])
-  // A plain file and a proof are evidence alike, so either replaces both.
+  // Plain record files and proofs are both evidence, so adding either kind replaces both.
   const ofEvidence = of('evidence').length + of('records').length > 0 ? of : kept
   const evidence = { evidence: ofEvidence('evidence'), records: ofEvidence('records') }
   return { genesis: kept('genesis'), ...evidence, state: kept('state'), problem: of('problem') }
@@ -95,7 +96,7 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
   const add = (added: readonly ReadFile[]): void => {
     const isOnlyProblems = added.length > 0 && added.every(({ kind }) => kind === 'problem')
     setChosen(({ files }) => ({ files: withFiles(files, added), isOnlyProblems }))
-    // On a phone, the result is out of sight while the camera is open.
+    // Scroll to the result, which is off the screen on a phone while the camera is open.
     scrollTo(0, 0)
   }
   const choose = async (list: FileList | null | undefined): Promise<void> => {
@@ -103,7 +104,7 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
     add(await Promise.all([...(list ?? [])].map(readFile)))
     setReading(false)
   }
-  // An earlier verdict must not pass for that of a file which cannot be read.
+  // Hide earlier verdicts, so that they are not mistaken for the verdict on a file that could not be read.
   const shown = useMemo(
     () => (chosen.isOnlyProblems ? { ...NO_FILES, problem: chosen.files.problem } : chosen.files),
     [chosen],
@@ -142,7 +143,7 @@ function Result({ files }: { readonly files: Chosen }) {
     () => (seriesCount > 1 && seriesCount === begun.length ? sumOfFiles(files) : undefined),
     [files, begun, seriesCount],
   )
-  // Several series have a verdict each, until the reader says that they belong to one bill.
+  // Each series gets its own verdict until the user enters a billed amount, which means that they belong to one bill.
   const isSum = sum !== undefined && question.billed !== undefined
   const asked = useMemo(() => (isSum ? [sum] : begun), [isSum, sum, begun])
   const { judged, done, all } = useFinished(asked, question)
@@ -168,7 +169,7 @@ function Result({ files }: { readonly files: Chosen }) {
 interface Progress {
   /** Absent until every series has its verdict. */
   readonly judged?: readonly Judged[]
-  /** Signatures of the series that is being checked. */
+  /** Progress through the signatures of the series that is being checked. */
   readonly done?: number
   readonly all?: number
 }
@@ -258,6 +259,6 @@ function embedded(id: string, kind: keyof Files): readonly ReadFile[] {
 
 document.documentElement.lang = LOCALES[currentLanguage()]
 const initial = [...embedded('genesis', 'genesis'), ...embedded('proof', 'evidence'), ...embedded('state', 'state')]
-/** Whoever publishes such a page vouches for its network. */
+/** Whether the page embeds only a genesis document. Whoever publishes such a page vouches for that network. */
 const isPublished = initial.length === 1
 render(<VerifyPage initial={initial} />, document.getElementById('app') as HTMLElement)

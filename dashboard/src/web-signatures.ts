@@ -6,13 +6,16 @@ import { type CryptographicVerdict, checkRecord } from '../../src/metrology/rule
 
 /** Checks the signatures of a series. WebCrypto does that for P-256 many times faster than JavaScript. */
 
-/** Time between two reports of progress, ms. */
+/** The interval between progress reports, in ms. */
 const REPORT_MS = 100
-/** Signatures that WebCrypto checks at the same time. */
+/** The number of signatures that WebCrypto checks concurrently. */
 const PARALLEL = 64
 const HASHES = { sha256: 'SHA-256', sha384: 'SHA-384', sha512: 'SHA-512' } as const
 
-/** @param onProgress ends the work by throwing */
+/**
+ * Returns the verdict on each signature.
+ * @param onProgress may throw to cancel the work
+ */
 export async function checkSignatures(
   checks: readonly SignatureCheck[],
   onProgress: (done: number, all: number) => void,
@@ -29,7 +32,7 @@ export async function checkSignatures(
       verdicts.push(good[index] ? 'good' : checkRecord(nobleSuite, key, signed))
       if (performance.now() - reportedMs < REPORT_MS) continue
       onProgress(verdicts.length, checks.length)
-      // The browser draws the page only between two tasks.
+      // Yield to the event loop, so that the browser can repaint.
       await new Promise((resume) => setTimeout(resume))
       reportedMs = performance.now()
     }
@@ -37,7 +40,7 @@ export async function checkSignatures(
   return verdicts
 }
 
-/** Returns nothing on a page without WebCrypto, such as one from a plain HTTP address. */
+/** Imports a P-256 key. Returns `undefined` if that fails or WebCrypto is unavailable, as it is over plain HTTP. */
 async function imported(key: string): Promise<CryptoKey | undefined> {
   // Not every browser imports a compressed point.
   const point = fromHex(curvePoint('p256', fromHex(key) ?? new Uint8Array())?.uncompressed ?? '') ?? []

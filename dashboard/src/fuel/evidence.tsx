@@ -7,12 +7,12 @@ import type { Series } from './readings.js'
 import type { RegionData } from './region.js'
 
 const ONE_PPM = 1_000_000
-/** Thousandths of natural units in a factor of ten. */
+/** A factor of ten, expressed in thousandths of a natural logarithm. */
 const DECADE_MILLI = 1_000 * Math.LN10
-/** Lowest drawn value. Evidence that a dispenser conforms is not the subject of the test. */
+/** The lowest value plotted, as a power of ten. The test does not look for evidence that a dispenser conforms. */
 const FLOOR = -1
 
-/** The sequential test of each dispenser while readings arrive. */
+/** Plots how the sequential test's evidence against each dispenser developed as readings arrived. */
 export function Evidence({ data, series }: { readonly data: RegionData; readonly series: readonly Series[] }) {
   const { steps, isSame } = useMemo(() => historyOf(data, series), [data, series])
   const { findings, settings } = data

@@ -6,7 +6,7 @@ import type { RegionData } from './region.js'
 
 /** Normal quantile: 95 % of the estimates of a correct dispenser lie within this number of standard uncertainties. */
 const QUANTILE = 1.96
-/** Space around the points. */
+/** The factor by which the axes extend beyond the outermost points. */
 const SPACE = 1.1
 
 const format = (ppm: number): string => formatPpm(ppm)
@@ -15,7 +15,7 @@ type Estimated = DispenserFinding & { readonly errorPpm: number; readonly deviat
 
 const isEstimated = (finding: DispenserFinding): finding is Estimated => finding.errorPpm !== null
 
-/** Errors over their uncertainty. Correct dispensers lie inside the funnel. */
+/** A funnel plot of each dispenser's error against its uncertainty. Accurate dispensers lie inside the funnel. */
 export function Funnel({ region, findings, settings }: RegionData) {
   const points = [...findings.values()].filter(isEstimated)
   const limits = settings.countries.find(({ country }) => country === region.country)
@@ -60,7 +60,7 @@ export function Funnel({ region, findings, settings }: RegionData) {
   )
 }
 
-/** Suspects are squares, so that the drawing does not depend on colours. */
+/** Suspects are drawn as squares, so that the chart does not rely on colour alone. */
 function Point({ x, y, isSuspect }: { readonly x: number; readonly y: number; readonly isSuspect: boolean }) {
   return isSuspect ? <rect x={x - 5} y={y - 5} width="10" height="10" /> : <circle cx={x} cy={y} r="5" />
 }

@@ -1,7 +1,7 @@
 import { judgeReadings, type Series } from './readings.js'
 import type { RegionData } from './region.js'
 
-/** Number of analyses that the browser repeats. Fewer for regions with many readings. */
+/** The maximum number of analyses that the browser reruns. Regions with many readings get fewer. */
 const STEPS_MAX = 24
 const STEPS_MIN = 4
 const READINGS_MAX = 40_000
@@ -20,8 +20,8 @@ export interface History {
 }
 
 /**
- * Repeats the analysis of a region with growing parts of its readings. The ledger keeps only the last analysis, but all
- * readings behind it.
+ * Reruns a region's analysis on increasing fractions of its readings. The ledger stores only the latest analysis, but
+ * it has all the underlying readings.
  */
 export function historyOf(data: RegionData, all: readonly Series[]): History {
   const { findings } = data
@@ -38,7 +38,7 @@ export function historyOf(data: RegionData, all: readonly Series[]): History {
   return { steps, isSame }
 }
 
-/** Judges the region by the first part of the readings of each dispenser. */
+/** Analyses the region using only the oldest readings of each dispenser. `part` is the fraction to use, up to 1. */
 function stepOf(data: RegionData, series: readonly Series[], part: number): Step {
   const parts = series.map((one) => ({
     ...one,

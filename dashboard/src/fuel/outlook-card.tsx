@@ -18,7 +18,9 @@ const COLUMNS: readonly Column<AfterRefuels>[] = [
   },
 ]
 
-/** What one more refuel or inspection of a dispenser would change. Starts with the first one to inspect. */
+/**
+ * Shows the effect that more refuels or an inspection of a dispenser would have. Defaults to the top-ranked dispenser.
+ */
 export function OutlookOf({ data, series }: { readonly data: RegionData; readonly series: readonly Series[] }) {
   const { filters } = useAddress()
   const ids = series.some(({ readings }) => readings.length > 0)

@@ -15,7 +15,10 @@ export interface AfterRefuels {
   readonly finding: DispenserFinding | undefined
 }
 
-/** What changes for the other dispensers when this one passes an inspection and has as many readings again. */
+/**
+ * The effect on the other dispensers if this one passes an inspection, and then collects the same number of readings
+ * again.
+ */
 export interface AfterInspection {
   /** Dispensers whose verdict changes. */
   readonly changed: readonly DispenserFinding[]
@@ -24,14 +27,14 @@ export interface AfterInspection {
 }
 
 export interface Outlook {
-  /** Without new refuels, with one, and with as many as change the verdict, if 50 are enough. */
+  /** The findings with no new refuels, with one, and with enough to change the verdict, if up to 50 are enough. */
   readonly refuels: readonly AfterRefuels[]
   readonly inspection: AfterInspection
 }
 
 /**
- * Repeats the next analysis of a region with readings and an inspection that one dispenser does not have yet. The region
- * must have readings.
+ * Simulates a region's next analysis with hypothetical refuels and a hypothetical inspection for one dispenser. The
+ * region must have readings.
  */
 export function outlookOf(data: RegionData, series: readonly Series[], dispenser: string): Outlook {
   const effects = effectsOf(data, series)
@@ -53,7 +56,7 @@ export function outlookOf(data: RegionData, series: readonly Series[], dispenser
 /** Without readings, an analysis has no verdict on a dispenser. */
 export const verdictOf = (finding: DispenserFinding | undefined): DispenserVerdict => finding?.verdict ?? 'inconclusive'
 
-/** Adds refuels by vehicles of the region, which measure what the readings until now suggest. */
+/** Adds simulated refuels by the region's vehicles. Their readings are predicted from the existing ones. */
 function withRefuels(
   series: readonly Series[],
   { vehicles, levelsPpm }: Effects,

@@ -3,7 +3,7 @@ import { Card } from '../parts/card.js'
 import { Value } from '../parts/value.js'
 import { Station } from './station.js'
 
-/** The station or the dispenser that a proof of the state is about, as `etalon verify` shows it. */
+/** Shows the station or dispenser that a state proof covers, as `etalon verify` does. */
 export function ProvenFuel({ of }: { readonly of: FuelEvidence | undefined }) {
   if (of === undefined) return null
   if (of.kind === 'station') return of.judged && <Station judged={of.judged} timeMs={of.timeMs} />

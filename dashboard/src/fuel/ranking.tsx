@@ -10,7 +10,7 @@ import type { RankedDispenser, RegionData } from './region.js'
 
 const VERDICTS = ['suspect', 'inconclusive', 'conforming'] as const satisfies readonly TextKey[]
 
-/** Dispensers in the order in which to inspect them, with the evidence. */
+/** Lists dispensers by inspection priority, with the evidence against them. */
 export function Ranking({ data }: { readonly data: RegionData }) {
   const { filters } = useAddress()
   const { region, ranking, findings, dispensers } = data

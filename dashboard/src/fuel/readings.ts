@@ -64,7 +64,7 @@ export function judgeReadings(data: RegionData, all: readonly Series[], isNext: 
 export interface Vehicle {
   readonly vehicle: number
   readonly organization: number
-  /** What its sensor measures too much, ppm. */
+  /** How much the vehicle's sensor over-reads, in ppm. */
   readonly errorPpm: number
 }
 
@@ -80,7 +80,7 @@ export function effectsOf({ settings }: RegionData, all: readonly Series[]): Eff
   const series = all.filter(({ readings }) => readings.length > 0)
   const nominal = { readingPpm: readingNoisePpm, vehiclePpm: vehicleNoisePpm }
   const fit = fitEffects(columns(series), { votesPerVehicle, organizationSharePpm, nominal })
-  // A map keeps the order of the first appearance, in which `columns` numbers the vehicles.
+  // A map iterates in order of first insertion, which is also how `columns` numbers the vehicles.
   const organizations = new Map(
     series.flatMap(({ readings }) => readings.map(([vehicle, organization]) => [vehicle, organization] as const)),
   )
@@ -95,7 +95,7 @@ export function effectsOf({ settings }: RegionData, all: readonly Series[]): Eff
 const recordedAnchor = ({ inspection }: Dispenser, timeMs: number): Series['anchor'] =>
   inspection === null || inspection.untilMs <= timeMs ? undefined : inspection
 
-/** Returns readings as columns, with consecutive numbers of vehicles and organizations. */
+/** Returns the readings as columns, renumbering vehicles and organizations consecutively. */
 function columns(series: readonly Series[]): Readings {
   const rows = series.flatMap(({ readings }, dispenser) => readings.map((reading) => [dispenser, ...reading] as const))
   const [vehicle, organization] = [dense(rows.map((row) => row[1])), dense(rows.map((row) => row[2]))]

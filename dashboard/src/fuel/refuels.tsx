@@ -36,7 +36,7 @@ export function Refuels() {
   )
 }
 
-/** Returns the region with the most suspects. One that is analysed comes before one that is not. */
+/** Returns the region with the most suspects. Analysed regions take precedence over those without an analysis. */
 function mostSuspect(rows: readonly RegionRow[]): RegionRow | undefined {
   const suspects = ({ analysis }: RegionRow): number => analysis?.suspects ?? -1
   return rows.toSorted((a, b) => suspects(b) - suspects(a))[0]

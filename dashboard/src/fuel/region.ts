@@ -21,11 +21,11 @@ export type Dispenser = DispenserRecord & { readonly epoch: number; readonly cou
 export interface RegionData {
   readonly region: RegionRecord
   readonly analysis: AnalysisRecord | undefined
-  /** In the order of their numbers. */
+  /** Sorted by dispenser number. */
   readonly dispensers: readonly Dispenser[]
-  /** In the order in which to inspect them. */
+  /** Sorted by inspection priority. */
   readonly ranking: readonly RankedDispenser[]
-  /** By dispenser, without those that an inspection made invalid. */
+  /** The findings by dispenser, except those that a later inspection invalidated. */
   readonly findings: ReadonlyMap<string, DispenserFinding>
   readonly settings: FuelSettings
 }
@@ -74,7 +74,10 @@ export async function loadRegion({ region, analysis }: RegionRow): Promise<Regio
   }
 }
 
-/** The query returns only the first dispensers of a large region. Adds the others, in the order of the contract. */
+/**
+ * Completes a ranking. For a large region the query returns only the top dispensers, so this appends the rest in the
+ * contract's order.
+ */
 export function completed(
   first: readonly RankedDispenser[],
   findings: readonly DispenserFinding[],

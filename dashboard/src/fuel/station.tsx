@@ -17,7 +17,7 @@ import { Mark } from '../parts/mark.js'
 import { type Column, PlainTable } from '../parts/table.js'
 import { t } from '../texts.js'
 
-/** The verdict on a listed station. The page about fuel and the verification page show the same one. */
+/** Displays the verdict on a listed station. The fuel page and the verification page share it. */
 
 export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
   formatPpm(1e6 * deviationOf(it.deviationPpm), it.uncertaintyPpm)
@@ -42,7 +42,7 @@ export const periodText = ({ from, to }: StationFinding): string => (from === un
 const pastText = (finding: StationFinding): string =>
   finding.from === undefined ? t(finding.stationVerdict) : `${t(finding.stationVerdict)} (${periodText(finding)})`
 
-/** Returns what a reader must know besides the verdict, such as a lone accuser or an accusation before an inspection. */
+/** Returns the remarks that qualify a verdict, such as a lone accuser or an accusation that predates an inspection. */
 export function remarksOn({ finding, earlier, former }: JudgedStation): string {
   const recentPpm = finding && worseLately(finding)
   const remarks = [

@@ -31,7 +31,7 @@ const RANKED_MAX = 25
 const needsAttention = ({ stationVerdict, inspection }: JudgedStation): boolean =>
   stationVerdict === 'suspect' || stationVerdict === 'lead' || inspection?.passed === false
 
-/** The ranking of listed stations, and one station of it. */
+/** The ranking of listed stations, and the details of the selected one. */
 export function Stations({ registers }: { readonly registers: readonly StationRegister[] }) {
   const { filters } = useAddress()
   const region = filters.register ?? registers.toSorted((a, b) => b.surveyed - a.surveyed)[0]?.region
@@ -134,7 +134,7 @@ function Chosen({ station, isAsked }: { readonly station: string; readonly isAsk
   }, station)
   const card = useRef<HTMLDivElement>(null)
   const shown = verdict.data?.judged.station
-  // Below a long ranking, the station is out of sight.
+  // Scroll to the selected station, because a long ranking can push it off the screen.
   useEffect(() => {
     if (isAsked) card.current?.scrollIntoView()
   }, [isAsked, shown])

@@ -119,12 +119,12 @@ function RouteView({ route }: { readonly route: Route }) {
   )
 }
 
-/** Shows what stands between backticks as code. */
+/** Renders text between backticks as code. */
 function Prose({ text }: { readonly text: string }) {
   return <>{text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}</>
 }
 
-/** Problems all have one form, so only their codes are of interest. */
+/** Shows one response of a route. All error responses have the same schema, so it is omitted for them. */
 function Answer(properties: { readonly isProblem: boolean; readonly of: Operation['responses'][string] }) {
   const { isProblem, of: answer } = properties
   const schema = Object.values(answer.content ?? {})[0]?.schema
@@ -140,7 +140,7 @@ function Answer(properties: { readonly isProblem: boolean; readonly of: Operatio
   )
 }
 
-/** Returns a command that calls the route. Words in capitals are to be replaced. */
+/** Returns a curl command that calls the route. Upper-case words are placeholders. */
 function curlOf({ method, path, operation }: Route): string {
   const url = `${BASE}${path.replace(/\{(.+?)\}/g, (_, name: string) => name.toUpperCase())}`
   const [type] = Object.keys(operation.requestBody?.content ?? {})

@@ -14,9 +14,9 @@ import { t } from '../texts.js'
 
 /** Blocks per page. On a phone, each row becomes a card of five lines or more. */
 const rowsMax = (): number => (matchMedia('(max-width: 40rem)').matches ? 10 : 100)
-/** Transactions that the row of a block lists. */
+/** The maximum number of transactions listed in a block's row. */
 const LISTED_MAX = 3
-/** Blocks that a search or a download requests at once. */
+/** The number of blocks that a search or a download requests at once. */
 const LOADED_BLOCKS = 500
 
 const isSearch = ({ event, instrument, submitter }: Filters): boolean =>
@@ -108,7 +108,7 @@ const COLUMNS: readonly Column<BlockEvent>[] = [
   },
 ]
 
-/** Returns the blocks that have matching transactions, with only these. */
+/** Returns the blocks that have matching transactions, with all other transactions removed. */
 function matching(blocks: readonly BlockEvent[], filters: Filters): readonly BlockEvent[] {
   if (!isSearch(filters)) return blocks
   const isMatch = (transaction: Transaction): boolean =>

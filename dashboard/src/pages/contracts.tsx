@@ -77,7 +77,7 @@ function ContractView({ contract }: { readonly contract: Contract }) {
   )
 }
 
-/** Reads a field as the type that the schema names. Leaves out empty ones. */
+/** Parses a form field as the type that the schema specifies. Returns `undefined` for an empty field. */
 function readField(text: string, type: string | undefined): unknown {
   if (text === '') return undefined
   return type === undefined || type === 'string' ? text : (JSON.parse(text) as unknown)

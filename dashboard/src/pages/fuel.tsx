@@ -14,7 +14,10 @@ type View = (typeof VIEWS)[number]
 
 const REFUEL_FILTERS = ['region', 'verdict', 'text', 'dispenser']
 
-/** Links from earlier releases name no view, so their filters decide. They scrolled to a station if they named one. */
+/**
+ * Infers the view from the filters, because links from earlier releases do not name one. A link that names a station
+ * opens the stations view.
+ */
 const impliedView = (filters: Filters): View =>
   filters.station === undefined && REFUEL_FILTERS.some((name) => name in filters) ? 'refuels' : 'stations'
 

@@ -152,7 +152,7 @@ const PROPOSALS: readonly Column<Voted>[] = [
 ]
 
 function Proposal({ title, organization, changes }: ProposalRecord) {
-  // Files of code are large, so only an opened proposal loads them.
+  // Code files are large, so they are loaded only when the proposal is expanded.
   const [isOpen, setOpen] = useState(false)
   return (
     <details class="plain" onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -169,7 +169,10 @@ function Proposal({ title, organization, changes }: ProposalRecord) {
   )
 }
 
-/** A vote on an observer has the form of governance settings, but changes none. */
+/**
+ * Shows one proposed change. A vote on an observer is encoded as a settings change but alters no setting, so it is
+ * displayed differently.
+ */
 function ChangeValue({ of }: { readonly of: Change }) {
   const vote = observerChangeOf(of)
   if (vote === undefined) return <Value value={of} />
@@ -186,7 +189,7 @@ const Status = ({ of }: { readonly of: ProposalStatus }) => (
   <Mark isGood={of === 'open' ? undefined : of === 'approved'}>{t(STATUS_TEXTS[of])}</Mark>
 )
 
-/** Says what an open proposal still needs. */
+/** Describes what an open proposal still needs. */
 function neededText({ proposal: { approvals, rejections, expiresMs }, voters }: Voted): string {
   if (expiresMs < Date.now()) return t('proposalExpired')
   const needed = quorumOf(voters.length).votes

@@ -139,7 +139,7 @@ const Keys = ({ record }: { readonly record: InstrumentRecord }) => (
   </Card>
 )
 
-/** Returns what an event says besides its time. */
+/** Returns an event's details, other than its time. */
 function detailOf(it: HistoryEntry) {
   const other = it.successor ?? it.predecessor
   if (other !== undefined) {

@@ -6,7 +6,7 @@ import { INSTRUMENT_COLUMNS, type InstrumentRow, WithSerial } from '../parts/ser
 import { Table } from '../parts/table.js'
 import { t } from '../texts.js'
 
-/** A search can take many requests, so it waits for the whole number. */
+/** Searches on submit rather than on every keystroke, because a search can take many requests. */
 function search(event: JSX.TargetedSubmitEvent<HTMLFormElement>): void {
   event.preventDefault()
   setFilters({ serial: String(new FormData(event.currentTarget).get('serial')).trim() })

@@ -140,7 +140,7 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
     { title: t('operator'), cell: ({ operator }) => operator },
     { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
     stateColumn(({ system }) => measuringKeys.system(system)),
-    // Programs read the columns of a file by their position, so new ones come last.
+    // Programs read CSV columns by position, so new columns go last.
     { title: t('instrument'), cell: ({ instrument }) => instrument ?? '–' },
   ]
   return (
@@ -155,7 +155,7 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
   )
 }
 
-/** What an event of the log may have. Only a calibration has `changes`. */
+/** The fields that a log event may have. Only a calibration has `changes`. */
 interface LogData extends Attestable {
   readonly organization?: string
   readonly fromCounter?: number
@@ -173,7 +173,7 @@ function DeviceValuesCell({ data }: { readonly data: LogData }) {
   return <>{data.changes ? `${changesText(data)} (${data.organization})` : '–'}</>
 }
 
-/** A column that only results have. A file has their remarks in a column of its own. */
+/** A column that is filled only for results. In a CSV file, the remarks get a separate column. */
 const resultColumn = (
   title: string,
   textOf: (result: Attestable) => string,

@@ -21,7 +21,7 @@ import { get } from '../replica.js'
 import { type TextKey, t } from '../texts.js'
 
 const CHART_SECONDS = 120
-/** Time without a block after which the network counts as idle, ms. */
+/** The time without a new block after which the network counts as idle, in ms. */
 const IDLE_MS = 30_000
 
 export function OverviewPage({ live }: { readonly live: Live }) {
@@ -100,7 +100,7 @@ function Headline(properties: { readonly live: Live; readonly status: NodeStatus
   )
 }
 
-/** Transactions in each second of the last minutes. */
+/** A chart of transactions per second over the last few minutes. */
 function Throughput({ blocks }: { readonly blocks: readonly BlockEvent[] }) {
   const counts = new Map<number, number>()
   for (const { timeMs, transactions } of blocks) {
@@ -173,7 +173,7 @@ const OBSERVERS: readonly Column<ObserverSummary>[] = [
   { title: t('height'), cell: ({ finalized }) => (finalized === undefined ? '–' : <Count of={finalized} />) },
 ]
 
-/** Observers connect only to voters, so only a voter knows their state. */
+/** Lists the observers. They connect only to voters, so only a voter can report their state. */
 function Observers({ status: { observer, observers = [] } }: { readonly status: NodeStatus }) {
   if (observer !== undefined || observers.length === 0) return null
   return (

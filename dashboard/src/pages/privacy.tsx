@@ -17,7 +17,7 @@ import { verifyingClient } from '../proofs.js'
 import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
 
-/** Cohorts of meters whose sum is published and whose single readings are not. */
+/** Shows meter cohorts, which publish their sum but keep the individual readings private. */
 export function PrivacyPage() {
   const { filters } = useAddress()
   const cohorts = useNamed<CohortRecord>('privacy/cohorts/')

@@ -9,7 +9,9 @@ import { Count, Time } from './cells.js'
 import { Mark } from './mark.js'
 import { type Column, Table } from './table.js'
 
-/** Returns the archives of all organizations, and none while they load or if the network has none. */
+/**
+ * Returns all organizations' archives. The list is empty while loading, or if the network does not support archives.
+ */
 export function useArchives(status: NodeStatus | undefined): readonly ListedArchive[] {
   const isOffered = runsPki22(status?.contractVersions)
   const load = () => listArchives(async (name, args) => (await query('pki', name, args)).value, Date.now())

@@ -15,14 +15,14 @@ import { Measured } from './measured.js'
 import { OriginFields, originText } from './origin.js'
 import type { Sentence } from './verdict.js'
 
-/** Says whether a record of a batch is valid. */
+/** Returns the sentence that states whether a batch record is valid. */
 export function recordSentence(verdict: BatchRecordVerdict, origin: Origin): Sentence {
   const { instrument, index, count, anchored } = verdict
   const when = t('recordAnchored', { height: anchored.height, time: formatTime(anchored.timeMs) })
   return { ...sentenceOf(verdict, { position: index + 1, count, instrument }), note: `${when} ${originText(origin)}` }
 }
 
-/** One record of an anchored batch: what it says, who vouches for it, and what its file does not prove. */
+/** Shows one record from an anchored batch: its contents, who vouches for it, and what its file does not prove. */
 export function BatchRecord(properties: {
   readonly verdict: BatchRecordVerdict | FleetRecordVerdict
   readonly origin: Origin
@@ -64,7 +64,7 @@ export function BatchRecord(properties: {
   )
 }
 
-/** Shows what a text has between backticks as code. */
+/** Renders text between backticks as code. */
 const withCode = (text: string) =>
   text.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))
 
@@ -88,7 +88,7 @@ function sentenceOf(verdict: BatchRecordVerdict, place: object): Sentence {
 
 /** Returns the quantities in a record. */
 function quantitiesOf({ record, instrument }: BatchRecordVerdict): readonly string[] {
-  // What a record says does not depend on the curve of its key.
+  // Any curve will do here, because a record's contents do not depend on it.
   const read = readCorrectedRecord('p256', { ...record, instrument })
   if (isProblem(read)) return []
   const { quantity, readings } = read

@@ -7,7 +7,7 @@ import type { SeriesOptions } from '../../../src/client/series/verdict.js'
 import { withDecimalPoint } from '../amount.js'
 import { t } from '../verify-texts.js'
 
-/** What the reader asks of a series. */
+/** The bill details that the user wants to check against a series. */
 export type BillQuestion = Pick<
   SeriesOptions,
   'billed' | 'register' | 'serial' | 'outlet' | 'user' | 'fromMs' | 'toMs' | 'session'
@@ -16,7 +16,9 @@ export type BillQuestion = Pick<
   readonly publicKey?: string | undefined
 }
 
-/** Returns whether a question leaves out charges, so that its verdict does not list all choices. */
+/**
+ * Returns whether the bill details filter the charges. If so, the verdict does not list every session to choose from.
+ */
 export const selects = ({ session, user, outlet, serial }: BillQuestion): boolean =>
   (session ?? user ?? outlet ?? serial) !== undefined
 
@@ -34,7 +36,9 @@ export function choicesOf(charges: readonly SeriesCharge[], wording: Wording): r
   })
 }
 
-/** Returns the midnight that begins a day such as `2026-03-01`, or a later one, in the zone of the browser. */
+/**
+ * Returns the start of the day that is `daysLater` days after a date such as `2026-03-01`, in the browser's time zone.
+ */
 function midnight(day: string | undefined, daysLater: number): number | undefined {
   if (day === undefined) return undefined
   const [year = 0, month = 0, date = 0] = day.split('-').map(Number)
@@ -67,7 +71,7 @@ function Field({
   )
 }
 
-/** Asks for what stands on the bill. A number without a unit is in kWh, as the label says. */
+/** A form for the details on the bill. A number without a unit is in kWh, as the label states. */
 export function BillForm(properties: {
   readonly of: 'series' | 'sum' | 'records' | 'smart-meter'
   readonly sessions: readonly SessionChoice[]
@@ -75,7 +79,9 @@ export function BillForm(properties: {
 }) {
   const { of, sessions, onAsk } = properties
   const [unread, setUnread] = useState<string>()
-  /** Chooses an only session once, so that the reader can still choose the whole period. */
+  /**
+   * Preselects the session if there is only one. It does so only once, so the user can still choose the whole period.
+   */
   const preselect = useCallback(
     (select: HTMLSelectElement | null): void => {
       if (select !== null && sessions.length === 1) select.value = '0'
@@ -89,7 +95,8 @@ export function BillForm(properties: {
     const isRead = billed === undefined || isAmount(billed)
     setUnread(isRead ? undefined : typed)
     onAsk({
-      // The verdict on an earlier amount must not pass for that on one which cannot be read.
+      // Clear an unreadable amount, so that the verdict on the previous amount is not mistaken for a verdict on this
+      // one.
       billed: isRead ? billed : undefined,
       register: text('register'),
       serial: text('serial'),

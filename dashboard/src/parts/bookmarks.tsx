@@ -3,14 +3,14 @@ import { t } from '../texts.js'
 
 interface Bookmark {
   readonly name: string
-  /** Page and filters, from the `#` of an address on. */
+  /** The URL fragment, including the `#`, which holds the page and its filters. */
   readonly address: string
 }
 
 const STORED = 'etalon-bookmarks'
 const BOOKMARKS_MAX = 50
 
-/** What is stored may come from another release. */
+/** Returns the stored bookmarks. They are validated, because another release may have written them. */
 function bookmarks(): readonly Bookmark[] {
   try {
     const known = JSON.parse(stored(STORED) ?? '[]') as readonly Partial<Bookmark>[]
@@ -20,7 +20,7 @@ function bookmarks(): readonly Bookmark[] {
   }
 }
 
-/** Opens the chosen bookmark, or changes the one of this page. */
+/** Opens the chosen bookmark, or saves or removes the current page's bookmark. */
 function choose(choice: string): void {
   if (choice.startsWith('#/')) {
     location.hash = choice
@@ -34,7 +34,7 @@ function choose(choice: string): void {
   store(STORED, JSON.stringify(kept.slice(-BOOKMARKS_MAX)))
 }
 
-/** Pages with their filters, by name. The browser keeps them. */
+/** A menu of named bookmarks, each for a page with its filters. They are stored in the browser. */
 export function Bookmarks() {
   const known = bookmarks()
   return (

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { watchCamera } from '../scan.js'
 import { t } from '../verify-texts.js'
 
-/** A button that opens the camera, which closes as soon as it sees a receipt. */
+/** A button that opens the camera. The camera closes as soon as a receipt is scanned. */
 export function Camera({ onReceipt }: { readonly onReceipt: (receipt: string) => void }) {
   const [isOpen, setOpen] = useState(false)
   const [problem, setProblem] = useState<string>()
@@ -64,6 +64,6 @@ function problemOf({ name, message }: Error): string {
 
 const TEXT_LENGTH = 80
 
-/** Says that a code holds no receipt, and what it holds. */
+/** Returns the message for a QR code that is not a receipt, quoting the start of its content. */
 export const foreignCode = (text: string): string =>
   t('foreignCode', { text: text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)} …` : text })

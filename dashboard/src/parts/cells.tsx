@@ -6,20 +6,20 @@ import { t } from '../texts.js'
 import { StateProof } from './links.js'
 import type { Column } from './table.js'
 
-/** Cells and columns that show a value to people, and save it in a form for programs. */
+/** Cells and columns that display a human-readable value, and export a machine-readable one to CSV. */
 
 export const Time = ({ ms }: { readonly ms: number }) => <time dateTime={isoTime(ms)}>{formatTime(ms)}</time>
 
 export const Count = ({ of }: { readonly of: number }) => <data value={of}>{formatNumber(of)}</data>
 
-/** A link to the proof of an entry of the state. A file has the key of the entry. */
+/** A column that links to a state entry's proof. The CSV file contains the entry's key instead. */
 export const stateColumn = <T,>(keyOf: (row: T) => string): Column<T> => ({
   title: t('proof'),
   cell: (row) => <StateProof of={keyOf(row)} />,
   csv: (row) => ({ [t('stateKey')]: keyOf(row) }),
 })
 
-/** A link to the proof of a transaction. A file has the id of the transaction. */
+/** A column that links to a transaction's proof. The CSV file contains the transaction id instead. */
 export const transactionColumn = <T extends { readonly receipt: { readonly transaction: string } }>(
   title: string,
 ): Column<T> => ({
@@ -42,7 +42,7 @@ export function quantityFields(quantity: QuantityText | undefined, suffix = ''):
   }
 }
 
-/** Returns millionths as a field in per cent, with the unit in its title. */
+/** Converts ppm to a CSV field in per cent, with the unit in its title. */
 export const percentField = (title: string, ppm: number | null | undefined): CsvFields => ({
   [`${title} (%)`]: ppm === null || ppm === undefined ? undefined : (ppm / 10_000).toFixed(4),
 })

@@ -8,15 +8,15 @@ import { t } from '../texts.js'
 import { type Column, Table } from './table.js'
 
 const PAGE = 10
-/** Verified events after which a search shows what it has found so far. */
+/** A search displays its results so far each time it has verified this many events. */
 const PROGRESS_EVERY = 25
 
 interface Selection<Event> {
   readonly source: (client: EtalonClient) => AsyncGenerator<Event>
-  /** Describes the search, if there is one. Another text starts another search. */
+  /** Describes the search, if there is one. Changing it restarts the search. */
   readonly filter?: string | undefined
   readonly isShown?: (event: Event) => boolean
-  /** Events that are shown at first, and added on request. */
+  /** The page size: how many events are shown initially, and added on each request for more. */
   readonly page?: number
 }
 
@@ -64,7 +64,7 @@ export function Chained<Event extends ChainedEvent>(
   properties: Selection<Event> & {
     readonly label: string
     readonly columns: readonly Column<Event>[]
-    /** What to say if the chain has no events. */
+    /** The text to show if the chain has no events. */
     readonly empty?: string
     /** Shown above the table. */
     readonly summary?: (events: readonly Event[]) => ComponentChildren

@@ -3,11 +3,14 @@ import UPlot from 'uplot'
 import { currentClock, formatClock, formatDate, formatValue } from '../format.js'
 
 const HEIGHTS = { rate: 160, readings: 240 }
-/** Width of a time on the axis. */
+/** The width of a time label on the axis, in pixels. */
 const LABEL_WIDTH = 84
 const DIGIT_WIDTH = 8
 
-/** Returns the times of an axis. The first time of each day has its date below it. Whole days have only their dates. */
+/**
+ * Returns the labels for a time axis. The first tick of each day also shows the date. If all ticks fall on midnight,
+ * only the dates are shown.
+ */
 function timeLabels(seconds: readonly number[]): string[] {
   const dates = seconds.map((second) => formatDate(second * 1_000))
   if (seconds.every((second) => formatClock(second * 1_000) === '00:00:00')) return dates

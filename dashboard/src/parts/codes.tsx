@@ -7,14 +7,14 @@ import { t } from '../texts.js'
 
 /** QR codes on the printed page. */
 
-/** Leads from paper back to the page. */
+/** A QR code that links a printout back to this page. */
 export function AddressCode() {
-  // Only the address of a server leads anywhere from paper.
+  // A `file:` address is useless on a printout.
   if (location.protocol === 'file:') return null
   return <Code text={location.href} name={location.href} caption={t('addressCode')} />
 }
 
-/** Holds the proof of a receipt, so that paper alone can be verified. */
+/** A QR code that contains a receipt with its proof, so that the printout alone can be verified. */
 export function ProofCode({ receipt, networkId }: { readonly receipt: VerifiedReceipt; readonly networkId: string }) {
   const format = async () => ({ digits: await formatReceiptCode(fromHex(networkId) as Uint8Array, receipt.proven) })
   const { data, error } = useData(format, receipt.transaction)
@@ -29,7 +29,7 @@ function Code(properties: {
   readonly isLarge?: boolean
 }) {
   const { text, name, caption, isLarge = false } = properties
-  // Larger squares help a camera more than error correction does.
+  // Use less error correction for a large code, because bigger modules help a camera more than redundancy does.
   const image = encodeQR(text, 'svg', { ecc: isLarge ? 'low' : 'medium', border: 4 })
   return (
     <figure class={isLarge ? 'large' : ''}>

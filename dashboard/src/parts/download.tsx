@@ -5,7 +5,7 @@ import { t } from '../texts.js'
 
 type Collected = Awaited<ReturnType<typeof collectRows>>
 
-/** Time for which the browser can fetch a file that was handed to it. */
+/** How long a download's object URL stays valid. */
 const FILE_MS = 60_000
 
 /** Loads all rows and saves them as CSV. An incomplete file is saved only on request, and its name says so. */

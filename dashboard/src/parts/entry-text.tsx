@@ -1,6 +1,6 @@
 import { t } from '../texts.js'
 
-/** Says how to read the text of a logbook entry. Its receipt has only the hash, because the text may name people. */
+/** Explains how to retrieve a logbook entry's text. The receipt has only its hash, because the text may name people. */
 export const EntryText = ({ hash, transaction }: { readonly hash: string; readonly transaction: string }) => (
   <div class="entry-text">
     <p>{t('entryTextNote')}</p>

@@ -1,7 +1,7 @@
 import { setFilters, useAddress } from '../address.js'
 import { t } from '../texts.js'
 
-/** A choice that is part of the address. The empty value means all. */
+/** A drop-down filter whose value is stored in the page's address. The empty value selects everything. */
 export function Choice(properties: {
   readonly name: string
   readonly label: string
@@ -24,7 +24,7 @@ export function Choice(properties: {
   )
 }
 
-/** A text or a day that is part of the address. */
+/** A text or date filter whose value is stored in the page's address. */
 export function TextFilter(properties: { readonly name: string; readonly label: string; readonly type?: 'date' }) {
   const { name, label, type = 'search' } = properties
   const { filters } = useAddress()
@@ -40,7 +40,7 @@ export function TextFilter(properties: { readonly name: string; readonly label: 
   )
 }
 
-/** Returns whether one of the texts contains the words of a filter. Ignores upper and lower case. */
+/** Returns whether the texts, joined by spaces, contain a filter's text. The comparison is case-insensitive. */
 export function contains(words: string | undefined, ...texts: readonly unknown[]): boolean {
   return texts
     .join(' ')

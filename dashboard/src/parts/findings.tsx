@@ -1,7 +1,7 @@
 import { RECORD_FINDINGS, type RecordFinding } from '../../../src/metrology/rules/pki/findings/findings.js'
 import { currentLanguage } from '../texts.js'
 
-/** The English sentences are those of the command line. */
+/** Translations of the findings. The English sentences are shared with the CLI. */
 const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readonly pt: string }>> = {
   'counter-gap': {
     de: 'Datensätze mit Zählern vor diesem fehlen.',
@@ -91,7 +91,7 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
   },
 }
 
-/** A later version of the contract may report a finding that this page knows only by its code. */
+/** Returns the sentence for a finding. Unknown codes, which a later contract version may report, are returned as is. */
 export function findingSentence(code: string): string {
   if (!Object.hasOwn(RECORD_FINDINGS, code)) return code
   const language = currentLanguage()

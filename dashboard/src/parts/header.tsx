@@ -6,7 +6,7 @@ import { READER, signOut } from '../session.js'
 import { chooseLanguage, currentLanguage, type TextKey, t } from '../texts.js'
 import { Bookmarks } from './bookmarks.js'
 
-/** The row of the header shows as many of these pages as fit. */
+/** The header bar shows as many of these pages as fit. */
 const MAIN_PAGES = [
   'overview',
   'blocks',
@@ -19,7 +19,7 @@ const MAIN_PAGES = [
 ] as const
 const ALL_PAGES = [...MAIN_PAGES, 'organizations', 'contracts', 'api'] as const
 
-/** One row at any width. Its menu has all pages and the reader's choices. */
+/** The header, which is a single row at any width. Its menu lists all pages and the user's preferences. */
 export function Header({ network, page }: { readonly network: string | undefined; readonly page: string }) {
   const menu = useRef<HTMLDivElement>(null)
   const close = (): void => menu.current?.hidePopover()
@@ -60,7 +60,7 @@ export function Header({ network, page }: { readonly network: string | undefined
   )
 }
 
-/** Opens a transaction by its id, a block by its height, or else an instrument. */
+/** Returns the address for a search term, which is a transaction id, a block height, or otherwise an instrument id. */
 function addressOf(text: string): string {
   if (/^[0-9a-f]{64}$/i.test(text)) return `#/transaction/${text.toLowerCase()}`
   return /^[0-9]{1,15}$/.test(text) ? `#/block/${text}` : `#/instrument/${encodeURIComponent(text)}`

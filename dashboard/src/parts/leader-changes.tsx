@@ -18,7 +18,7 @@ const CAUSES: Readonly<Record<string, TextKey>> = {
   resign: 'causeResign',
 }
 
-/** The latest changes of the leader, and why this replica requested them. */
+/** The latest leader changes, and why this replica requested them. */
 export function LeaderChanges(properties: {
   readonly changes: readonly LeaderChange[]
   readonly members: readonly OperatedReplica[]

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { t } from '../texts.js'
 
-/** Shows data once it is there, or why it is not. */
+/** Renders its children once the data has loaded. Until then, it shows a loading note or the error. */
 export function Loaded<T>(properties: {
   readonly of: { readonly data?: T; readonly error?: string }
   readonly children: (data: T) => ComponentChildren

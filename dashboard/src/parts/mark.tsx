@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 
-/** A word with a mark. The mark repeats the meaning of the word in colour and shape. */
+/** A status label with an icon, which repeats the label's meaning in colour and shape. */
 export function Mark(properties: {
   readonly isGood?: boolean | undefined
   readonly isWarning?: boolean

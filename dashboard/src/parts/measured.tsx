@@ -6,7 +6,7 @@ import { Time } from './cells.js'
 
 const localIso = (localMs: number): string => isoTime(localMs).replace(/Z$/, '')
 
-/** The time of measurement, with what limits its meaning. */
+/** Shows the measurement time, with a caveat if the clock was not set or the time zone is not signed. */
 export function Measured({ time }: { readonly time: SignedTime | null }) {
   if (time === null) return <span class="note">{t('noSignedTime')}</span>
   const { timeMs, isLocal, clock } = time
@@ -19,7 +19,7 @@ export function Measured({ time }: { readonly time: SignedTime | null }) {
   )
 }
 
-/** A local time has a column of its own, so that nobody takes it for UTC. */
+/** Returns the CSV fields for a measurement time. Local time has its own column, so that nobody mistakes it for UTC. */
 export const measuredFields = (time: SignedTime | null): CsvFields => ({
   [t('signedTime')]: time === null || time.isLocal ? '' : isoTime(time.timeMs),
   [t('signedLocalTime')]: time?.isLocal === true ? localIso(time.timeMs) : '',

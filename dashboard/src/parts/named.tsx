@@ -6,17 +6,17 @@ import { TextFilter } from './filters.js'
 
 const LISTED_MAX = 100
 
-/** Lists entries of the state whose names begin with the text in `NameFilter`. There may be any number of them. */
+/** Lists the state entries whose names start with the text in `NameFilter`, up to `LISTED_MAX`. */
 export function useNamed<T>(prefix: string): { readonly data?: readonly Entry<T>[]; readonly error?: string } {
   const { start = '' } = useAddress().filters
   return useCurrent(() => entries<T>(prefix + start, LISTED_MAX), start)
 }
 
-/** Returns the prefix of all entries of which `useNamed` lists the first. */
+/** Returns the key prefix that `useNamed` lists, including the text in `NameFilter`. */
 export const useNamedPrefix = (prefix: string): string => prefix + (useAddress().filters.start ?? '')
 
 export const NameFilter = () => <TextFilter name="start" label={t('startOfName')} />
 
-/** Tells that a list may have further entries. */
+/** Shows a note if a list may have been truncated. */
 export const Rest = ({ after }: { readonly after: readonly unknown[] }) =>
   after.length < LISTED_MAX ? null : <p class="note">{t('listCut', { count: LISTED_MAX })}</p>

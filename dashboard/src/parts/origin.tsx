@@ -3,7 +3,7 @@ import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
 import { Fields } from './fields.js'
 
-/** Names the network and the signers in one sentence, which stands below each verdict. */
+/** Returns the sentence below each verdict, which names the network and the signers. */
 export const originText = ({ network, networkId, signers }: Origin): string =>
   t('origin', { network, id: networkId.slice(0, 16), signers: signers.join(', ') })
 

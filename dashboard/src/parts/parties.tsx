@@ -1,10 +1,10 @@
 import type { BlockEvent } from '../../../src/node/api/responses.js'
 
-/** Who submitted a transaction, and what it is about, as far as its events say. */
+/** Derives a transaction's submitter and subject from its events. */
 
 export type Transaction = BlockEvent['transactions'][number]
 
-/** Only the meaning of fields in the events of these contracts is known. */
+/** Matches the built-in contracts' events. The fields of other contracts' events have no known meaning. */
 const BUILT_IN = /^(fuel|governance|identity|logbook|measuring|pki|privacy)\//
 
 function fieldOf({ events }: Transaction, ...fields: readonly string[]): string | undefined {

@@ -2,7 +2,10 @@ import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatNumber, formatTime } from '../format.js'
 import { t } from '../texts.js'
 
-/** Shows what votes have decided for later, and warns of members that would stop when a version takes effect. */
+/**
+ * Shows changes that were voted for but are not yet in effect, and warns about members that would halt when a version
+ * takes effect.
+ */
 export function PendingChanges({ status }: { readonly status: NodeStatus | undefined }) {
   if (status === undefined) return null
   const spareMembers = status.voting + status.silentMembers.length - status.votesNeeded

@@ -17,7 +17,7 @@ export interface Axis {
   readonly format: (value: number) => string
 }
 
-/** Returns the position of a value in the drawing. */
+/** Maps a value to its position in the chart. */
 type Scale = (value: number) => number
 
 const scale =
@@ -25,7 +25,7 @@ const scale =
   (value) =>
     start + ((value - from) / (to - from || 1)) * (end - start)
 
-/** Returns about five round values between two others. */
+/** Returns about five round tick values within a range. */
 export function roundTicks(from: number, to: number): readonly number[] {
   const [low, high] = [Math.min(from, to), Math.max(from, to)]
   const rough = (high - low) / TICKS || 1
@@ -35,7 +35,7 @@ export function roundTicks(from: number, to: number): readonly number[] {
   return Array.from({ length: Math.floor(high / step) - first + 1 }, (_, i) => (first + i) * step)
 }
 
-/** A drawing with two axes. The table next to it contains the same numbers for readers who cannot see it. */
+/** A chart with two axes. The table next to it contains the same numbers for users who cannot see it. */
 export function Plot(properties: {
   readonly label: string
   readonly x: Axis

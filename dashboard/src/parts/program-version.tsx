@@ -6,11 +6,14 @@ import { computedFields } from './computed.js'
 import { valuesText } from './device-values.js'
 import { Fields } from './fields.js'
 
-/** What a notified body approves of a program: its hashes in full, its profile, its device parameters and its test vectors. */
+/**
+ * Shows the details that a notified body approves for a program: full hashes, profile, device parameters and test
+ * vectors.
+ */
 export function ProgramVersion({ record }: { readonly record: ProfiledRecord }) {
   const { software, version, codeHash, sourceHash, vectors, profile, deviceParameters = [] } = record
   const title = t('programOf', { software, version })
-  // It opens below a table that may be long.
+  // Scroll the section into view, because it opens below a table that may be long.
   const section = useRef<HTMLElement>(null)
   useEffect(() => section.current?.scrollIntoView({ block: 'nearest' }), [title])
   return (

@@ -54,10 +54,10 @@ export function ReadingCharts({ records }: { readonly records: readonly JudgedRe
   )
 }
 
-/** A chart can show no time after the year 9999, but a record can state one. */
+/** Charts cannot show times after the year 9999, but a record may state one. */
 const LAST_MS = Date.UTC(9999, 0)
 
-/** Returns the kind of time by which a record is drawn, and that time. */
+/** Returns which kind of time a record is plotted by, and that time. */
 function placeOf({ receipt }: JudgedRecord) {
   const time = signedTimeOfReceipt(receipt)
   if (!isDated(time) || time.timeMs > LAST_MS) return ['byAnchoring', receipt.timeMs] as const

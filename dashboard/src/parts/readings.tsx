@@ -15,7 +15,7 @@ import { quantityOf, ReadingCharts, readingText } from './reading-charts.js'
 import type { Column } from './table.js'
 
 const PAGE = 20
-/** The chart should cover a chosen period: these are five days of quarter-hours. */
+/** The page size when a period is selected, so that the chart can cover it: five days of 15-minute readings. */
 const PERIOD_PAGE = 480
 
 const findingsOf = ({ data }: JudgedRecord) => data.findings as readonly string[] | undefined
@@ -30,7 +30,7 @@ const COLUMNS: readonly Column<JudgedRecord>[] = [
   {
     title: t('measuredAt'),
     cell: (record) => (isBatch(record) ? '–' : <Measured time={signedTimeOfReceipt(record.receipt)} />),
-    // Programs read the columns of a file by their position, so this one comes after the others.
+    // Programs read CSV columns by position, so the file has this one after the others.
     csv: () => ({}),
   },
   {
@@ -70,7 +70,7 @@ const COLUMNS: readonly Column<JudgedRecord>[] = [
       [t('transaction')]: record.receipt.transaction,
       ...measuredFields(signedTimeOfReceipt(record.receipt)),
       [t('reason')]: reasonOf(record),
-      // The file is read without the page, so it must say itself what it lacks.
+      // The CSV file is read without the page, so each row must state what it covers.
       [t('covers')]: isBatch(record) ? t('coversBatch', { count: record.data.count }) : t('coversSingle'),
     }),
   },
@@ -81,7 +81,7 @@ const periodOf = (from: string | undefined, to: string | undefined) => ({
   toMs: timeOnDay(to, '23:59:59.999'),
 })
 
-/** The records of an instrument that were anchored alone, and its batches, as a chart and a table. */
+/** Shows an instrument's individually anchored records and its batches, as a chart and a table. */
 export function Readings({ instrument }: { readonly instrument: string }) {
   const { from, to, signedFrom, signedTo } = useAddress().filters
   const anchored = periodOf(from, to)

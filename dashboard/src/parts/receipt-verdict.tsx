@@ -5,7 +5,7 @@ import { originText } from './origin.js'
 import type { CheckedReceipt } from './receipt.js'
 import type { Sentence } from './verdict.js'
 
-/** Says whether a receipt and the reading in it are valid. */
+/** Returns the sentence that states whether a receipt and the reading in it are valid. */
 export function receiptSentence(checked: CheckedReceipt): Sentence {
   const { receipt, origin, current, signer, soleSigner, soleLinkSigner } = checked
   const note = [

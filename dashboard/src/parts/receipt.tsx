@@ -29,7 +29,7 @@ import { Value } from './value.js'
 export interface CheckedReceipt extends SoleSigners {
   readonly receipt: VerifiedReceipt
   readonly origin: Origin
-  /** Verdict on the key of a reading by a newer state of its instrument. */
+  /** The verdict on the reading's key, based on a newer state of its instrument. */
   readonly current?: CurrentVerdict
   /** Verdicts on the instrument that signed a measuring result's raw data. */
   readonly signer?: ResultVerdicts | undefined
@@ -37,7 +37,7 @@ export interface CheckedReceipt extends SoleSigners {
   readonly genesis: string
   /** State file on which `current` is based. */
   readonly state?: string
-  /** Whether the page is a single file, which has no pages to link to. */
+  /** Whether this is the standalone verification page, which has no other pages to link to. */
   readonly isAlone?: boolean
 }
 
@@ -45,7 +45,7 @@ export interface CheckedReceipt extends SoleSigners {
 export function Receipt(checked: CheckedReceipt) {
   const { receipt, origin, signer } = checked
   const { height, timeMs, status, code, detail, events, result, file } = receipt
-  // `etalon verify` takes the state of an instrument only with the receipt of a single record or a result.
+  // `etalon verify` accepts an instrument's state only with a receipt for a single record or a measuring result.
   const isReading = signer !== undefined || events.some(({ name }) => name === 'pki/anchored')
   const isAttested = Boolean(measurementOf(receipt)?.attestation)
   return (

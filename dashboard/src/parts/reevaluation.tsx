@@ -19,7 +19,7 @@ interface Outcome {
   readonly again: Recomputed
 }
 
-/** Says who answers for the raw data of a result. */
+/** Describes who is responsible for a result's raw data. */
 export const originText = (signed: Origin['signed']): string =>
   signed === null ? t('fromOperator') : t('fromInstrument', { instrument: signed.instrument, counter: signed.counter })
 

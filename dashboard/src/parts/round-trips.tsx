@@ -4,7 +4,9 @@ import { formatAgo, formatNumber } from '../format.js'
 import { t } from '../texts.js'
 import { Scroll } from './scroll.js'
 
-/** A matrix of the round trips between all members. Only the row of this replica contains its own measurements. */
+/**
+ * A matrix of round-trip times between all members. This replica measures its own row, and its peers report the others.
+ */
 export function RoundTrips({
   status,
   members,

@@ -6,11 +6,11 @@ import { t } from '../texts.js'
 import { AddressCode } from './codes.js'
 
 /**
- * Saves a file with its proof and prints the page, with a code that leads back to it. Names the command that verifies
- * the file, and offers every other file that the command needs.
+ * Offers to save a proof file, and to print the page with a QR code that links back to it. It also shows the command
+ * that verifies the file, and offers the other files that the command needs.
  */
 export function Saved(properties: {
-  /** Start of the name of the file. */
+  /** The prefix of the file name. */
   readonly kind: string
   readonly file: string
   readonly genesis: string
@@ -63,7 +63,10 @@ function InstrumentState({ command, state }: { readonly command: string; readonl
   )
 }
 
-/** A browser renames a file whose name is taken. With a fixed name, the command would then check an earlier file. */
+/**
+ * Derives a file name from the content. Browsers rename a download if its name is taken, so with a fixed name the
+ * displayed command could verify an older file.
+ */
 const nameOf = (kind: string, file: string): string =>
   `${kind}-${toHex(nobleSuite.sha256(utf8(file))).slice(0, 8)}.json`
 

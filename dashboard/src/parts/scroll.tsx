@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 
-/** Lets wide tables scroll sideways. Takes the focus, because otherwise no key could scroll it. */
+/** Lets wide tables scroll sideways. It is focusable, so that it can be scrolled with the keyboard. */
 export function Scroll({ label, children }: { readonly label: string; readonly children: ComponentChildren }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: WCAG 2.1.1 requires that keys reach scrollable content

@@ -27,14 +27,14 @@ export const INSTRUMENT_COLUMNS: readonly Column<InstrumentRow>[] = [
   { title: t('keys'), cell: ({ keys }) => keys },
 ]
 
-/** Pages of the directory that a search reads, for instruments that were registered before the index of pki 2.2.0. */
+/** The maximum number of directory pages to scan for instruments registered before pki 2.2.0 added its serial index. */
 const DIRECTORY_PAGES = 20
-/** What the contract takes as a serial number, but for characters that nobody types. */
+/** Approximates the contract's rule for serial numbers. It differs only in characters that nobody would type. */
 const SERIAL = /^[^"\\\p{Cc}]{1,64}$/u
 
 interface Found {
   readonly rows: readonly InstrumentRow[]
-  /** Whether an instrument that the index lacks may have the number. */
+  /** Whether the search may have missed an unindexed instrument with this serial number. */
   readonly isPartial: boolean
 }
 

@@ -8,7 +8,7 @@ import { Card } from './card.js'
 import { Fields } from './fields.js'
 import { OriginFields } from './origin.js'
 
-/** The verdict on the series of one bill, in the sentences of `etalon verify`. */
+/** Shows the verdict on one bill's series, in the same words as `etalon verify`. */
 export function Series(properties: {
   readonly report: BillReport
   readonly verdicts: readonly SeriesVerdict[]

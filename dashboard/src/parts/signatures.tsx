@@ -9,7 +9,7 @@ import { Scroll } from './scroll.js'
 
 const SHOWN = 200
 
-/** A grid of replicas and blocks: whose signature the certificate of a block contains. */
+/** A grid that shows which replicas signed each block's certificate. */
 export function Signatures(properties: {
   readonly members: readonly OperatedReplica[]
   /** Newest first. */

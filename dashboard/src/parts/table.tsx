@@ -11,7 +11,7 @@ export interface Column<T> {
   /** Shown on the page instead of the title. */
   readonly heading?: string
   readonly cell: (row: T) => ComponentChildren
-  /** Fields of the column in a CSV file. Without it, the file has the text of the cell. */
+  /** Returns the column's CSV fields. By default, the file contains the cell's text. */
   readonly csv?: (row: T) => CsvFields
 }
 
@@ -21,7 +21,10 @@ interface Content<T> {
   readonly columns: readonly Column<T>[]
 }
 
-/** Rows with which a long table opens, and rows that each click adds. On a phone, a row fills half the screen. */
+/**
+ * The number of rows that a long table shows initially, and that each click adds. On a phone, one row fills half the
+ * screen.
+ */
 export const FIRST_ROWS = 5
 const MORE_ROWS = 10
 
@@ -31,7 +34,7 @@ export function Table<T>(
     readonly label: string
     /** Whether a search selected the rows, so that others may exist. */
     readonly isFiltered?: boolean
-    /** What to say if there are no rows and no search. */
+    /** The text to show if there are no rows and no search is active. */
     readonly empty?: string | undefined
     /** Rows to show until the reader asks for more. The CSV file has the others too. */
     readonly first?: number

@@ -47,11 +47,14 @@ export function Timeline(properties: {
   )
 }
 
-/** A correction can have moved an activation, which an earlier height still knows at its old time. */
+/**
+ * Returns all event times. If a correction moved an activation, its old time is included, since it still applies at
+ * earlier heights.
+ */
 const timesOf = ({ history }: InstrumentRecord): readonly number[] =>
   history.flatMap(({ sinceMs, previousActiveMs = sinceMs }) => [sinceMs, previousActiveMs])
 
-/** Splits the time at every event and expiry, and joins neighbours of the same status. */
+/** Splits the timeline at every event and expiry, and merges adjacent periods with the same status. */
 function periodsOf(
   record: InstrumentRecord,
   key: number,

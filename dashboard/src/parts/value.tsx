@@ -14,7 +14,7 @@ const words = (name: string): string =>
     .replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
     .trim()
 
-/** Shows any JSON value: records as lists of terms, lists of equal records as tables. */
+/** Shows any JSON value. Objects become definition lists, and arrays of objects become tables. */
 export function Value({ value, name = '' }: { readonly value: unknown; readonly name?: string }) {
   if (value === null || value === undefined || value === '') return <span class="note">–</span>
   if (typeof value === 'number' && IS_TIME.test(name) && value > 1e12) return <time>{formatTime(value)}</time>

@@ -5,7 +5,9 @@ export interface Sentence {
   readonly note?: string
 }
 
-/** One sentence that says whether something holds. Neutral while `isGood` is absent. `isPart`: one of several on a page. */
+/**
+ * Shows a one-sentence verdict, styled as neutral if `isGood` is absent. Set `isPart` if the page has several verdicts.
+ */
 export function Verdict({ text, isGood, note, isPart = false }: Sentence & { readonly isPart?: boolean }) {
   const kind = isGood === undefined ? '' : isGood ? 'good' : 'bad'
   return (

@@ -1,4 +1,4 @@
-/** Texts of the frame of the dashboard, and those that several topics share. */
+/** Texts for the dashboard's navigation and layout, and texts that several topics share. */
 export const COMMON = {
   overview: ['Overview', 'Übersicht', 'Visão geral'],
   blocks: ['Blocks', 'Blöcke', 'Blocos'],

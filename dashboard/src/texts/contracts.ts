@@ -1,4 +1,4 @@
-/** Texts of the pages of the contracts besides pki and fuel. */
+/** Texts for the contract pages, except those for pki and fuel. */
 export const CONTRACTS = {
   result: ['Result', 'Rückgabe', 'Retorno'],
   quantity: ['Quantity', 'Größe', 'Grandeza'],
