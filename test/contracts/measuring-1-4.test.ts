@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.js'
 import { BRAKE } from './measuring-bench.js'
 import { DeviceBench, GAIN, OFFSET } from './measuring-devices.js'
 import { testKey } from './pki-support.js'
@@ -37,6 +38,14 @@ describe('a recalibration', () => {
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
     expect(bench.calibrateMeter({ gainPpm: 30 }, 'body').value.fromCounter).toBe(50)
     expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
+  })
+
+  it('does not start below the previous one by default, even if a first value was added in between', () => {
+    const bench = calibrated()
+    bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
+    bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
+    bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' })
+    expect(bench.calibrateMeter({ gainPpm: 30 }, 'body').value.fromCounter).toBe(50)
   })
 
   it('replaces earlier ones from its counter on, which corrects a mistyped counter', () => {
@@ -118,6 +127,14 @@ describe('an operator with the role of an authority', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
+  it('cannot use its own values through a system that it has delegated', () => {
+    const bench = calibrated()
+    bench.calibrateMeter({ gainPpm: 20 }, 'body')
+    bench.transfer('body')
+    bench.plant('systems/metered', { ...(bench.value('systems/metered') as object), organization: 'body' })
+    expect(outcomeOf(bench.recordSignedWith(1, { gainPpm: 20 }))).toContain('set by the operator body')
+  })
+
   it.each(['1.3.0', '1.4.0'])('cannot use values that it set under %s, until another body sets them', (version) => {
     const bench = calibrated(version)
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -144,6 +161,16 @@ describe('a version that ignores a device value', () => {
   it('is still refused if an unused successor applies the value', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
+    expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
+  })
+
+  it('is still refused if that successor needed no endorsements', () => {
+    const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
+    bench.proposeDeclaring([GAIN])
+    bench.propose('brake-2', '0.1.0', { software: 'heat' })
+    bench.register('flat', 'heat')
+    bench.calibrate({ gainPpm: 1 })
+    bench.proposeDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
@@ -178,6 +205,21 @@ describe('a transfer of the instrument', () => {
     const program = calibrated()
     program.transfer('body')
     expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
+  })
+
+  it("ends the right of the former operator's delegate, but not of the manufacturer's", () => {
+    const bench = new DeviceBench().withInstrument()
+    bench.transfer('maker')
+    const register = (system: string, from: string) =>
+      bench.send('register', { system, software: 'brake', operator: 'ptb', instrument: 'meter' }, from).code
+    const measure = (system: string) => {
+      const args = { system, version: '1.0.0', inputs: BRAKE, signed: bench.sign(system, 1, BRAKE) }
+      return bench.send('measureSigned', args, 'ptb').code
+    }
+    bench.transfer('grid')
+    expect([register('by-grid', 'grid'), register('by-maker', 'maker')]).toEqual(['', ''])
+    bench.transfer('body')
+    expect(['by-grid', 'by-maker'].map(measure)).toEqual(['measuring/not-operator', ''])
   })
 
   it('lets the new operator appoint the former one', () => {

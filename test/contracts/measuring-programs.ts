@@ -29,8 +29,8 @@ export const voter = (id: number, organization = ['inmetro', 'ptb', 'body', 'gri
 export const VOTERS = [0, 1, 2, 3].map((id) => voter(id))
 
 export class ProgramBench extends Bench {
-  constructor() {
-    super({ replicas: VOTERS })
+  constructor(changes: object = {}) {
+    super({ replicas: VOTERS, ...changes })
   }
 
   uploadParts(content: Uint8Array, hash = sha256(content), from = 'maker'): void {

@@ -1,18 +1,18 @@
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
+import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { Counter } from '../../pki/arguments.js'
 import { softwareVersions } from '../records.js'
 import { lastCounters } from '../v1-1/systems.js'
 import * as before from '../v1-3/calibration.js'
-import { approve as approveBefore } from '../v1-3/software.js'
+import * as software from '../v1-3/software.js'
 import { trackVersion } from './correcting-versions.js'
 import { hasOperated } from './operators.js'
-import { addRevision } from './revisions.js'
+import { addRevision, currentSinceCounter } from './revisions.js'
 
 /** Returns the first counter to which a calibration applies. */
 function firstCounter(
   ctx: MethodContext<'measuring/bad-parameters' | 'measuring/no-instrument', never>,
-  { system, before: previous }: before.CheckedCalibration,
+  { system }: before.CheckedCalibration,
   isChange: boolean,
   stated: number | undefined,
 ): number {
@@ -25,7 +25,7 @@ function firstCounter(
   const highest = lastCounters.get(ctx.state, system.instrument)
   const firstUnrecorded = highest === undefined ? 0 : Math.min(highest + 1, Number.MAX_SAFE_INTEGER)
   // Raw data from before the previous calibration is older than this one too, even if it has not been recorded yet.
-  return Math.max(firstUnrecorded, previous?.fromCounter ?? 0)
+  return Math.max(firstUnrecorded, currentSinceCounter(ctx.state, system))
 }
 
 export const calibrate = defineMethod({
@@ -56,11 +56,15 @@ export const calibrate = defineMethod({
     }),
 })
 
-export const approve: typeof approveBefore = {
-  ...approveBefore,
+/** Wraps a method that can complete a version's approval. A proposal does so if the network requires no endorsements. */
+const trackingApproval = <M extends Method<unknown, Json>>(method: M): M => ({
+  ...method,
   handler(ctx, args: { readonly software: string; readonly version: string }) {
-    const result = approveBefore.handler(ctx, args as never)
+    const result = method.handler(ctx, args as never)
     trackVersion(ctx, softwareVersions.expect(ctx.state, [args.software, args.version]))
     return result
   },
-}
+})
+
+export const proposeProgram = trackingApproval(software.proposeProgram)
+export const approve = trackingApproval(software.approve)

@@ -1,6 +1,6 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { measuring13 } from '../v1-3/contract.js'
-import { approve, calibrate } from './calibration.js'
+import { approve, calibrate, proposeProgram } from './calibration.js'
 import { measure, measureAttested, measureCode, measureSigned } from './systems.js'
 
 const refusals = {
@@ -31,7 +31,7 @@ export const changes = {
     'measuring/calibrated':
       "Device values were set: the old and new values, the instrument's first counter that they apply to, who set them and why, and log counter.",
   },
-  methods: { approve, calibrate, measure, measureSigned, measureCode, measureAttested },
+  methods: { proposeProgram, approve, calibrate, measure, measureSigned, measureCode, measureAttested },
 } satisfies ContractChanges
 
 /**

@@ -3,6 +3,7 @@ import type { MethodContext, StateView } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'
 import { versionProblem } from '../evaluation.js'
 import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.js'
+import { canRun } from '../v1-2/software.js'
 import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records.js'
 
 /**
@@ -22,7 +23,8 @@ const TRACKED_VERSIONS_MAX = 16
  */
 const correctingVersions = table<readonly string[]>('correcting-versions')
 
-const statusAt = (record: SoftwareRecord, height: Height) => versionProblem(record, height, () => true)
+const statusAt = (state: StateView, record: SoftwareRecord, height: Height) =>
+  versionProblem(record, height, (it) => canRun(state, it))
 
 /**
  * Starts to track an approved version. Earlier versions of the contract do not do this on approval, so calibrations and
@@ -34,7 +36,7 @@ export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, recor
   const tracked = correctingVersions.get(ctx.state, software) ?? []
   if (tracked.includes(version)) return
   const current = tracked.filter((it) => {
-    const status = statusAt(softwareVersions.expect(ctx.state, [software, it]), ctx.height)
+    const status = statusAt(ctx.state, softwareVersions.expect(ctx.state, [software, it]), ctx.height)
     return status !== 'withdrawn' && status !== 'superseded'
   })
   correctingVersions.set(ctx.state, software, [...current, version].slice(-TRACKED_VERSIONS_MAX))
@@ -57,7 +59,7 @@ export function ignoredValueProblem(
   if (ignored.length === 0) return undefined
   for (const version of correctingVersions.get(state, system.software) ?? []) {
     const other = softwareVersions.expect(state, [system.software, version])
-    const name = statusAt(other, height) === undefined ? ignored.find((it) => declares(other, it)) : undefined
+    const name = statusAt(state, other, height) === undefined ? ignored.find((it) => declares(other, it)) : undefined
     if (name !== undefined) return `${used.version} ignores the device value ${name}, which ${version} applies`
   }
   return undefined

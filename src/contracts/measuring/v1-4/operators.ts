@@ -17,12 +17,16 @@ export function hasOperated(pki: StateView, system: SystemRecord, organization: 
 }
 
 /**
- * Returns why the system's operator may no longer submit raw data, or `undefined` if it may. Its right ends when it
- * transfers the instrument, unless the instrument's current operator registered the system, and so appointed it.
+ * Returns why a system may no longer record results, or `undefined` if it may. A transfer ends the right of the former
+ * operator, and of any operator that it appointed. The instrument's current operator can appoint either again, by
+ * registering a system.
  */
 export function formerOperatorProblem(pki: StateView, system: SystemRecord): string | undefined {
   const instrument = instrumentOf(pki, system)
   if (instrument === undefined || [system.operator, system.organization].includes(instrument.operator)) return undefined
-  if (!operatesSince(instrument, system.operator, 0)) return undefined
+  const isFormer = (organization: string): boolean => operatesSince(instrument, organization, 0)
+  // The manufacturer is the first operator by default, and may register systems for its customers at any time.
+  const isFormersDelegate = system.organization !== instrument.organization && isFormer(system.organization)
+  if (!isFormer(system.operator) && !isFormersDelegate) return undefined
   return `${instrument.instrument} was transferred to ${instrument.operator}, which needs a system of its own`
 }

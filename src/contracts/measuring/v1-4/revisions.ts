@@ -81,9 +81,41 @@ export function addRevision(
   }
 }
 
+/** Returns the timeline of each value that a system has, by parameter name. */
+function timelinesOf(state: StateView, system: SystemRecord): readonly (readonly [string, readonly DatedValue[]])[] {
+  const record = calibrations.get(state, calibrationId(system))
+  if (record === undefined) return []
+  return Object.entries(record.values).map(([name, value]) => [
+    name,
+    storedTimeline(state, system, name, value) ?? undatedTimeline(record, value),
+  ])
+}
+
+/** Returns the lowest counter to which all of a system's current values apply. */
+export const currentSinceCounter = (state: StateView, system: SystemRecord): number =>
+  Math.max(0, ...timelinesOf(state, system).map(([, timeline]) => timeline.at(-1)?.fromCounter ?? 0))
+
+/**
+ * Returns the values that apply to a counter, for those of a version's parameters that have been set. An entry is
+ * `undefined` if the counter predates the oldest value that is kept.
+ * @param counter the instrument's counter, or `undefined` for unsigned raw data, which gets the newest values
+ */
+export function valuesAt(
+  state: StateView,
+  system: SystemRecord,
+  used: SoftwareRecord,
+  counter = Number.MAX_SAFE_INTEGER,
+): readonly (readonly [name: string, value: DatedValue | undefined])[] {
+  const declared = deviceParametersOf(used).map(({ name }) => name)
+  if (declared.length === 0) return []
+  return timelinesOf(state, system)
+    .filter(([name]) => declared.includes(name))
+    .map(([name, timeline]) => [name, timeline.findLast(({ fromCounter }) => fromCounter <= counter)])
+}
+
 /**
  * Returns the values with which a version runs in a system, or `null` if it declares no device parameters.
- * @param counter the instrument's counter, or `undefined` for unsigned raw data, which gets the newest values
+ * @param counter as for `valuesAt`
  */
 export function calibrationAt(
   state: StateView,
@@ -94,18 +126,11 @@ export function calibrationAt(
   const declared = deviceParametersOf(used)
   if (declared.length === 0) return null
   const owner = system.instrument ?? system.system
-  const record = calibrations.get(state, calibrationId(system))
-  if (record === undefined) return { problem: `${owner} has no device values yet` }
+  if (!calibrations.has(state, calibrationId(system))) return { problem: `${owner} has no device values yet` }
 
   const chosen = new Map<string, DatedValue>()
-  for (const [name, value] of Object.entries(record.values)) {
-    if (!declared.some((parameter) => parameter.name === name)) continue
-    const timeline = storedTimeline(state, system, name, value) ?? undatedTimeline(record, value)
-    const dated = timeline.findLast(({ fromCounter }) => fromCounter <= (counter ?? Number.MAX_SAFE_INTEGER))
+  for (const [name, dated] of valuesAt(state, system, used, counter)) {
     if (dated === undefined) return { problem: `${owner} no longer has the value of ${name} for counter ${counter}` }
-    // The operator may have set it under 1.3.0, through another system, or before it took over the instrument.
-    if (dated.organization === system.operator && dated.organization !== used.organization)
-      return { problem: `${name} was set by the operator ${system.operator}, so another body must set it again` }
     chosen.set(name, dated)
   }
 

@@ -3,7 +3,7 @@ import { resultFindings } from '../../../metrology/rules/pki/findings/results.js
 import { keyOf } from '../../../metrology/rules/pki/key-status.js'
 import type { MethodContext, TaskContext } from '../../engine/contract.js'
 import { versionProblem } from '../evaluation.js'
-import { type SystemRecord, softwareVersions } from '../records.js'
+import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.js'
 import type { Origin } from '../v1-1/origin.js'
 import * as signing from '../v1-1/systems.js'
 import { canRun } from '../v1-2/software.js'
@@ -12,11 +12,30 @@ import { COUNTERS_IN_WINDOW } from '../v1-3/counters.js'
 import * as before from '../v1-3/systems.js'
 import { ignoredValueProblem, trackVersion } from './correcting-versions.js'
 import { formerOperatorProblem, instrumentOf } from './operators.js'
-import { calibrationAt } from './revisions.js'
+import { calibrationAt, valuesAt } from './revisions.js'
 
 /**
- * Refuses the call if it comes from a former operator, or if its version ignores a device value that another version
- * applies. Otherwise returns the origin, with the findings on the instrument if the raw data was signed.
+ * Returns a problem if the operator of the system or its instrument changed one of the values itself. It may have done
+ * so under 1.3.0, through another system, or before it took over the instrument.
+ */
+function ownValueProblem(
+  ctx: MethodContext,
+  system: SystemRecord,
+  used: SoftwareRecord,
+  { signed }: Origin,
+): string | undefined {
+  const operators = [system.operator, instrumentOf(ctx.other('pki'), system)?.operator]
+  for (const [name, value] of valuesAt(ctx.state, system, used, signed?.counter)) {
+    // The manufacturer's values are first values, which it also sets for an instrument that it operates.
+    if (value !== undefined && value.organization !== used.organization && operators.includes(value.organization))
+      return `${name} was set by the operator ${value.organization}, so another body must set it again`
+  }
+  return undefined
+}
+
+/**
+ * Refuses the call if it comes from a former operator, or if the operator would choose or avoid a device value.
+ * Otherwise returns the origin, with the findings on the instrument if the raw data was signed.
  */
 function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
   const pki = ctx.other('pki')
@@ -26,8 +45,9 @@ function examine(ctx: MethodContext, system: SystemRecord, version: string, orig
   const used = softwareVersions.get(ctx.state, [system.software, version])
   // An attempt with a version that is not in force must reach the log, so it is not refused here.
   if (used !== undefined && versionProblem(used, ctx.height, (it) => canRun(ctx.state, it)) === undefined) {
-    const ignored = ignoredValueProblem(ctx.state, system, used, ctx.height)
-    if (ignored !== undefined) return ctx.refuse('measuring/not-calibrated', ignored)
+    const problem =
+      ignoredValueProblem(ctx.state, system, used, ctx.height) ?? ownValueProblem(ctx, system, used, origin)
+    if (problem !== undefined) return ctx.refuse('measuring/not-calibrated', problem)
     trackVersion(ctx, used)
   }
 
