@@ -222,6 +222,14 @@ describe('a transfer of the instrument', () => {
     expect(['by-grid', 'by-maker'].map(measure)).toEqual(['measuring/not-operator', ''])
   })
 
+  it("ends the former operator's right in a system that the manufacturer registered", () => {
+    const bench = new DeviceBench().withInstrument()
+    const args = { system: 'delivered', software: 'brake', operator: 'grid', instrument: 'meter' }
+    expect(bench.send('register', args, 'maker').code).toBe('')
+    bench.transfer('body')
+    expect(bench.signed('delivered', 1).code).toBe('measuring/not-operator')
+  })
+
   it('lets the new operator appoint the former one', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('body')
