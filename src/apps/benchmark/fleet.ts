@@ -36,7 +36,7 @@ interface Listed {
 type AnchorArguments = Readonly<Record<string, unknown> & { instrument: string; message: string }>
 
 /** A prime larger than any fleet. Stepping by it visits every meter, in a different order from that of their keys. */
-const STRIDE = 61_803_407
+const STRIDE = 61_803_419
 
 /**
  * Simulated meters that send their readings in turn. They all sign with the same ECDSA nonce. That reveals their keys,
