@@ -11,7 +11,7 @@ it.each([
   ['process/receipt-file', 'bundles'],
   ['node/attestation/slow/program', 'bundles'],
   ['docs/public-types', 'declarations'],
-])('the test %s needs the %s', (name, level) => {
+])('the test %s needs the build level "%s"', (name, level) => {
   expect(buildLevelFor([`test/${name}.test.ts`])).toBe(level)
 })
 

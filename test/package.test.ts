@@ -18,7 +18,7 @@ describe('the npm package', () => {
     expect([...files].filter((path) => path.startsWith('dist/src/sim/') || path.endsWith('.map'))).toEqual([])
   })
 
-  it('has the command line only as its bundle', () => {
+  it('contains the command line only in bundled form', () => {
     expect([...files].filter((path) => /^dist\/src\/(cli|apps\/(gateway|operations))\//.test(path))).toEqual([])
   })
 
@@ -67,7 +67,7 @@ describe('the npm package', () => {
     expect(imported.filter((path) => !files.has(path))).toEqual([])
   })
 
-  it('has a program that stays executable after a build', () => {
+  it('contains a program that is still executable after a build', () => {
     expect(statSync('dist/bundle/cli/main.js').mode & 0o111).toBe(0o111)
   })
 
@@ -88,11 +88,11 @@ describe('the lock file', () => {
   const text = readFileSync('package-lock.json', 'utf8')
   const { packages } = JSON.parse(text) as { packages: Record<string, { engines?: { node?: string } }> }
 
-  it('names no registry', () => {
+  it('does not name a registry', () => {
     expect(text).not.toContain('"resolved"')
   })
 
-  it('has one package that asks for Node 22, which docs/how-to/install.md explains', () => {
+  it('has only one package that requires Node 22, as docs/how-to/install.md explains', () => {
     const newer = Object.entries(packages).filter(([, { engines }]) => Number(/\d+/.exec(engines?.node ?? '0')) > 20)
     expect(newer.map(([path]) => path)).toEqual(['node_modules/p-retry'])
   })

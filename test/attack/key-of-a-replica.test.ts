@@ -19,7 +19,7 @@ afterEach(() => close())
 
 const args = announcementArguments(1, 31)
 
-describe('the key of a replica', () => {
+describe("a replica's key", () => {
   it.each([
     ['a client vouched for by its replica', { client: 'meter-reader' }],
     ['an admin with a signed transaction', {}],

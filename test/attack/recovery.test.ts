@@ -67,13 +67,13 @@ const withSignatures = (signatures: readonly RecoverySignature[]): RecoveryLink 
 })
 
 describe('a recovery', () => {
-  it('is valid as built, and after encoding and decoding', () => {
+  it('is valid both as built and after an encoding round trip', () => {
     expect(problem(good)).toBeUndefined()
     const [carried] = decodeViewLinks(sha256, encodeViewLinks([good])) ?? []
     expect(problem(carried as RecoveryLink)).toBeUndefined()
   })
 
-  it('is reported by a light client that followed it', () => {
+  it('is listed by a light client that has followed it', () => {
     const light = new LightClient(network.genesis)
     expect(light.follow([good])).toBeUndefined()
     expect(light.recoveries).toEqual([
@@ -87,7 +87,7 @@ describe('a recovery', () => {
     ])
   })
 
-  it('of another network is refused', async () => {
+  it('is refused if it belongs to another network', async () => {
     const foreign = await signedRecovery(new Uint8Array(32), ledger(), good, [0, 1, 2])
     expect(problem(foreign)).toMatch(/signature of org0 is wrong/)
   })
@@ -146,7 +146,7 @@ describe('a recovery', () => {
     expect(problem(await resigned((link) => ({ ...link, sealed: ending, certificate: ended })))).toMatch(/ends view 0/)
   })
 
-  it('needs new and distinct keys for the new view, and no members from outside', async () => {
+  it('needs new, distinct keys for the new view, and cannot add outside members', async () => {
     const keys = keysOf([0, 1, 2, 3])
     const old = network.genesis.replicas[1]?.consensusKey ?? ''
     expect(problem(await make([0, 1, 2], new Map([...keys, [1, old]])))).toMatch(/key of replica 1 is not new/)
@@ -166,7 +166,7 @@ describe('a recovery', () => {
     expect(problem(await resigned((link) => ({ ...link, view })))).toMatch(/no link to view 1/)
   })
 
-  it('is invalid or unchanged in meaning after any bit was flipped', () => {
+  it('is either invalid or unchanged in meaning after a bit flip', () => {
     const bytes = encodeViewLinks([good])
     const known = new LightClient(network.genesis, nativeSuite)
     known.follow([good])
@@ -195,7 +195,7 @@ describe('a recovery', () => {
     expect(new LightClient(network.genesis, nativeSuite).headerProblem(sealed, finality)).toBeUndefined()
   })
 
-  it('is shown to conflict with another recovery, or with the regular successor of the old view', async () => {
+  it("is reported as conflicting with another recovery, or with the old view's regular successor", async () => {
     const { recovery } = await resigned((link) => ({ ...link, recovery: { ...link.recovery, reason: 'another' } }))
     // The ledger has grown, so only the proofs of `good` fit the base.
     const signatures = recovery.signatures.map(({ signature }, i) => ({ ...good.recovery.signatures[i], signature }))

@@ -64,7 +64,7 @@ describe('pure folders', () => {
     ['the process', 'const home = process.env.HOME'],
     ['input or output', 'console.log(1)'],
     ['a Node module', "import { readFileSync } from 'node:fs'"],
-  ])('would be reported for using %s', (what, code) => {
+  ])('would fail the check if they used %s', (what, code) => {
     expect(violations(code)).toEqual([what])
   })
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { slabAllocator } from '../../src/base/slab.js'
 
-it('hands out zeroed arrays that never overlap, and that keep at most one slab alive', () => {
+it('the slab allocator hands out zeroed arrays that never overlap, and that each keep at most one slab alive', () => {
   const allocate = slabAllocator(256)
   const arrays = Array.from({ length: 300 }, (_, length) => {
     const bytes = allocate(length)

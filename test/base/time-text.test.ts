@@ -6,7 +6,7 @@ it.each([
   [8_640_000_000_000_000, '+275760-09-13T00:00:00.000Z'],
   [8_640_000_000_000_001, '8640000000000001 ms after 1970'],
   [Number.MAX_SAFE_INTEGER, '9007199254740991 ms after 1970'],
-])('a time of %i ms is %s', (timeMs, text) => {
+])('a time of %i ms is formatted as %s', (timeMs, text) => {
   expect(timeText(timeMs)).toBe(text)
 })
 
@@ -15,7 +15,7 @@ it.each([
   ['2026-03-01T13:00+01:00', 1_772_366_400_000],
   ['2024-02-29T23:59:59.999Z', 1_709_251_199_999],
   ['2026-03-01T12:00:00.1000Z', 1_772_366_400_100],
-])('reads the time %s', (text, timeMs) => {
+])('parses the time %s', (text, timeMs) => {
   expect(parseTime(text)).toBe(timeMs)
 })
 
@@ -27,7 +27,7 @@ it.each(['2026-02-30T00:00:00Z', '2026-02-29T12:00:00+01:00', '2026-04-31T00:00:
 )
 
 it.each(['2026-03-01T12:00:00.0009Z', '2026-03-01T12:00:00', '2026-03-01', '1772366400000', 'now'])(
-  'refuses %s, which would be read as another time',
+  'refuses %s, which would be parsed as a different time',
   (text) => {
     expect(parseTime(text)).toBeUndefined()
   },
@@ -49,7 +49,7 @@ it.each([
 })
 
 it.each(['key 1 of 1797987717888 is unknown', 'the last counter of key 1 is 1797987717888', 'at 17979877178880'])(
-  'leaves other numbers of a refusal as they are: %j',
+  'leaves other numbers in a refusal unchanged: %j',
   (detail) => {
     expect(refusalText(detail)).toBe(detail)
   },

@@ -12,7 +12,7 @@ it.each([
   expect(pairs).toBe(client.length)
 })
 
-it('accepts a slowdown against a release only if the newest changelog section names its scenario', () => {
+it('accepts a slowdown compared with a release only if the newest changelog section names the scenario', () => {
   const changelog =
     '# Changelog\n\n## 2\n\n- "refuels"\n- **Slower.** "200 clients, signed"\n\n## 1\n\n- **Slower.** "one client"\n'
   const announced = ['refuels', '200 clients', '200 clients, signed', 'one client'].filter((it) =>

@@ -16,7 +16,7 @@ function figuresOf(figures = {}, load = {}) {
   )
 }
 
-describe('the benchmark of shaped links', () => {
+describe('the shaped-link benchmark', () => {
   it('compares the traffic with one copy of each transaction per peer', () => {
     expect(figuresOf()).toMatchObject({ limitTps: 500, limitPercent: 50, sentPerNeeded: 1.2, busy: 7 })
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
@@ -41,7 +41,7 @@ describe('the benchmark of shaped links', () => {
     await expect(benchLinks({ ...SETTINGS, other: 'HEAD', otherReplicas: [4] }, vi.fn())).rejects.toThrow('0 to 3')
   })
 
-  it('says that it skipped if it cannot create namespaces', async () => {
+  it('reports that it was skipped if it cannot create namespaces', async () => {
     vi.stubEnv('PATH', import.meta.dirname)
     onTestFinished(() => void vi.unstubAllEnvs())
     const say = vi.fn()

@@ -28,7 +28,7 @@ it('takes the median of an even and an odd number of runs', () => {
   expect(spreadOf([4, 1, 2, 3])).toEqual({ median: 2.5, min: 1, max: 4 })
 })
 
-it('compares the runs of a pair, so a change in the speed of the machine does not count', () => {
+it("compares runs within each pair, so that changes in the machine's speed cancel out", () => {
   const run = (replica: number) => ({ ...figuresOf(RESULT), replica })
   // The machine became ten times slower after the first pair.
   expect(change([run(1), run(10)], [run(2), run(20)], 'replica')).toEqual({ median: 2, min: 2, max: 2 })
@@ -46,7 +46,7 @@ it('writes a table with both versions and the ratio', () => {
   expect(table).toContain('| CPU per transaction and replica, v | 2.00 | 1.00 | 0.50 |')
 })
 
-it("shows each warning mark from a row's runs once", () => {
+it("shows each warning mark only once per row, however many of the row's runs have it", () => {
   const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
   const marked = { ...RESULT, marks: [{ letter: 'c', text: 'the cost was still falling' }] }
   const results = [RESULT, marked, marked]
@@ -59,7 +59,7 @@ it('rounds numbers to their significant digits', () => {
   expect([0.123, 12.34, 1_234.5].map(numberText)).toEqual(['0.12', '12.3', '1,235'])
 })
 
-it('draws every point within the plot, also on a logarithmic axis', () => {
+it('draws every point within the plot area, even on a logarithmic axis', () => {
   const points = [
     [1, 0.5],
     [900, 40],

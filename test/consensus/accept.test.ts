@@ -7,7 +7,7 @@ import { all, finality, kinds, OneReplica, placeOf, sent } from './specification
 const SELF = 2
 
 describe('N3: a prepared value', () => {
-  it('has a quorum of equal WRITEs: each replica counts once, and digests and regencies count separately', () => {
+  it('needs a quorum of matching WRITEs, where each replica counts once, and digests and regencies are counted separately', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.propose(1)
@@ -23,7 +23,7 @@ describe('N3: a prepared value', () => {
     expect(sent(late.give(3, { kind: 'write', height: 1, regency: 1, digest }), 'accept')).toHaveLength(1)
   })
 
-  it('does not count two votes of one replica, and reports it', () => {
+  it('does not count two votes from one replica, and reports that replica', () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(1).digest })
     const effects = one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(2).digest })
@@ -45,7 +45,7 @@ describe('N4: speculative execution', () => {
     expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
   })
 
-  it('keeps a staged block over a regency change that binds its value, and all above it', () => {
+  it('keeps a staged block and all blocks above it across a regency change that binds their values', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
@@ -63,7 +63,7 @@ describe('N4: speculative execution', () => {
     ])
   })
 
-  it('rolls back a height and all above if another value replaces it', () => {
+  it('rolls back a height and all heights above it if another value replaces it', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
@@ -101,7 +101,7 @@ describe('N4: speculative execution', () => {
 })
 
 describe('N5: ACCEPT', () => {
-  it('names the header of the executed block, after lock and value are in the log', () => {
+  it("names the executed block's header, once the lock and the value are in the log", () => {
     const one = new OneReplica(SELF)
     const value = one.value(1)
     const effects = one.prepare(1)
@@ -117,21 +117,21 @@ describe('N5: ACCEPT', () => {
     })
   })
 
-  it('waits for the execution', () => {
+  it('waits for the block to be executed', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     expect(sent(one.prepare(1), 'accept')).toEqual([])
     expect(sent(one.execute(one.executions[0] ?? expect.fail()), 'accept')).toHaveLength(1)
   })
 
-  it('waits for value and batches', () => {
+  it('waits for the value and its batches', () => {
     const one = new OneReplica(SELF)
     expect(sent(one.writes(1), 'accept')).toEqual([])
     expect(sent(one.propose(1), 'accept')).toEqual([])
     expect(sent(one.giveBatch(1), 'accept')).toHaveLength(1)
   })
 
-  it('waits forevery open height below', () => {
+  it('waits for every open height below it', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.propose(1)
@@ -139,7 +139,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.writes(1), 'accept')).toMatchObject([{ height: 2 }])
   })
 
-  it('is cumulative: only the highest of several heights is sent, and all are in the log', () => {
+  it('is cumulative: it is sent only for the highest of several heights, but all of them are logged', () => {
     const one = new OneReplica(SELF)
     for (const height of [3, 2]) one.prepare(height)
     expect(sent(one.prepare(1), 'accept').map(({ height }) => height)).toEqual([3])
@@ -147,7 +147,7 @@ describe('N5: ACCEPT', () => {
     expect(logged).toEqual([1, 2, 3])
   })
 
-  it('is sent for a lower height on its own if that height is stuck', () => {
+  it('is sent separately for a lower height if that height is stuck', () => {
     const one = new OneReplica(SELF)
     one.prepare(2)
     one.prepare(1)
@@ -156,7 +156,7 @@ describe('N5: ACCEPT', () => {
     expect(again).toContain(2)
   })
 
-  it('needs a lock of the current regency, not an older one', () => {
+  it('needs a lock from the current regency, not from an older one', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const { digest } = one.value(1)
@@ -190,7 +190,7 @@ describe('N5: ACCEPT', () => {
 })
 
 describe('N6: a certificate', () => {
-  it('is a quorum of fully equal ACCEPTs, and makes the block final', () => {
+  it('is a quorum of identical ACCEPTs, and makes the block final', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const { digest } = one.value(1)
@@ -221,7 +221,7 @@ describe('N6: a certificate', () => {
     expect(all(one.step({ kind: 'value', value }), 'final')).toMatchObject([{ certificate }])
   })
 
-  it('rolls back an executed block with another value', () => {
+  it('rolls back an executed block that has a different value', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1, 3)
     one.prepare(1)
@@ -232,7 +232,7 @@ describe('N6: a certificate', () => {
     expect(all(effects, 'final')).toHaveLength(1)
   })
 
-  it('proves that its regency was installed: no vote in a lower one follows, not even after a restart', () => {
+  it('proves that its regency was installed, so the replica never votes in a lower regency, even after a restart', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const effects = one.learn(one.certificateOf(1, 3))
@@ -254,7 +254,7 @@ describe('N6: a certificate', () => {
     expect(sent(next.propose(2), 'write')).toEqual([])
   })
 
-  it('never combines votes of different regencies', () => {
+  it('never combines votes from different regencies', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.accepts(1, one.value(1), 1, [0, 1])

@@ -19,21 +19,21 @@ function install(one: OneReplica, from: number, to: number) {
   return one.step({ kind: 'adopted', blocks, certificate: markVerified(certificate), kept: true })
 }
 
-it('repeats its request as soon as a peer has answered, or blocks were adopted', () => {
+it('a lagging replica repeats its block request as soon as a peer has responded or blocks have been adopted', () => {
   const one = new OneReplica(2)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([{ from: 1, to: 200 }])
   expect(blocksAsked(one.step({ kind: 'sent-blocks' }))).toEqual([{ from: 1, to: 200 }])
   expect(blocksAsked(install(one, 1, 8))).toEqual([{ from: 9, to: 200 }])
 })
 
-it('does not download blocks on the word of only f peers while it is keeping up', () => {
+it('a replica that is keeping up does not download blocks that only f peers report', () => {
   const one = new OneReplica(2)
   one.decide(1)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([])
   expect(blocksAsked(one.hear(3, { final: 200 }))).toEqual([{ from: 2, to: 200 }])
 })
 
-it('waits for the batches of a known proposal before it downloads the block', () => {
+it("a replica waits for a known proposal's batches before it downloads the block", () => {
   const one = new OneReplica(2)
   one.decide(1)
   one.propose(2)
@@ -42,7 +42,7 @@ it('waits for the batches of a known proposal before it downloads the block', ()
   expect(blocksAsked(one.wait(1_000))).toContainEqual({ from: 2, to: 12 })
 })
 
-it('asks no peer outside the view while f + 1 members offer the blocks', () => {
+it('a replica does not ask peers outside the view while f + 1 members offer the blocks', () => {
   const one = new OneReplica(2)
   for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { final: 200 })
   const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)

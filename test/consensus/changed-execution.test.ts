@@ -74,7 +74,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(all(effects, 'execution-changed')).toMatchObject([{ change: { height: 1, accepted: OLD, executed: NEW } }])
   })
 
-  it('ignores ACCEPTs of an older regency or of another header', () => {
+  it('ignores ACCEPTs from an older regency or for a different header', () => {
     const one = changed()
     for (const sender of [0, 1]) support(one, sender, NEW, 1)
     support(one, 0, OLD)
@@ -100,7 +100,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(one.core.status().changedExecution).toMatchObject({ accepted: OLD, executed: NEW })
   })
 
-  it('accepts at once if its operator abandoned the old header', () => {
+  it('sends ACCEPT at once if its operator has abandoned the old header', () => {
     const one = changed({ abandonedHeader: OLD })
     expect(one.core.status().changedExecution).toBeUndefined()
     expect(one.core.durableRecords().findLast(({ kind }) => kind === 'accept')).toMatchObject({ header: NEW })
@@ -124,7 +124,7 @@ describe('D3: a replica whose execution changed', () => {
   })
 })
 
-describe('D3: after a graceful shutdown', () => {
+describe('D3: after a graceful shutdown, a replica whose execution changed', () => {
   function restarted(): OneReplica {
     const one = acceptedOld()
     one.stopAndRestart()
@@ -149,7 +149,7 @@ describe('D3: after a graceful shutdown', () => {
     expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('has its leader change request joined immediately while headers differ, even if a quorum is voting', () => {
+  it('gets immediate support for its leader change request while headers differ, even if a quorum is voting', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     support(one, 2, NEW, 1)

@@ -68,7 +68,7 @@ describe('L4: the turn clock', () => {
 })
 
 describe('L4: the finish clock', () => {
-  it('runs while the lowest open height is proposed and not final, also for its leader', () => {
+  it('runs while the lowest open height is proposed but not final, even on the leader', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -111,7 +111,7 @@ describe('L4: the finish clock', () => {
 })
 
 describe('L4: doubled timeouts', () => {
-  it('follow each successive regency without a final height, up to the maximum', () => {
+  it('apply after each successive regency without a final height, up to the maximum', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     const patience: number[] = []
@@ -124,7 +124,7 @@ describe('L4: doubled timeouts', () => {
     expect(timeoutMsMax).toBe(30_000)
   })
 
-  it('apply to the wait for a SYNC only once the leader has been heard, so that offline leaders cost little', () => {
+  it('apply to the wait for a SYNC only once a message from the leader has arrived, so that offline leaders cost little', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 750 })
     one.hear(3, {})
@@ -164,7 +164,7 @@ describe('L4: doubled timeouts', () => {
     expect(waits).toEqual([16, 8, 4, 2])
   })
 
-  it('f members cannot inflate the round-trip time on which the timeouts depend', () => {
+  it('cannot be inflated by f members that report false round-trip times', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 10, proposalMs: 0 })
     one.hear(0, { roundTripMs: 10 })
@@ -186,7 +186,7 @@ describe('L4: a leader is not blamed for', () => {
     expect(sent(one.wait(tickMs), 'stop')).toEqual([])
   })
 
-  it('a monotonic clock that seems to go back', () => {
+  it('a monotonic clock that appears to run backwards', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.wait(500)
@@ -217,7 +217,7 @@ describe('L4: a leader is not blamed for', () => {
     expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
   })
 
-  it('slow ticks everywhere: the others still replace a leader that is gone', () => {
+  it('slow ticks on all replicas, although a crashed leader is still replaced', () => {
     const cluster = new Cluster(4, 14)
     cluster.tickDelayMs = () => 600
     cluster.run(2_000)

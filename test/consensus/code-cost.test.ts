@@ -12,7 +12,7 @@ const ofCode = (cost: number) => ({ expectedCost: cost, codeCost: cost })
 const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
-describe('code from the ledger', () => {
+describe('deployed code', () => {
   it('N1: is proposed within its actual execution cost, while voters check the agreed cost', () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)

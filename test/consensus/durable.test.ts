@@ -15,16 +15,19 @@ const TICK = DEFAULT_TIMINGS.tickMs
 const kindsOf = (one: OneReplica): string[] => one.log.map(({ kind }) => kind)
 
 describe('D2: before a message is sent, the log contains', () => {
-  it.each([1, 2])('the regency, before the first WRITE, PROPOSE or SYNC in it, replica %i', (self) => {
-    const one = new OneReplica(self)
-    const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
-    const what = self === 1 ? 'propose' : 'write'
-    expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
-    expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, what, 'message'))
-    expect(kindsOf(one)).toEqual(['regency'])
-  })
+  it.each([1, 2])(
+    'the regency, if the message is the first WRITE, PROPOSE or SYNC in that regency (replica %i)',
+    (self) => {
+      const one = new OneReplica(self)
+      const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
+      const what = self === 1 ? 'propose' : 'write'
+      expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
+      expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, what, 'message'))
+      expect(kindsOf(one)).toEqual(['regency'])
+    },
+  )
 
-  it('the regency of the STOPDATA', () => {
+  it('the regency, if the message is a STOPDATA', () => {
     const one = new OneReplica(2)
     const effects = one.stops(one.others, 3)
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
@@ -32,7 +35,7 @@ describe('D2: before a message is sent, the log contains', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('nothing if nothing was sent, so the replica is not barred after a restart', () => {
+  it('no record yet, so a replica that has sent nothing is not barred after a restart', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -40,8 +43,8 @@ describe('D2: before a message is sent, the log contains', () => {
   })
 })
 
-describe('D1: the log drops', () => {
-  it('a lock and its value once the ledger has the block, not when it is only final in memory', () => {
+describe('D1: the log', () => {
+  it('drops a lock and its value once the ledger has the block, not while the block is final only in memory', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.prepare(2)
@@ -54,7 +57,7 @@ describe('D1: the log drops', () => {
     expect([...one.core.liveBatches()]).toEqual([...one.value(2).batches])
   })
 
-  it('no lock for a block that is only final in memory: after a power loss it still binds', () => {
+  it('keeps the lock for a block that is final only in memory, so that the lock still binds after a power loss', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.restart(0)
@@ -64,8 +67,8 @@ describe('D1: the log drops', () => {
   })
 })
 
-describe('D3: after a crash', () => {
-  it('does not vote or propose in the regency of the log, and requests the next one', () => {
+describe('D3: after a crash, a replica', () => {
+  it('does not vote or propose in the logged regency, and requests the next one', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -80,7 +83,7 @@ describe('D3: after a crash', () => {
     expect(one.core.status()).toMatchObject({ silent: 'barred', regency: 1 })
   })
 
-  it('does not repeat a proposal or a SYNC as leader of that regency', () => {
+  it('does not repeat a proposal or a SYNC as the leader of the logged regency', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.restart()
@@ -98,7 +101,7 @@ describe('D3: after a crash', () => {
     expect(sent(one.propose(1, one.value(1), 3), 'write')).toMatchObject([{ regency: 3 }])
   })
 
-  it('sends no STOPDATA for the regency in which it is barred, but for the next one', () => {
+  it('sends a STOPDATA for the next regency, but not for the one in which it is barred', () => {
     const one = new OneReplica(2)
     one.stops(one.others, 3)
     one.restart()
@@ -172,7 +175,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent([...again, ...leader.wait(1_000)], 'sync')).toEqual([])
   })
 
-  it('deletes and syncs the clean-shutdown record before sending its first message', () => {
+  it('leaves a clean-shutdown record that the next start durably deletes before sending its first message', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -185,7 +188,7 @@ describe('D4: a graceful shutdown', () => {
     expect(one.core.status().silent).toBe('barred')
   })
 
-  it('keeps its clean-shutdown record as long as the replica sends nothing', () => {
+  it('leaves a clean-shutdown record that is kept as long as the replica sends nothing', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -203,7 +206,7 @@ describe('D4: a graceful shutdown', () => {
     expect(one.core.mark()).toBeUndefined()
   })
 
-  it('repeats the earlier ACCEPT if execution gives the same header', () => {
+  it('lets the replica repeat its earlier ACCEPT if execution gives the same header', () => {
     const one = new OneReplica(2)
     const [before] = sent(one.prepare(1), 'accept')
     one.stopAndRestart()
@@ -218,7 +221,7 @@ describe('D4: a graceful shutdown', () => {
     for (const accept of again) expect(accept).toEqual(before)
   })
 
-  it('does not repeat the ACCEPT if execution gives another header, and bars the replica in that regency (D3)', () => {
+  it('does not let the replica repeat its ACCEPT if execution gives a different header, and bars it in that regency (D3)', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.stopAndRestart()
@@ -233,7 +236,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2, reason: 'barred' })
   })
 
-  it('permits no second STOPDATA for a regency in which it accepted, because its older locks are gone (R4)', () => {
+  it('does not permit a second STOPDATA for a regency in which the replica accepted, because its older locks are gone (R4)', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -255,7 +258,7 @@ describe('D4: a graceful shutdown', () => {
     ])
   })
 
-  it('makes a leader resign exactly once, and a follower not at all', () => {
+  it('makes a leader resign exactly once, and never makes a follower resign', () => {
     const leader = new OneReplica(1)
     expect(sent(leader.core.resign(), 'stop')).toMatchObject([{ regency: 2, reason: 'resign' }])
     expect(new OneReplica(2).core.resign()).toEqual([])
@@ -270,7 +273,7 @@ describe('D5: a compacted log', () => {
     one.giveBatches()
   }
 
-  it('has every lock above the durable height, the lowest one included', () => {
+  it('contains every lock above the durable height, including the lowest', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 3; height++) one.prepare(height)
     compactAndRestart(one)
@@ -280,7 +283,7 @@ describe('D5: a compacted log', () => {
     )
   })
 
-  it('has an older lock while no newer one is accepted', () => {
+  it('keeps an older lock until a newer one is accepted', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, [
@@ -292,7 +295,7 @@ describe('D5: a compacted log', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
-  it('has the regency, and the request for another one', () => {
+  it('contains the current regency and the request for another regency', () => {
     const one = new OneReplica(2)
     one.changeTo(3, THREE)
     one.giveBatch(1)
@@ -329,7 +332,7 @@ describe('D5: a compacted log', () => {
     expect(crashed.core.status().silent).toBe('barred')
   })
 
-  it('has a bounded size, whatever the votes', () => {
+  it('has a bounded size, regardless of the votes', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 500; height++) one.prepare(height)
     for (let regency = 2; regency <= 100; regency++) one.writes(1, one.value(regency), regency)

@@ -17,8 +17,8 @@ function follower() {
 
 const writes = (one: OneReplica, regency: number) => one.writes(1, one.value(1), regency)
 
-describe('N3: WRITEs of a later regency', () => {
-  it('form no lock that a STOPDATA for an earlier regency would report', () => {
+describe('N3: WRITEs from a later regency', () => {
+  it('do not form a lock that a STOPDATA for an earlier regency would report', () => {
     const one = follower()
     writes(one, 3)
     const [stopData] = sent(one.stops(one.others, 2), 'stop-data')
@@ -33,7 +33,7 @@ describe('N3: WRITEs of a later regency', () => {
     expect(sent(one.stops(one.others, 2), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
-  it('make a lock only after the SYNC of their regency has arrived', () => {
+  it("form a lock only after their regency's SYNC has arrived", () => {
     const one = follower()
     const { digest } = one.value(1)
     one.stops(one.others, 2)
@@ -49,7 +49,7 @@ describe('N3: WRITEs of a later regency', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 2, digest }])
   })
 
-  it('are never accepted after a SYNC of a higher regency', () => {
+  it('are never accepted after a SYNC for a higher regency', () => {
     const one = follower()
     const { digest } = one.value(1)
     writes(one, 3)

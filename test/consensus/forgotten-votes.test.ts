@@ -34,14 +34,14 @@ describe('D4: a graceful shutdown does not lift a bar', () => {
   it.each([
     ['it only knows of', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
-  ])('with a height that %s', (_, pass) => {
+  ])('on the basis of a height that %s', (_, pass) => {
     const one = barred()
     pass(one)
     one.stopAndRestart(0)
     expect(rivalWrites(one, 1)).toEqual([])
   })
 
-  it('unless its ledger is above the bar', () => {
+  it("unless the replica's ledger is above the bar", () => {
     const one = barred()
     follow(one, 2 * WINDOW + 1)
     one.write()
@@ -50,10 +50,10 @@ describe('D4: a graceful shutdown does not lift a bar', () => {
   })
 })
 
-describe('T2: the bounds of a lost disk', () => {
+describe('T2: the voting bounds after a disk loss', () => {
   // Three of seven answer while their own disks are lost, one after the other, and two others lag. There are never more
   // than two faults at once. Before its loss, this replica voted at height 20, which was certified without the two.
-  it.each(['lost', 'following', 'twin'] as const)('do not come from members that report %s', (abstention) => {
+  it.each(['lost', 'following', 'twin'] as const)('are not taken from members that report %s', (abstention) => {
     const one = lostOf(7)
     for (const id of [0, 1, 3]) one.hear(id, { abstention })
     for (const id of [4, 5]) one.hear(id, {})
@@ -62,7 +62,7 @@ describe('T2: the bounds of a lost disk', () => {
     expect(rivalWrites(one, 20)).toEqual([])
   })
 
-  it('do come from barred members, whose logs are intact', () => {
+  it('are taken from barred members, because their logs are intact', () => {
     const one = lostOf(7)
     for (const id of one.others) one.hear(id, { abstention: 'barred' })
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)

@@ -10,8 +10,8 @@ const OTHER = digestOf('another header')
 const accept = (one: OneReplica, sender: number, header: string) =>
   one.give(sender, { kind: 'accept', height: 1, regency: 1, digest: one.value(1).digest, header })
 
-describe('N8: headers that differ', () => {
-  it('with two against two, nothing becomes final, the replica reports it, and blames no leader', () => {
+describe('N8: when headers differ', () => {
+  it('a two-against-two split finalizes nothing, and the replica reports it without blaming the leader', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 2, one.header(1))
@@ -36,7 +36,7 @@ describe('N8: headers that differ', () => {
     expect(sent(one.wait(one.options.dedupWindowMs), 'stop')).toEqual([])
   })
 
-  it('detects that f + 1 other replicas voted for a different header', () => {
+  it('a replica detects that f + 1 other replicas voted for a different header', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 0, OTHER)
@@ -45,7 +45,7 @@ describe('N8: headers that differ', () => {
     expect(one.core.status().headersDiffer).toBe(true)
   })
 
-  it('a single false vote does not protect a leader', () => {
+  it('one ACCEPT for a different header does not prevent a leader change', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 0, OTHER)

@@ -19,13 +19,13 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named(leader.giveBatch(1))).toEqual([[digest(1), digest(2)]])
   })
 
-  it('batches are ordered by their numbers, however they arrived', () => {
+  it('batches are ordered by their numbers, regardless of arrival order', () => {
     const leader = new OneReplica(1)
     for (const number of [4, 3, 2]) leader.giveBatch(number)
     expect(named(leader.giveBatch(1))).toEqual([[1, 2, 3, 4].map((number) => digest(number))])
   })
 
-  it('a new incarnation begins at 1, above the head', () => {
+  it("a new incarnation must be higher than the lane head's, and starts at batch 1", () => {
     const leader = new OneReplica(1)
     leader.decide(1)
     expect(named([...leader.giveBatch(2, 0, 2), ...leader.wait(100)])).toEqual([])
@@ -52,7 +52,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(all(one.giveBatch(2), 'drop-batches')).toMatchObject([{ digests: [digest(2)] }])
   })
 
-  it('the heads are known again after a restart', () => {
+  it('the lane heads are restored after a restart', () => {
     const one = new OneReplica(1)
     one.decide(1)
     one.write()
@@ -61,7 +61,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named(one.giveBatch(2)).flat()).toEqual([digest(2)])
   })
 
-  it('a leader that lacks an earlier block proposes no batch that the block might contain', () => {
+  it('a leader that lacks an earlier block does not propose a batch that the block might contain', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     const base = { height: 1, regency: 1, digest: leader.value(1, 3).digest, header: digestOf('block 1') }
@@ -125,7 +125,7 @@ function serveOther(one: OneReplica, height: number): Effect[] {
   return one.decide(height)
 }
 
-describe('L3: duty', () => {
+describe("L3: the leader's duty to serve a lane", () => {
   it('starts when the leader reports holding a batch, and ends the regency if too many proposals omit it', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
@@ -147,7 +147,7 @@ describe('L3: duty', () => {
     expect(stops).toEqual([...Array(proposalsMax).fill(0), 1])
   })
 
-  it('ends when a batch of the lane is executed', () => {
+  it("ends when one of the lane's batches is executed", () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -160,7 +160,7 @@ describe('L3: duty', () => {
     expect(sent(one.wait(50), 'stop')).toEqual([])
   })
 
-  it('also ends the regency after a third of the dedup window, because an idle leader has the duty too', () => {
+  it('also ends the regency after a third of the dedup window, even if the leader rarely proposes', () => {
     const one = new OneReplica(2, { dedupWindowMs: 9_000 })
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -203,7 +203,7 @@ describe('L3: duty', () => {
   })
 })
 
-describe('L3: hand-over', () => {
+describe('L3: batch hand-over', () => {
   const place: LanePlace = { incarnation: 1, number: 1 }
 
   it('sends a batch to peers that lack it: its author sends to all, and other holders to the leader first', () => {
@@ -216,7 +216,7 @@ describe('L3: hand-over', () => {
     expect(all(other.wait(600), 'send-batch')).toEqual([{ kind: 'send-batch', to: [1], digest: digest(1) }])
   })
 
-  it('does not repeat a batch that the peer reports', () => {
+  it('does not resend a batch that the peer reports holding', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     for (const id of [1, 2, 3]) author.hear(id, { lanes: [{ lane: 0, ...place }] })
@@ -232,7 +232,7 @@ describe('L3: hand-over', () => {
     expect(all(author.wait(1_000), 'send-batch')).toHaveLength(1)
   })
 
-  it('leaves a proposed batch to be fetched, but hands it to the next leader', () => {
+  it('does not push a batch that is already proposed, except to the next leader', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     author.propose(1)
@@ -270,7 +270,7 @@ describe('L3: hand-over', () => {
     expect(waitedMs).toBeLessThanOrEqual(finishMs + statusMs + 500)
   })
 
-  it('brings a batch that only its author has to the others, so that it is ordered', () => {
+  it('spreads a batch that only its author holds to the other replicas, so that it gets ordered', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const batch = testBatch(0, 1)

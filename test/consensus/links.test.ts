@@ -41,7 +41,7 @@ describe('L10: a replica that receives nothing from a member', () => {
 })
 
 describe('L10: a relay', () => {
-  it("forwards the source's batches, proposals and votes at once, and only once", () => {
+  it("forwards the source's batches, proposals and votes immediately, and only once", () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2]))
     expect(all(one.take(testBatch(1, 1), 1, { from: 1 }), 'send-batch')).toMatchObject([{ to: [0] }])
@@ -53,7 +53,7 @@ describe('L10: a relay', () => {
     expect(deliver()).toEqual([])
   })
 
-  it('relays one source per peer however many are requested, and none for a disconnected peer', () => {
+  it('serves one source per peer, however many are requested, and none for a disconnected peer', () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2], [3, 2]))
     expect(all(one.writes(1), 'relay')).toHaveLength(1)
@@ -62,7 +62,7 @@ describe('L10: a relay', () => {
   })
 })
 
-describe('L4: an offline leader', () => {
+describe('L4: a leader that appears to be offline', () => {
   /** Replica 0 of seven installs regency 2. Returns how long it waits for the SYNC of replica 2. */
   function waitMs(heard, stopping = [1, 3, 4, 5, 6]) {
     const one = new OneReplica(0, {}, 7)
@@ -71,13 +71,13 @@ describe('L4: an offline leader', () => {
     return one.waitFor('stop', 10_000)
   }
 
-  it('is skipped with the next tick', () => expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
+  it('is skipped on the next tick', () => expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
 
   it.each([
     ['it was heard', [2, 3, 4, 5, 6], undefined],
     ['it has requested the regency itself', [3, 4, 5, 6], [2, 3, 4, 5, 6]],
     ['more than f members are unheard', [4, 5, 6], undefined],
-  ])('is not assumed if %s', (_, heard, stopping) => expect(waitMs(heard, stopping)).toBe(finishMs))
+  ])('gets the normal timeout if %s', (_, heard, stopping) => expect(waitMs(heard, stopping)).toBe(finishMs))
 
   it("does not increase the next leader's timeouts", () => {
     const one = new OneReplica(0, {}, 7)
@@ -93,7 +93,7 @@ describe('L6: among the members that could resend a lost message', () => {
   const replicas = (ids) => ids.map((id) => new OneReplica(id, {}, 7))
   const senders = (ones, kind, act) => ones.filter((one) => all(act(one), kind).length > 0).length
 
-  it('one hands a batch to the leader, and more follow only while it lacks the batch', () => {
+  it('only one hands a batch to the leader at first, and more do so only while the leader still lacks it', () => {
     const ones = replicas([2, 3, 4, 5, 6])
     for (const one of ones) {
       one.giveBatch(1)
@@ -122,7 +122,7 @@ describe('L6: among the members that could resend a lost message', () => {
     expect(targets).toEqual(['view', [2, 6]])
   })
 
-  it('the leader resends its proposal only to those that have not voted', () => {
+  it('the leader resends its proposal only to members that have not voted', () => {
     const leader = new OneReplica(1)
     const [{ value }] = sent(leader.giveBatch(1), 'propose')
     leader.writes(1, value, 1, [3])
@@ -131,7 +131,7 @@ describe('L6: among the members that could resend a lost message', () => {
 })
 
 describe('L6: a proposed batch is not fetched', () => {
-  it('for a round trip', () => {
+  it('until one round trip has passed', () => {
     const one = new OneReplica(2)
     for (const peer of one.others) one.hear(peer, { roundTripMs: 300 })
     one.propose(1)

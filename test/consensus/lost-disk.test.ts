@@ -28,8 +28,8 @@ function follow(one: OneReplica, from: number, to: number, regency = 1): void {
   }
 }
 
-describe("T2: the request for a lost disk's voting bounds", () => {
-  it('needs answers from a quorum of others, and waits a moment for the rest', () => {
+describe('T2: the request for voting bounds after a disk loss', () => {
+  it('needs responses from a quorum of other replicas, and waits briefly for the rest', () => {
     const one = lost()
     one.hear(0, {})
     one.hear(1, {})
@@ -50,7 +50,7 @@ describe("T2: the request for a lost disk's voting bounds", () => {
     expect(one.core.status().silentUntil).toBe(3 + 2 * WINDOW)
   })
 
-  it('discards the highest response if it has more than a quorum, because that one may be false', () => {
+  it('discards the highest response if more than a quorum responded, because that response may be false', () => {
     const one = lost({}, [{ kind: 'lost' }], 7)
     for (const id of one.others) one.hear(id, { requested: id === 0 ? 1_000_000 : 1 })
     expect(one.log.at(-1)).toMatchObject({ kind: 'lost', bounds: { regency: 1 } })
@@ -73,7 +73,7 @@ describe("T2: the request for a lost disk's voting bounds", () => {
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
   })
 
-  it('leaves its result as the first record of the new log', () => {
+  it('writes its result as the first record of the new log', () => {
     const one = told([1, 3, 1])
     expect(one.log).toEqual([{ kind: 'lost' }, { kind: 'lost', bounds: { view: 0, height: 0, regency: 3 } }])
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
@@ -93,7 +93,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent([...one.giveBatch(10), ...one.propose(10)], 'write')).toMatchObject([{ height: 10 }])
   })
 
-  it('votes only in regencies from G on', () => {
+  it('votes only in regency G and later', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(one.core.status()).toMatchObject({ regency: 1, silent: 'lost' })
@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests a regency from G on once that is the only obstacle, and not before', () => {
+  it('requests regency G or later only once the regency is all that keeps it from voting', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])
@@ -115,7 +115,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(one.wait(1_000), 'stop')).toContainEqual(expect.objectContaining({ regency: 2, reason: 'barred' }))
   })
 
-  it('is granted a change of regency, once a minute', () => {
+  it('is granted a regency change at most once a minute', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -164,7 +164,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(cluster.run(30_000, () => cluster.node(2).core.status().silent === undefined)).toBe(true)
   })
 
-  it('is rechecked before every vote, and abstains again if it loses a height that was only in memory', () => {
+  it('has its bounds rechecked before every vote, and abstains again if it loses a height that was only in memory', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW)
     one.decide(9)
@@ -173,7 +173,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBe('lost')
   })
 
-  it('is also barred by a crash after its return (D3)', () => {
+  it('is also barred if it crashes after it has resumed voting (D3)', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW + 1)
     one.giveBatch(10)
@@ -185,7 +185,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
   })
 
-  it('sends no STOPDATA for a regency up to G, nor before its durable height is high enough', () => {
+  it('sends no STOPDATA for regencies up to G, or before its durable height is high enough', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(sent(one.stops(one.others, 3), 'stop-data')).toEqual([])
@@ -196,12 +196,12 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(memory.stops(memory.others, 3), 'stop-data')).toEqual([])
   })
 
-  it('reports at least G + 1 as requested, because STOPs from before the disk loss still count', () => {
+  it('reports a requested regency of at least G + 1, because STOPs from before the disk loss still count', () => {
     const one = told([1, 3, 1])
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
-  it('votes again as leader of an idle network, too', () => {
+  it('votes again even if it is the leader of an idle network', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const first = cluster.submit(0)

@@ -6,8 +6,8 @@ const everywhere = (cluster: Cluster, digests: readonly string[], ids: readonly 
 
 const ALL = [0, 1, 2, 3]
 
-describe('the normal case', () => {
-  it.each([1, 2, 3, 4, 7])('finalizes batches of every lane with n = %i, in one regency', (n) => {
+describe('in the normal case, the network', () => {
+  it.each([1, 2, 3, 4, 7])('finalizes batches from every lane in a single regency with n = %i', (n) => {
     const cluster = new Cluster(n, n)
     const ids = Array.from({ length: n }, (_, id) => id)
     const digests = ids.flatMap((lane) => [cluster.submit(lane), cluster.submit(lane)])
@@ -16,7 +16,7 @@ describe('the normal case', () => {
     expect(cluster.nodes.every((node) => node.regencies === 1)).toBe(true)
   })
 
-  it('waits for one sync and two rounds of votes per block', () => {
+  it('needs one disk sync and two rounds of votes per block', () => {
     const cluster = new Cluster(4, 1)
     cluster.delayMs = () => 10
     cluster.syncMs = () => 5
@@ -45,7 +45,7 @@ describe('the normal case', () => {
     }
   })
 
-  it('continues over any connected graph of a quorum (L6)', () => {
+  it('makes progress as long as a quorum forms a connected graph (L6)', () => {
     // A chain 0 - 1 - 2. Replica 3 is down.
     const cluster = new Cluster(4, 1)
     cluster.crash(3)
@@ -55,8 +55,8 @@ describe('the normal case', () => {
   })
 })
 
-describe('the regency change', () => {
-  it('replaces a crashed leader within a few seconds, and accepts it again after its restart', () => {
+describe('a regency change', () => {
+  it('replaces a crashed leader within a few seconds, and lets it rejoin after a restart', () => {
     const cluster = new Cluster(4, 1)
     const first = cluster.submit(0)
     cluster.run(1_000, everywhere(cluster, [first], ALL))

@@ -53,7 +53,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('ends with the answers of Q - 1 others, each counted once', () => {
+  it('completes with responses from Q - 1 other replicas, each counted once', () => {
     const one = asking()
     for (const from of [1, 1, SELF, 9]) told(one, from)
     expect(silent(one)).toBe('asking')
@@ -61,7 +61,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('is skipped by a replica that is alone, and by one that only follows', () => {
+  it('is skipped by a sole replica, and by a replica that only follows', () => {
     expect(silent(asking({}, 1))).toBeUndefined()
     const follower = asking({ votes: false })
     expect(silent(follower)).toBe('following')
@@ -78,7 +78,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1 }])
   })
 
-  it('delays the proposals of a leader until the last answer', () => {
+  it("delays a leader's proposals until the last needed response", () => {
     const leader = asking({ self: 1 })
     const one = new OneReplica(1, { ownVotes: 'ask' })
     one.giveBatch(1)
@@ -118,7 +118,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
   })
 })
 
-describe('T1: the disk counts as lost if others return', () => {
+describe('T1: the disk counts as lost if other replicas return', () => {
   it('an ACCEPT that the log lacks', () => {
     const one = asking()
     const effects = told(one, 3, accept(7))
@@ -135,7 +135,7 @@ describe('T1: the disk counts as lost if others return', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('an ACCEPT with another regency, value or header than the one in the log', () => {
+  it('an ACCEPT whose regency, value or header differs from the one in the log', () => {
     for (const change of [{ regency: 2 }, { digest: digestOf('other') }, { header: digestOf('other') }]) {
       const one = freed()
       const said = acceptAt(one, 1)
@@ -170,7 +170,7 @@ describe('T1: the disk counts as lost if others return', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('its own STOPDATA in a SYNC', () => {
+  it("the replica's own STOPDATA in a SYNC", () => {
     const one = freed()
     one.sync(2, [
       [1, {}],
@@ -181,7 +181,7 @@ describe('T1: the disk counts as lost if others return', () => {
   })
 })
 
-describe('T1: the disk does not count as lost for', () => {
+describe('T1: a replica does not conclude that its disk is lost from', () => {
   it('votes in the log, after a crash and after a graceful shutdown', () => {
     for (const next of ['restart', 'stopAndRestart'] as const) {
       const one = freed()
@@ -214,7 +214,7 @@ describe('T1: the disk does not count as lost for', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('votes that were in the log at startup, even after it has caught up past them', () => {
+  it('votes that were in the log at startup, even after the replica has caught up past them', () => {
     const one = freed()
     const said = acceptAt(one, 1)
     one.restart()
@@ -230,7 +230,7 @@ describe('T1: the disk does not count as lost for', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('votes since the start, whatever peer relays them', () => {
+  it('votes cast since startup, whichever peer relays them', () => {
     const one = freed()
     const said = acceptAt(one, 1)
     one.give(SELF, said)
@@ -242,7 +242,7 @@ describe('T1: the disk does not count as lost for', () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('any vote while the disk already counts as lost, or below its bounds', () => {
+  it('any vote while the disk already counts as lost, or any vote below the resulting bounds', () => {
     const one = asking()
     told(one, 3, accept(7))
     expect(all(told(one, 0, accept(8), stopDataOf(9)), 'unknown-vote')).toEqual([])
@@ -252,7 +252,7 @@ describe('T1: the disk does not count as lost for', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('any vote in a core that does not check, such as a simulated twin', () => {
+  it('any vote if its core has the check disabled, as a simulated twin does', () => {
     const one = new OneReplica(SELF)
     told(one, 3, accept(7))
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
@@ -261,8 +261,8 @@ describe('T1: the disk does not count as lost for', () => {
   })
 })
 
-describe('T5: a second process with the key', () => {
-  it('is proven by a message that no earlier process can have signed', () => {
+describe('T5: a second process with the same key', () => {
+  it('is detected from a message that no earlier process could have signed', () => {
     const one = asking()
     told(one, 3, accept(1))
     for (const id of one.others) one.hear(id, { requested: 1 })
@@ -283,7 +283,7 @@ describe('T5: a second process with the key', () => {
   })
 })
 
-describe('a disk that is an old copy', () => {
+describe('detection of an old copy of a disk', () => {
   const started = (seed: number) => {
     const cluster = new Cluster(4, seed, { ownVotes: 'ask' })
     cluster.run(1_000)
@@ -294,7 +294,7 @@ describe('a disk that is an old copy', () => {
     expect(cluster.run(5_000, () => cluster.nodes.every(({ up }, id) => !up || cluster.isFinal(id, digest)))).toBe(true)
   }
 
-  it('is detected by the votes that others hold. The replica votes again once no earlier vote can matter', () => {
+  it('uses the votes that others hold, and the replica votes again once no earlier vote can matter', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = started(seed)
       serve(cluster, 0)
@@ -315,7 +315,7 @@ describe('a disk that is an old copy', () => {
     }
   })
 
-  it('does not prevent a simultaneous start of the whole network', () => {
+  it('does not prevent the whole network from starting at the same time', () => {
     const cluster = started(7)
     serve(cluster, 0)
     for (const id of [0, 1, 2, 3]) cluster.stop(id)

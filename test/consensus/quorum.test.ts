@@ -22,7 +22,7 @@ describe('quorums, for n from 1 to 100', () => {
     for (const { n, f, votes } of all) expect(n - f).toBeGreaterThanOrEqual(votes)
   })
 
-  it('of STOPDATA intersect every deciding quorum in a correct replica', () => {
+  it('of STOPDATA messages intersect every deciding quorum in a correct replica', () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 

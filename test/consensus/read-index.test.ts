@@ -14,7 +14,7 @@ describe('F1: the read index', () => {
     expect([one.core.status().executed, one.core.readIndex()]).toEqual([3, 2])
   })
 
-  it('survives a crash that loses an unwritten final block', () => {
+  it('survives a crash that loses a final block that was not yet written', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.restart(0)
@@ -25,7 +25,7 @@ describe('F1: the read index', () => {
   it.each([
     ['falls if the SYNC frees the height', false, 0],
     ['stays if the SYNC binds the height', true, 1],
-  ])('stays during a leader change, and %s', (_, isBound, index) => {
+  ])('is unchanged during a leader change, and then %s', (_, isBound, index) => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.stops(one.others, 3)

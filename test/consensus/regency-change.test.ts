@@ -60,7 +60,7 @@ describe('R1: a STOP is a request', () => {
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it("the new regency records this replica's reason for the change, or else the leader's", () => {
+  it("the new regency records this replica's reason for the change, or the leader's reason if it has none", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -83,14 +83,14 @@ describe('R1: a STOP is a request', () => {
     expect(sent(one.writes(1), 'accept')).toEqual([])
   })
 
-  it('a decision of an abandoned regency is still final', () => {
+  it('a decision from an abandoned regency is still final', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.stops(one.others, 2)
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it('is in the log before it is sent (T2 needs it)', () => {
+  it('it is logged before it is sent, as T2 requires', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const effects = one.wait(1_100)
@@ -99,7 +99,7 @@ describe('R1: a STOP is a request', () => {
   })
 })
 
-describe('R2: requests for another leader', () => {
+describe('R2: leader change requests', () => {
   const isJoined = (effects: readonly Effect[], regency = 2) =>
     sent(effects, 'stop').some((stop) => stop.regency === regency)
 
@@ -130,14 +130,14 @@ describe('R2: requests for another leader', () => {
     expect(isJoined(one.give(0, stop(2, 1, 2)))).toBe(true)
   })
 
-  it('from before a restart are stale, whatever their number', () => {
+  it('from before a restart are stale, regardless of their number', () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
     one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
     expect(isJoined(one.stop(3, 2))).toBe(false)
   })
 
-  it('have growing numbers, and are repeated while their cause lasts', () => {
+  it('have increasing numbers, and are repeated while their cause persists', () => {
     const one = wishing()
     const again = sent(one.wait(3 * STOP_MS), 'stop')
     expect(again.map(({ regency }) => regency)).toEqual([2, 2, 2])
@@ -146,26 +146,26 @@ describe('R2: requests for another leader', () => {
     expect(new Set(numbers).size).toBe(3)
   })
 
-  it('end with their cause: after a proposal, a STOP for regency 0 withdraws them', () => {
+  it('are withdrawn by a STOP for regency 0 once a proposal removes their cause', () => {
     const one = wishing()
     expect(sent([...one.propose(1), ...one.wait(100)], 'stop')).toMatchObject([{ regency: 0 }])
     expect(sent(one.wait(500), 'stop')).toEqual([])
   })
 
-  it('that were joined end when the others withdraw theirs', () => {
+  it('that a replica only joined end when the other replicas withdraw theirs', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stops([0, 3], 2))).toBe(true)
     expect(sent([...one.stops([0, 3], 0), ...one.wait(50)], 'stop')).toMatchObject([{ regency: 0 }])
   })
 
-  it('are for the next regency, and for a higher one only if f + 1 request it', () => {
+  it('target the next regency, or a higher one only if f + 1 replicas request it', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stop(0, 9), 9)).toBe(false)
     expect(isJoined(one.stop(3, 7), 7)).toBe(true)
     expect(wishing().core.status().regency).toBe(1)
   })
 
-  it('also count for all lower regencies, so three different requests agree', () => {
+  it('also count for all lower regencies, so requests for three different regencies install the lowest', () => {
     const one = new OneReplica(SELF)
     one.stop(0, 4)
     one.stop(1, 3)
@@ -186,7 +186,7 @@ describe('R3: STOPs that install a regency', () => {
   const stop = (sender: number, regency = 3) =>
     markVerified(signedBy(sender, { kind: 'stop', regency, reason: 'unserved', start: 1, number: 1 } as const))
 
-  it('are forwarded to all by every replica that installs it', () => {
+  it('are forwarded to all peers by every replica that installs it', () => {
     const one = new OneReplica(SELF)
     const effects = one.stops([0, 1, 3], 2)
     expect(all(effects, 'send-installation')).toMatchObject([{ to: 'view' }])
@@ -197,14 +197,14 @@ describe('R3: STOPs that install a regency', () => {
     ).toEqual([0, 1, 3])
   })
 
-  it('install it whatever their age, if they are a quorum', () => {
+  it('install it regardless of their age if they form a quorum', () => {
     const one = new OneReplica(SELF)
     one.stops([0, 1, 3], 0)
     one.step({ kind: 'installation', stops: [0, 1, 3].map((sender) => stop(sender)) })
     expect(one.core.status()).toMatchObject({ regency: 3, phase: 'syncing' })
   })
 
-  it('do not install it if they are fewer, or repeat one replica', () => {
+  it('do not install it if they are fewer than a quorum, or count one replica twice', () => {
     const one = new OneReplica(SELF)
     one.step({ kind: 'installation', stops: [0, 1, 1, 1].map((sender) => stop(sender)) })
     expect(one.core.status().regency).toBe(1)
@@ -222,7 +222,7 @@ describe('R3: STOPs that install a regency', () => {
     expect(one.hear(0, { regency: 3 })).toEqual([])
   })
 
-  it('may be replaced by a SYNC for a replica that missed them', () => {
+  it('are not needed by a replica that missed them and receives the SYNC', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.sync(3, THREE)
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast, so that a replica that alone received it stays in sync', () => {
+  it('is broadcast, and the only replica that has seen it keeps voting with the others', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]
@@ -247,7 +247,7 @@ describe('R10: evidence', () => {
     expect(sent(one.writes(1), 'accept')).toHaveLength(1)
   })
 
-  it('has effect when forwarded, and is forwarded once more', () => {
+  it('takes effect when it is forwarded, and is then forwarded once more', () => {
     const one = new OneReplica(SELF)
     const effects = one.step(evidence(proposal(1), proposal(2)))
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 2 }])
@@ -286,7 +286,7 @@ describe('R10: evidence', () => {
         locks: [],
       }),
     ],
-  ])('does not consist of %s', (_, first, second) => {
+  ])('cannot consist of %s', (_, first, second) => {
     expect(new OneReplica(SELF).step(evidence(first, second))).toEqual([])
   })
 })

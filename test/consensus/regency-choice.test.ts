@@ -16,18 +16,18 @@ function choose(messages: readonly StopData[], proofs: readonly Certificate[] = 
   return typeof choice === 'string' ? choice : { ...choice, bindings: [...choice.bindings] }
 }
 
-describe('the values chosen in a regency change', () => {
+describe('the choice of values in a regency change', () => {
   it('R7: starts above the highest proven height', () => {
     expect(choose([say({ base: baseAt(3) }), say({ base: baseAt(5) }), say()])).toMatchObject({ base: 5, top: 5 })
   })
 
-  it('R7: proposes the value of the highest regency again, whatever replica reports it', () => {
+  it('R7: re-proposes the value from the highest regency, whichever replica reports it', () => {
     const of = (regency: number, name: string) => say({ locks: [lock(1, regency, digestOf(name))] })
     const choice = choose([of(2, 'old'), of(4, 'new'), of(3, 'middle')])
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
   })
 
-  it('R7: binds the locks up to the first gap, whatever replica reports them, and nothing above', () => {
+  it('R7: binds the locks up to the first gap, whichever replica reports them, and nothing above it', () => {
     const choice = choose([
       say({ locks: [lock(1, 1), lock(4, 4)] }),
       say({ locks: [lock(2, 3)] }),
@@ -51,7 +51,7 @@ describe('the values chosen in a regency change', () => {
     })
   })
 
-  it('R7: finds a gap if no report has a lock above the base, even with a lock below it', () => {
+  it('R7: binds nothing if the height right above the base has no lock, even if lower and higher heights have locks', () => {
     const choice = choose([say({ locks: [lock(1, 1), lock(3, 1)] }), say({ base: baseAt(1) })])
     expect(choice).toMatchObject({ base: 1, top: 1, bindings: [] })
   })
@@ -78,7 +78,7 @@ describe('the values chosen in a regency change', () => {
     expect(choose(messages, needed)).toMatchObject({ base: 1, top: 2 })
   })
 
-  it('R6: ignores a contradicting statement of the same height and regency if the other one is proven', () => {
+  it('R6: ignores a conflicting statement for the same height and regency if the other statement is proven', () => {
     const lies = say({ locks: [lock(1, 2, digestOf('lie'))] })
     const truth = say({ locks: [lock(1, 2, digestOf('truth'))] })
     for (const order of [
@@ -100,7 +100,7 @@ describe('the values chosen in a regency change', () => {
     }
   })
 
-  it('R6: treats two certificates of one base as equivalent, whatever their regency', () => {
+  it('R6: treats two certificates for the same base as equivalent, regardless of their regency', () => {
     const base = baseAt(2, 1)
     expect(choose([say({ base })], [finality(2, 3, base.digest, base.header)])).toMatchObject({ base: 2 })
     expect(isProven(say({ base }), [finality(2, 3, base.digest, base.header)], 1)).toBe(true)
@@ -126,7 +126,7 @@ describe('the values chosen in a regency change', () => {
 })
 
 /** See also test/consensus/specification/pitfalls.test.ts. */
-describe('R4: the form of a STOPDATA', () => {
+describe('R4: a STOPDATA', () => {
   it('is accepted if it is well-formed', () => {
     expect(problem({ base: baseAt(2), locks: [lock(3, 4), lock(6, 1)] })).toBeUndefined()
     expect(problem({})).toBeUndefined()
@@ -161,7 +161,7 @@ describe('N6: a certificate', () => {
     expect(problemOf({ signatures: [...good.signatures, stranger] })).toContain('not in view')
   })
 
-  it('belongs to one view and kind', () => {
+  it('is valid for only one view and one vote kind', () => {
     expect(problemOf({ view: 1 })).toContain('view')
     expect(certificateProblem(good, 'accept', testView(4))).toContain('kind')
   })

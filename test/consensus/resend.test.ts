@@ -28,13 +28,13 @@ describe('L6: retransmission', () => {
     expect(sent(one.wait(100), 'write')).toHaveLength(1)
   })
 
-  it('includes the proposal of the leader', () => {
+  it("includes the leader's proposal", () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     expect(sent(leader.wait(200), 'propose')).toMatchObject([{ height: 1 }])
   })
 
-  it('includes the prepared certificate and the ACCEPTs of others if the lowest height is stuck', () => {
+  it("includes the prepared certificate and other replicas' ACCEPTs if the lowest height is stuck", () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.accepts(1, one.value(1), 1, [0])
@@ -49,7 +49,7 @@ describe('L6: retransmission', () => {
     })
   })
 
-  it('lets a forwarded certificate of WRITEs make a lock', () => {
+  it('lets a forwarded WRITE certificate form a lock', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -87,7 +87,7 @@ describe('L6: retransmission', () => {
   })
 })
 
-describe('L6: answers', () => {
+describe('L6: responses to resent messages', () => {
   it('contain the certificate for a height that has long been final, at a limited rate', () => {
     const one = new OneReplica(2)
     one.decide(1)
@@ -101,7 +101,7 @@ describe('L6: answers', () => {
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([answer])
   })
 
-  it('come from memory before the ledger is written, and never concern a height that is not final', () => {
+  it('are served from memory before the ledger is written, and only for final heights', () => {
     const one = new OneReplica(2)
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
     one.decide(1)
@@ -115,7 +115,7 @@ describe('L6: one lost message costs about one retransmission, and no leader cha
   const kinds: readonly MessageKind[] = ['propose', 'write', 'accept']
   const cases = kinds.flatMap((kind) => [0, 1, 2, 3].map((to) => [kind, to] as const))
 
-  it.each(cases)('the first %s to replica %i', (kind, to) => {
+  it.each(cases)('if it is the first %s to replica %i', (kind, to) => {
     const cluster = new Cluster(4, to)
     // Replica 3 is down, or 2 if the messages to 3 are lost. So every vote is needed.
     cluster.crash(to === 3 ? 2 : 3)
@@ -132,7 +132,7 @@ describe('L6: one lost message costs about one retransmission, and no leader cha
     expect(ids.every((id) => cluster.node(id).regencies === 1)).toBe(true)
   })
 
-  it('for many messages under load, where out-of-order proposals are not a fault', () => {
+  it('even if many proposals are lost under load, so that the rest arrive out of order', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new Cluster(4, seed)
       cluster.passes = (from, _to, message) => message?.kind !== 'propose' || from !== 1 || !cluster.random.chance(0.3)

@@ -45,7 +45,7 @@ describe('R4: STOPDATA', () => {
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
   })
 
-  it('counts from the durable height: a certificate that is only in memory removes no lock (D1)', () => {
+  it('uses the durable height as its base, so a certificate that is only in memory does not remove a lock (D1)', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.prepare(2)
@@ -53,7 +53,7 @@ describe('R4: STOPDATA', () => {
     expect(message).toMatchObject({ base: { height: 0, regency: 0 }, locks: [{ height: 1 }, { height: 2 }] })
   })
 
-  it('names no lock beyond W above the base, whatever else is prepared', () => {
+  it('names no lock more than W above the base, even if higher heights are prepared', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 2; height++) one.decide(height)
     for (let height = 3; height <= 6; height++) one.prepare(height)
@@ -61,7 +61,7 @@ describe('R4: STOPDATA', () => {
     expect(message?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
   })
 
-  it('names the lock of the highest regency for each height, below the requested one', () => {
+  it('names, for each height, the lock from the highest regency below the requested one', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, [
@@ -93,7 +93,7 @@ const say = (leader: OneReplica, sender: number, changes: Partial<StopData> = {}
   leader.give(sender, stopDataOf(2, changes), proofs)
 
 describe('R5: a lock counts only with its data', () => {
-  it('a replica names only locks whose value and batches it has', () => {
+  it('a replica names only locks for which it has the value and the batches', () => {
     const one = new OneReplica(2)
     one.propose(1)
     one.writes(1)
@@ -104,7 +104,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('an accepted lock is named even if a newer one without its data followed', () => {
+  it('a replica names an accepted lock even if it later saw a newer lock whose data it lacks', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, NONE)
@@ -114,7 +114,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toEqual([lockOn(one, 1)])
   })
 
-  it('a leader counts a STOPDATA after it has the data of all its locks, and fetches them', () => {
+  it("a leader fetches the data for a STOPDATA's locks, and counts the STOPDATA only once it has all of it", () => {
     const leader = gathering()
     const value = leader.value(1)
     say(leader, 0)
@@ -128,7 +128,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sync?.stopData.map(({ sender }) => sender)).toEqual([0, 1, 2])
   })
 
-  it('a leader continues with the others if nobody provides the data', () => {
+  it('a leader continues with the other STOPDATA messages if nobody provides the data', () => {
     const leader = gathering()
     say(leader, 1, { locks: [lockOn(leader, 1)] })
     say(leader, 0)
@@ -138,7 +138,7 @@ describe('R5: a lock counts only with its data', () => {
 })
 
 describe('R6: SYNC', () => {
-  it('has n - f STOPDATA, and one certificate for the base and for each height above it', () => {
+  it('contains n - f STOPDATA messages, and one certificate each for the base and every height above it', () => {
     const leader = gathering((one) => {
       for (const height of [1, 2, 3]) one.giveBatch(height)
       for (const height of [1, 2, 3]) one.propose(height)
@@ -152,7 +152,7 @@ describe('R6: SYNC', () => {
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'sync', 'message'))
   })
 
-  it('omits statements without proofs: a single false one does not stop the change', () => {
+  it('omits unproven statements, so a single false statement does not stop the change', () => {
     const leader = gathering()
     expect(say(leader, 0, { base: baseAt(7) }, [])).toEqual([])
     expect(say(leader, 0, { locks: [lock(1, 1)] }, [prepared(2, 1)])).toEqual([])
@@ -160,7 +160,7 @@ describe('R6: SYNC', () => {
     expect(sent(say(leader, 3), 'sync')[0]?.stopData.map(({ sender }) => sender)).toEqual([1, 2, 3])
   })
 
-  it('is sent again to replicas that missed it, and never built again', () => {
+  it('is resent to replicas that missed it, and is never rebuilt', () => {
     const leader = gathering()
     say(leader, 0)
     const [sync] = sent(say(leader, 1), 'sync')
@@ -258,7 +258,7 @@ describe('R6: SYNC', () => {
           [3, {}],
         ]),
     ],
-  ])('is void with %s: this is evidence, and its leader is replaced', (_, sync) => {
+  ])('is void with %s, which is evidence that gets its leader replaced', (_, sync) => {
     const one = new OneReplica(2)
     one.stops(one.others, 3)
     const effects = [...sync(one), ...one.wait(50)]
@@ -299,7 +299,7 @@ describe('R7: the result of a SYNC', () => {
     expect(sent([...one.giveBatch(3), ...free], 'write')).toMatchObject([{ height: 3 }])
   })
 
-  it('binds the lock of the highest regency, and no other value is written there', () => {
+  it('binds the lock from the highest regency, and no other value gets a WRITE at that height', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.giveBatch(1, 3)
@@ -326,7 +326,7 @@ describe('R7: the result of a SYNC', () => {
     expect(all(effects, 'final')).toMatchObject([{ certificate: { cid: 1 } }])
   })
 
-  it('lets the new leader propose above it', () => {
+  it('lets the new leader propose above the bound heights', () => {
     const leader = gathering((one) => {
       one.giveBatch(1)
       one.propose(1)
@@ -343,7 +343,7 @@ describe('R7: the result of a SYNC', () => {
 })
 
 describe('R8: votes across regencies', () => {
-  it('do not combine ACCEPTs of an older regency with those of this one', () => {
+  it('are not combined: ACCEPTs from an older regency do not count in the current one', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.accepts(1, one.value(1), 1, [0, 1])

@@ -19,8 +19,8 @@ function start(self: number, changes: Partial<CoreOptions> = {}): OneReplica {
 
 const cids = (effects: readonly Effect[], kind: 'propose' | 'write') => sent(effects, kind).map(({ height }) => height)
 
-describe('V3: the height below a view', () => {
-  it('is final for all members, so STOPDATA needs no proof of it, and regencies of other views do not count', () => {
+describe('V3: the height just below a view', () => {
+  it('is final for all members, so a STOPDATA needs no proof for it, and regencies from other views do not count', () => {
     const follower = start(0)
     expect(follower.core.status().regency).toBe(1)
     const effects = follower.stops([1, 2, 3], 2)
@@ -33,7 +33,7 @@ describe('V3: the height below a view', () => {
     expect(sent(sync, 'sync')).toHaveLength(1)
   })
 
-  it('is the lowest base of a STOPDATA', () => {
+  it('is the lowest possible base for a STOPDATA', () => {
     const rules = { window: 4, firstHeight: FIRST }
     const problem = (base: Base) => stopDataProblem(stopDataOf(2, { base }), rules)
     expect(problem(ZERO)).toBeUndefined()
@@ -45,7 +45,7 @@ describe('V3: the height below a view', () => {
 })
 
 describe('V3: a new view', () => {
-  it('begins with a block at once, even an empty one', () => {
+  it('starts with a block immediately, even if the block is empty', () => {
     const leader = start(1)
     const [first] = sent(leader.wait(50), 'propose')
     expect(first).toMatchObject({ height: FIRST, value: { batches: [] } })
@@ -94,7 +94,7 @@ describe('V1: a view that ends', () => {
     expect(cids(leader.wait(1_000), 'propose').filter((height) => height > 3)).toEqual([])
   })
 
-  it('gets no vote above its last height, ACCEPT included, and no lock', () => {
+  it('gets no WRITE, ACCEPT or lock above its last height', () => {
     const one = start(0, ends)
     const empty = one.valueOf([])
     const effects = [FIRST, FIRST + 1, FIRST + 2].flatMap((height) => [
@@ -127,7 +127,7 @@ describe('V1: a view that ends', () => {
 })
 
 describe('a replica that only follows', () => {
-  it('sends no vote, whatever it receives, and learns which heights are final', () => {
+  it('never votes, whatever it receives, but learns which heights are final', () => {
     const one = new OneReplica(9, { votes: false })
     const effects = [...one.decide(1), ...one.write(), ...one.stops([0, 1, 2], 2), ...one.wait(60_000)]
     expect(effects.filter(({ kind }) => kind === 'send')).toEqual([])
@@ -136,7 +136,7 @@ describe('a replica that only follows', () => {
   })
 })
 
-describe('messages of another view', () => {
+describe('messages from another view', () => {
   it('have no effect', () => {
     const one = start(2)
     const certificate = { ...finality(FIRST, 9, digestOf('v'), digestOf('h')), view: 7 }

@@ -7,7 +7,7 @@ const digest = 'ab'.repeat(32)
 const write = (sender: number, regency: number) =>
   signedBy<Write>(sender, { kind: 'write', height: 1, regency, digest })
 
-describe('the table of votes', () => {
+describe('the vote table', () => {
   it('R8: counts votes for one value separately in each regency', () => {
     const table = new VoteTable<Write>()
     for (const vote of [write(0, 1), write(1, 1), write(1, 2), write(2, 2)]) table.add(vote)
@@ -16,7 +16,7 @@ describe('the table of votes', () => {
     expect(table.hasSame(0, write(0, 2).message)).toBe(false)
   })
 
-  it('keeps only the newest regencies of a replica that votes in many', () => {
+  it('keeps only the newest regencies for a replica that votes in many regencies', () => {
     const table = new VoteTable<Write>()
     const regencies = Array.from({ length: 100 }, (_, i) => i + 1)
     table.add(write(0, 1))

@@ -15,7 +15,7 @@ const THREE = [
   [3, {}],
 ] as const
 
-describe('N1: bounds of a proposal', () => {
+describe('N1: the proposal bounds', () => {
   const bounds = { transactionsMax: 2, bytesMax: 100, costMax: 10 }
   const sized = (number: number, bytes = 0): Batch => ({ ...testBatch(0, number), bytes: new Uint8Array(bytes) })
 
@@ -23,7 +23,7 @@ describe('N1: bounds of a proposal', () => {
     ['transactions', [1, 2, 3].map((number) => ({ batch: sized(number), cost: 1 }))],
     ['bytes', [1, 2].map((number) => ({ batch: sized(number, 60), cost: 1 }))],
     ['cost units', [1, 2].map((number) => ({ batch: sized(number), cost: 6 }))],
-  ])('make voters reject a proposal with more %s, and replace its leader', (_, batches) => {
+  ])('make voters reject a proposal with too many %s, and replace its leader', (_, batches) => {
     const one = new OneReplica(SELF, { bounds })
     for (const { batch, cost } of batches) one.take(batch, cost)
     const effects = one.propose(1, one.valueOf(batches.map(({ batch }) => batch.digest)))
@@ -50,7 +50,7 @@ describe('N1: bounds of a proposal', () => {
 })
 
 describe('N2: the window', () => {
-  it('ends W above the highest final and executed height: a certificate without its block does not move it', () => {
+  it('ends W above the highest final and executed height, and a certificate without its block does not move it', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     for (let height = 1; height <= 5; height++) one.giveBatch(height)
@@ -80,7 +80,7 @@ describe('N2: the window', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
-  it('counts from the durable height for ACCEPT', () => {
+  it('is measured from the durable height for ACCEPTs', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
@@ -100,7 +100,7 @@ describe('N2a: WRITE', () => {
     expect(sent(one.propose(1), 'write')).toEqual([])
   })
 
-  it('waits for the last missing batch of a proposal', () => {
+  it("waits for a proposal's last missing batch", () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const value = one.valueOf([...one.value(1).batches, ...one.value(1, 3).batches])
@@ -117,7 +117,7 @@ describe('N2a: WRITE', () => {
     expect(kinds(one.propose(2))).not.toContain('persist')
   })
 
-  it('is sent only for a proposal of the regency’s leader', () => {
+  it('is sent only for a proposal from the regency’s leader', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const value = one.value(1)
@@ -146,7 +146,7 @@ describe('N2a: WRITE', () => {
     expect(sent(one.sync(3, THREE), 'write')).toMatchObject([{ height: 1, regency: 3 }])
   })
 
-  it('is never sent against a certified value', () => {
+  it('is never sent for a value that conflicts with a certified one', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.giveFrom(one.others, {
@@ -160,7 +160,7 @@ describe('N2a: WRITE', () => {
   })
 })
 
-describe('L7: the time of a proposal', () => {
+describe("L7: a proposal's timestamp", () => {
   const { clockDriftMsMax } = new OneReplica(SELF).options
 
   /** A proposal whose time is so far ahead of this replica's clock. */
@@ -169,7 +169,7 @@ describe('L7: the time of a proposal', () => {
     return one.propose(1, one.valueOf(one.value(1).batches, one.wallMs + aheadMs), regency)
   }
 
-  it('may differ by the drift bound and the round trip, and no more', () => {
+  it('may differ from the local clock by at most the drift bound plus the round trip', () => {
     for (const sign of [1, -1]) {
       expect(sent(proposed(new OneReplica(SELF), sign * clockDriftMsMax), 'write')).toHaveLength(1)
       expect(sent(proposed(new OneReplica(SELF), sign * (clockDriftMsMax + 1)), 'write')).toEqual([])
@@ -192,7 +192,7 @@ describe('L7: the time of a proposal', () => {
     expect(sent(proposed(other, 60_001, 19), 'write')).toEqual([])
   })
 
-  it('is not checked if a quorum sent WRITE, nor for a bound value', () => {
+  it('is not checked if a quorum has sent WRITE, or if the value is bound', () => {
     const one = new OneReplica(SELF)
     const value = one.valueOf(one.value(1).batches, one.wallMs + 10 * clockDriftMsMax)
     one.giveBatch(1)
@@ -214,7 +214,7 @@ describe('L7: the time of a proposal', () => {
     ).toHaveLength(1)
   })
 
-  it('is checked again when the proposal is repeated: after a clock correction the replica votes', () => {
+  it('is checked again when the proposal is resent, so the replica votes after a clock correction', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.wallMs -= 600_000
@@ -238,11 +238,11 @@ describe('L7: the time of a proposal', () => {
   })
 })
 
-describe('L1: a proposal in which no batch can continue a lane', () => {
+describe('L1: a proposal that is checked against the lane order', () => {
   it.each([
     ['was executed before', 1],
     ['leaves a gap', 3],
-  ])('is rejected and its leader replaced: the batch %s', (_, number) => {
+  ])('is rejected, and its leader is replaced, if the batch %s', (_, number) => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (const known of [1, 2, 3]) one.giveBatch(known)
@@ -251,7 +251,7 @@ describe('L1: a proposal in which no batch can continue a lane', () => {
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 2 }])
   })
 
-  it('is accepted with one valid batch, and if it is empty', () => {
+  it('is accepted if it has at least one valid batch, or is empty', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.giveBatch(1)
@@ -267,7 +267,7 @@ describe('L1: a proposal in which no batch can continue a lane', () => {
     expect(sent(one.propose(2, one.value(2)), 'write')).toHaveLength(1)
   })
 
-  it('begins a new incarnation at 1, and never returns to an executed one', () => {
+  it('may begin a new incarnation at 1, but may not return to an earlier incarnation', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.giveBatch(1, 0, 2)
@@ -277,7 +277,7 @@ describe('L1: a proposal in which no batch can continue a lane', () => {
   })
 })
 
-describe('N1a: batches of a proposal', () => {
+describe("N1a: a proposal's batches", () => {
   const options = { bounds: { transactionsMax: 4, bytesMax: 100, costMax: 100 }, laneBatchesMax: 1 }
   const lane = (length: number): Batch[] => Array.from({ length }, (_, i) => testBatch(1, i + 1))
   const held = (one: OneReplica): number => lane(64).filter(({ digest }) => one.core.holdsBatch(digest)).length
@@ -290,11 +290,11 @@ describe('N1a: batches of a proposal', () => {
     return { one, value, deliver, effects: deliver() }
   }
 
-  it('are accepted into a full lane, up to the proposal bounds', () => {
+  it('are accepted even if their lane is full, up to the proposal bounds', () => {
     expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
   })
 
-  it.each([1, 3])('of regency %i are neither kept nor fetched once they exceed a bound', (regency) => {
+  it.each([1, 3])('are neither kept nor fetched once they exceed a bound (regency %i)', (regency) => {
     const { one, deliver, effects } = proposed(64, regency)
     expect(held(one)).toBe(5)
     expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)
@@ -318,7 +318,7 @@ describe('N1a: batches of a proposal', () => {
       'a STOPDATA',
       (one, digest) => one.give(0, stopDataOf(2, { locks: [lock(1, 1, digest)] }), [prepared(1, 1, digest)]),
     ],
-  ])('are all kept if %s shows that a quorum voted for it', (_, show) => {
+  ])('are all kept if %s shows that a quorum voted for the proposal', (_, show) => {
     const { one, value, deliver } = proposed(8)
     show(one, value.digest)
     deliver()

@@ -11,7 +11,7 @@ const PAGE = 'docs/how-to/bill-charges.md'
 const at = temporaryFolder()
 const world = new World()
 
-it(`${PAGE} leads from a log to checked bills`, async () => {
+it(`the steps in ${PAGE} turn a log into checked bills`, async () => {
   mkdirSync(at('.etalon'))
   symlinkSync(world.nodes.cluster.folder, at('.etalon', 'up'))
   symlinkSync(resolve('examples'), at('examples'))

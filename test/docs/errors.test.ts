@@ -23,7 +23,7 @@ describe('the error catalogue', () => {
     expect(unusedCodes('')).toEqual(Object.keys(ERRORS))
   })
 
-  it('has a title without a full stop and a remedy in sentences for each code', () => {
+  it('gives each code a title without a full stop, and a remedy in full sentences', () => {
     const refusals = BUILT_IN_CONTRACTS.flatMap((contract) => Object.entries(contract.refusals))
     for (const [code, { title, remedy }] of [
       ...Object.entries(ERRORS),

@@ -38,7 +38,7 @@ describe('a limit constant in the source', () => {
 })
 
 describe('docs/reference/limits.md', () => {
-  it('is what `npm run codegen` writes', () => {
+  it('matches the output of `npm run codegen`', () => {
     expect(page).toBe(limitsPage())
   })
 

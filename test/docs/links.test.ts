@@ -36,12 +36,12 @@ describe('links between pages', () => {
     .split('\n')
     .filter((page) => existsSync(page))
 
-  it('lead to files and headings that exist', () => {
+  it('point to files and headings that exist', () => {
     expect(pages.length).toBeGreaterThan(20)
     expect(pages.flatMap((page) => brokenLinks(page, readFileSync(page, 'utf8')))).toEqual([])
   })
 
-  it('would be found if broken', () => {
+  it('are reported if they are broken', () => {
     expect(brokenLinks('README.md', '[a](docs/nowhere.md) [b](#nothing)')).toEqual([
       'README.md: docs/nowhere.md',
       'README.md: #nothing',

@@ -4,7 +4,7 @@ import { matches, refreshed } from '../support/page-output.js'
 const HASH = '0a'.repeat(32)
 const ROW = '4  lab  running  19  18  1  2  7  3  0 1 2 3  5 (4 needed)  0  http://127.0.0.1:8005  0.7.0'
 
-describe('the output in a page', () => {
+describe('the example output in a page', () => {
   it.each<[readonly string[], string, boolean]>([
     [['a'], 'a\n', true],
     [['a'], 'b\n', false],
@@ -62,7 +62,7 @@ describe('the output in a page', () => {
     expect(matches([line], line.replace(from, to))).toBe(false)
   })
 
-  it("masks only the groups of a page's own pattern", () => {
+  it("is masked only in the capture groups of the page's own pattern", () => {
     const varying = [/(\d+) kWh in \d+ days/]
     expect(matches(['60 kWh in 7 days'], '61 kWh in 7 days', varying)).toBe(true)
     expect(matches(['60 kWh in 7 days'], '60 kWh in 6 days', varying)).toBe(false)
@@ -76,6 +76,6 @@ it.each<[readonly string[], string, readonly string[]]>([
   [['…', 'the sum is 4', '…'], 'a\nthe total is 5\nb\n', ['…', 'the total is 5', '…']],
   [['a', 'b', '…', 'z'], 'a\nnew\nb\nc\nz\n', ['a', 'new', 'b', '…', 'z']],
   [['a'], 'waiting: nmi is not voting\na\n', ['a']],
-])('a refresh of %j from %j gives %j', (expected, output, lines) => {
+])('refreshing the lines %j from the output %j gives %j', (expected, output, lines) => {
   expect(refreshed(expected, output)).toEqual(lines)
 })

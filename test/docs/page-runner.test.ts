@@ -7,7 +7,7 @@ import { Shell, stepsOf } from '../support/console.js'
 import { followPage, withOutputs } from '../support/pages.js'
 import { Terminal } from '../support/terminal.js'
 
-describe('the runner of examples', () => {
+describe('the example runner', () => {
   const at = temporaryFolder()
   const page = [
     'text',
@@ -35,7 +35,7 @@ describe('the runner of examples', () => {
     expect(stepsOf(indented.join('\n'))).toEqual([{ line: 4, command: 'echo a \\\n  b', expected: ['a b'] }])
   })
 
-  it('rewrites the output of indented commands with several lines', () => {
+  it('rewrites the output of indented multi-line commands', () => {
     const text = '  ```console\n  $ a \\\n    b\n  old\n  $ c\n  old\n  ```\n'
     const outputs = new Map(stepsOf(text).map((step) => [step, 'x\n\ny\n']))
     expect(withOutputs(text, outputs)).toBe(text.replaceAll('old', 'x\n\n  y'))
@@ -51,7 +51,7 @@ describe('the runner of examples', () => {
     ['$ echo text', false],
     ['$ pwd\n/home/you', true],
     ['$ echo /tcp/4001 | grep 23456\n/tcp/4001', true],
-  ])('follows %j: %s', async (block, passes) => {
+  ])('runs the block %j (passes: %s)', async (block, passes) => {
     const shell = new Shell(at(), {})
     onTestFinished(() => shell.close())
     await shell.run('etalon() { echo text; return $1; }')

@@ -26,7 +26,7 @@ describe('the entry points of the package', () => {
     expect(program.getInstantiationCount()).toBeLessThan(20_000)
   })
 
-  it('have an example forevery function and class that is not deprecated', () => {
+  it('have an example for every function and class that is not deprecated', () => {
     const exported = ENTRIES.flatMap((path) => {
       const file = program.getSourceFile(path)
       const module = file && checker.getSymbolAtLocation(file)

@@ -28,7 +28,7 @@ const titledIn = (sources: readonly string[]): Set<string> =>
 const missing = (wanted: Iterable<string>, from: ReadonlySet<string>): string[] =>
   [...wanted].filter((id) => !from.has(id)).sort()
 
-describe('the rules of the protocol', () => {
+describe('the protocol rules', () => {
   const code = citedIn(read('src'))
   const tests = titledIn(read('test'))
 
@@ -37,7 +37,7 @@ describe('the rules of the protocol', () => {
     expect(missing(defined, code)).toEqual([])
   })
 
-  it('are each named by the title of a test', () => {
+  it('are each named in a test title', () => {
     expect(missing(defined, tests)).toEqual([])
   })
 
@@ -45,12 +45,12 @@ describe('the rules of the protocol', () => {
     expect(missing(defined, new Set(MUTANTS.map(({ rule }) => rule)))).toEqual([])
   })
 
-  it('exist when code or tests cite them', () => {
+  it('exist for every id that code or tests cite', () => {
     expect(missing(code, defined)).toEqual([])
     expect(missing(tests, defined)).toEqual([])
   })
 
-  it('are reported if one lacks code, a test or a definition', () => {
+  it('are reported if they lack code, a test or a definition', () => {
     expect(missing(['N1', 'N99'], citedIn(['/** Bounds (rules N1 and N2). */']))).toEqual(['N99'])
     expect(missing(['N1', 'D4'], titledIn(["it('N1: a proposal is bounded', () => {})"]))).toEqual(['D4'])
   })

@@ -45,7 +45,7 @@ describe('packages that contracts, crypto suites and the codec use', async () =>
   const packages = await packagesOf(sources)
   const pinned = manifestOf('.').dependencies ?? {}
 
-  it('are found through imports of other folders, and through require', () => {
+  it('are found through imports from other folders, and through require', () => {
     expect(packages).toEqual(expect.arrayContaining(['@scure/base', 'protobufjs', 'sodium-native', 'typebox']))
   })
 

@@ -41,7 +41,7 @@ describe('H5: a damage mark', () => {
   )
 
   it.each(['Corruption: bad block type', 'IO error: /denied/000005.ldb: Input/output error'])(
-    'is set after the error "%s", and clears when a read verifies',
+    'is set after the error "%s", and is cleared once a read verifies',
     async (message) => {
       const { database, ledger } = await written()
       failOnce(database, message)
@@ -79,7 +79,7 @@ describe('H5: a damage mark', () => {
     expect(ledger.damaged()).toEqual([])
   })
 
-  it('is merged with others beyond the limit, but never dropped', () => {
+  it('is merged with other marks when the limit is exceeded, but is never dropped', () => {
     const marks = new DamageMarks(notesOf(memoryDatabase()))
     marks.mark(
       Array.from({ length: 1_100 }, (_, i) => ({ from: 2 * i + 1, to: 2 * i + 1 })),
@@ -115,7 +115,7 @@ it.each(['missing', 'outdated', 'revived'])(
 )
 
 describe('the scrub', () => {
-  it.each(['crash', 'stop'])('finishes a pass although each step is followed by a %s', async (end) => {
+  it.each(['crash', 'stop'])('finishes a pass even if each step is followed by a %s', async (end) => {
     let { database, ledger } = await written(12)
     let nowMs = 0
     for (let wrapped = false; !wrapped; ) {

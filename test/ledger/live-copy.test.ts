@@ -41,7 +41,7 @@ async function tipOf(copy: string): Promise<number> {
 }
 
 describe('copyLiveLedger', () => {
-  it('copies one moment of two databases that another process writes, compacts and reopens', async () => {
+  it('takes a consistent copy of two databases while another process writes, compacts and reopens them', async () => {
     const writer = spawn(process.execPath, ['--input-type=module', '-e', WRITER, at('ledger')])
     const closed = once(writer, 'close')
     try {
@@ -57,7 +57,7 @@ describe('copyLiveLedger', () => {
     }
   })
 
-  it('reads the same tables from a manifest of several blocks as LevelDB', async () => {
+  it('reads the same tables as LevelDB from a manifest that spans several blocks', async () => {
     const level = new Level(at('long'), { writeBufferSize: 65_536 })
     for (let i = 0; i < 24; i++) await level.put(`${i % 7}`.padEnd(9_000, `${i}`), 'x'.repeat(70_000))
     const listed = () => (level as unknown as { getProperty(name: string): string }).getProperty('leveldb.sstables')
@@ -70,7 +70,7 @@ describe('copyLiveLedger', () => {
     await level.close()
   })
 
-  it('refuses a ledger with a table that is too short, or missing', () => {
+  it('refuses a ledger with a truncated or missing table', () => {
     const [name = ''] = readManifest(at('ledger')).tables.keys()
     expect(readdirSync(at('ledger'))).toContain(name)
     truncateSync(at('ledger', name), 1)

@@ -61,7 +61,7 @@ it('opens the log without a reserve when the disk has no room for it', async () 
   await log.sync()
 })
 
-it('recognizes a full disk by the error code and by the message of LevelDB', () => {
+it("recognizes a full disk by its error code and by LevelDB's error message", () => {
   const leveldb = new Error('IO error: /data/ledger/000073.log: No space left on device')
   expect(isDiskFull(new Error('ledger/write-failed', { cause: leveldb }))).toBe(true)
   expect(isDiskFull(Object.assign(new Error('write'), { code: 'ENOSPC' }))).toBe(true)

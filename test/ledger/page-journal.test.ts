@@ -48,9 +48,9 @@ async function scrubbed(ledger: LevelLedger): Promise<readonly unknown[]> {
   return damage
 }
 
-describe('the journal of pages', () => {
+describe('the page journal', () => {
   it.each(shortOrLong([1], [1, 2, 3, 4]))(
-    'survives a crash after any run, and ends in the same pages: seed %i',
+    'survives a crash after any run, and produces the same pages: seed %i',
     async (seed) => {
       const random = new Random(seed)
       const plain = memoryDatabase()
@@ -84,7 +84,7 @@ describe('the journal of pages', () => {
     },
   )
 
-  it('writes far fewer bytes than the full pages', async () => {
+  it('writes far fewer bytes than writing the full pages would', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database }, { journalSizes: { pagesMin: 32, bytesMax: 2 ** 22 } })
     await append(ledger, many(5_000, 'first'))

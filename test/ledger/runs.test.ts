@@ -64,7 +64,7 @@ describe('a run of blocks', () => {
     expect(await problemsOf(database)).toEqual([])
   })
 
-  it('is complete or absent when the file of LevelDB is truncated at any byte', () =>
+  it("is either complete or absent when LevelDB's file is truncated at any byte", () =>
     inFolder(async (folder) => {
       const path = `${folder}/ledger`
       const ledger = await openWith({ path })
@@ -102,7 +102,7 @@ describe('a run of blocks', () => {
 })
 
 describe('every write', () => {
-  it('is synced during the whole life of a ledger', async () => {
+  it("is synced, throughout a ledger's lifetime", async () => {
     const writes: AskedWrite[] = []
     const watch = (database: Database) => watched(database, (write) => writes.push(write))
     const [database, other] = [memoryDatabase(), memoryDatabase()]
@@ -179,7 +179,7 @@ describe('the proof of a height', () => {
     expect((await scrubbed(ledger)).map(({ height }) => height)).toEqual([1, 2])
   })
 
-  it('is its own certificate at the tip: a ledger without it does not open', async () => {
+  it("at the tip is the tip's own certificate, without which the ledger does not open", async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(4)))
@@ -198,7 +198,7 @@ describe('the proof of a height', () => {
     expect((await openWith({ database })).tip().header.height).toBe(4)
   })
 
-  it('remains after blocks were pruned', async () => {
+  it('is still available after blocks are pruned', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(4)))

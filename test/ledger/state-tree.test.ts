@@ -60,7 +60,7 @@ function applyTo(state: Map<string, Uint8Array>, changes: readonly StateChange[]
   }
 }
 
-test('computes the defined roots and proofs after any sequence of writes and removals', () => {
+test('computes the same roots and proofs as the definition after any sequence of writes and removals', () => {
   fc.assert(
     fc.property(fc.array(block, { maxLength: 6 }), fc.constantFrom(0, 1 << 20), (blocks, cacheBytesMax) => {
       const stored = new StoredTree(cacheBytesMax)
@@ -172,7 +172,7 @@ test('writes no page when nothing changes', () => {
   }
 })
 
-test('detects a valid page of an older version', () => {
+test('detects a valid but outdated page', () => {
   const stored = new StoredTree(1 << 20)
   const changes = (value: string) => Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: utf8(value) }))
   stored.apply(changes('old'))

@@ -64,7 +64,7 @@ it('defers the error for a damaged row until the row is actually read', async ()
   expect(() => values.get('a')).toThrow('checksum')
 })
 
-it('returns any bytes from its cache as they were written, and an empty value as present', () => {
+it('returns arbitrary bytes from its cache unchanged, and treats an empty value as present', () => {
   const { values, singles } = slowRows({ a: '1' })
   values.get('a')
   for (const value of [Uint8Array.from({ length: 256 }, (_, byte) => byte).subarray(1), new Uint8Array(0)]) {

@@ -54,7 +54,7 @@ test('keeps records in order on a real disk, and continues to append', () =>
     await torn.close()
   }))
 
-test('opens a log that is torn at any byte with the records before that byte, and continues', async () => {
+test('opens a log that is torn at any byte, keeps the records before the tear, and continues', async () => {
   const records = ['one', 'the second', '3']
   const whole = (await diskWith(...records)).content(PATH)
   let end = LOG_HEADER_LENGTH
@@ -89,7 +89,7 @@ test('truncates a tail of zeros or random bytes', () =>
     { numRuns: 50 },
   ))
 
-test('truncates the last record after any flipped bit in it, and reports an error for any earlier record', async () => {
+test('truncates the last record if any of its bits is flipped, and reports an error if an earlier record is damaged', async () => {
   const whole = (await diskWith('one', 'two', 'three')).content(PATH)
   const lastStart = whole.length - FRAME_HEADER_LENGTH - 'three'.length
   for (let at = 0; at < whole.length; at++) {
@@ -135,7 +135,7 @@ test('does not mistake client data inside a record for a record', async () => {
   expect(texts((await open(new MemoryDisk({ [PATH]: torn }))).records())).toEqual(['one'])
 })
 
-test('refuses a later version of the format', async () => {
+test('refuses a newer format version', async () => {
   const { encodeLogHeader } = await import('../../src/ledger/wal/log-format.js')
   const { crc32 } = await import('node:zlib')
   const header = encodeLogHeader(1)
@@ -169,7 +169,7 @@ test('combines the syncs of one event loop turn into one write and one fdatasync
   expect(disk.operations.slice(before)).toHaveLength(2)
 })
 
-test('combines syncs requested during a running one into the next, and settles them in order', async () => {
+test('combines syncs that are requested during a running sync into the next one, and settles them in order', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   const before = disk.operations.length
@@ -188,7 +188,7 @@ test('combines syncs requested during a running one into the next, and settles t
   expect(texts((await open(disk)).records())).toEqual(['0', '1', '2', '3'])
 })
 
-test('covers all earlier appended records with a sync, in every interleaving', () =>
+test('makes all previously appended records durable on a sync, in every interleaving', () =>
   fc.assert(
     fc.asyncProperty(fc.array(fc.constantFrom('append', 'sync', 'turn'), { maxLength: 40 }), async (steps) => {
       const disk = new MemoryDisk()
@@ -231,7 +231,7 @@ for (const failing of ['write', 'datasync'] as const) {
   })
 }
 
-test('has the old or the new log after a crash at any moment of a rewrite', async () => {
+test('has either the old or the new log after a crash at any point in a rewrite', async () => {
   const steps = ['create', 'write', 'datasync', 'rename', 'syncFolderOf', undefined] as const
   for (const failing of steps) {
     const disk = await diskWith('old 1', 'old 2')
@@ -247,7 +247,7 @@ test('has the old or the new log after a crash at any moment of a rewrite', asyn
   }
 })
 
-test('keeps synced records if the previous process ended between the rename of a rewrite and its sync', async () => {
+test("keeps synced records if the previous process died between a rewrite's rename and its sync", async () => {
   const disk = await diskWith('old')
   const first = await open(disk)
   disk.failOn('syncFolderOf')

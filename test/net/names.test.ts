@@ -16,7 +16,7 @@ function setup(records: Map<string, readonly string[]>) {
   return { names: new Names(lookUp, () => time.ms), asked, time }
 }
 
-it('keeps one lookup pending for an unresponsive name, and makes only its first callers wait', async () => {
+it('keeps only one lookup pending for an unresponsive name, and makes only the first callers wait', async () => {
   const { names, asked, time } = setup(new Map([['live', ['192.0.2.1']]]))
   void names.find('silent', HOUR_MS)
   expect(await names.find('live', HOUR_MS)).toEqual(['192.0.2.1'])
@@ -56,7 +56,7 @@ it('notices that an avoided name resolves again', async () => {
   expect(await names.hasAddresses('a')).toBe(true)
 })
 
-it('gives a socket the addresses of its IP version, or an error with the name', async () => {
+it('gives a socket the addresses for its IP version, or an error that includes the host name', async () => {
   const { names } = setup(
     new Map([
       ['both', ['2001:db8::1', '192.0.2.1']],

@@ -24,7 +24,7 @@ afterAll(() => files.close())
 const askRuntime = (contract: string) =>
   node.runtime.query(contract, 'ask', {}, node.ledger, node.ledger.tip().header.height)
 
-it('a full queue of one contract leaves room for another', async () => {
+it("one contract's full query queue leaves room for another contract", async () => {
   const answers = await Promise.all([...Array(65).fill('first'), 'second'].map(askRuntime))
   expect(answers.slice(-3)).toMatchObject([{ value: 7 }, { code: 'replica/busy' }, { value: 7 }])
 })
@@ -44,7 +44,7 @@ it("an embedding program's query gives up after 45 s", async () => {
   expect(query).toHaveBeenCalledTimes(2)
 })
 
-it('a node that stops does not run the queries that still wait', async () => {
+it('a stopping node does not run the queries that are still waiting', async () => {
   const answers = Promise.all(Array(10).fill('first').map(askRuntime))
   await node.stop()
   expect((await answers).at(-1)).toMatchObject({ code: 'replica/stopping' })

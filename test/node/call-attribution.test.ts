@@ -37,7 +37,7 @@ it('names the deployed version that ran each call, after upgrades and retirement
   for (const receipt of receipts) await expectCall(receipt, { version: receipt.result })
 })
 
-it('names the installed version on both sides of a switch', async () => {
+it('names the installed version that ran each call, before and after a version switch', async () => {
   const first = await admin.submit('module', 'call', {})
   const { code } = network.nodes[0].runtime.versions.find((it) => it.name === 'module' && it.version === '1.0.0') ?? {}
   const from = first.height + network.genesis.parameters.window + 6
@@ -52,7 +52,7 @@ it('names a vouched client', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('names a signer who has since retired, but not before enrolment or for another organization', async () => {
+it('names a signer who has since retired, but not for a height before enrolment or for another organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

@@ -69,7 +69,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('treats another key or no key as a new call, and keeps the key order of unkeyed calls', async () => {
+  it('treats a call with a different key or no key as new, and keeps the JSON key order of unkeyed calls', async () => {
     const invoice = nextInvoice()
     const options = keyed('a')
     await handle().pay({ invoice }, options)
@@ -92,7 +92,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(0)
   })
 
-  it('leaves the outcome of a keyed call open if the replica refuses this attempt', async () => {
+  it('reports an unknown outcome for a keyed call if the replica refuses the current attempt', async () => {
     const { pay } = caller().contract({ ...till, name: 'missing' }, { key: network.adminKey('nmi') })
     await expect(pay({ invoice: 'a' })).rejects.toMatchObject({ code: 'runtime/unknown-contract' })
     await expect(pay({ invoice: 'a' }, keyed('a'))).rejects.toMatchObject({

@@ -67,7 +67,7 @@ describe.each(FAILURES)('a callback that %s', (_, fail) => {
     expect(node.counters.get('callback-errors')).toBe(heights.length + 1)
   })
 
-  it('is harmless as the logger and as `onHalt`', async () => {
+  it('does no harm when it is used as the logger or as `onHalt`', async () => {
     vi.spyOn(sinkOf('stderr'), 'write').mockReturnValue()
     const onHalt = vi.fn(fail)
     const logger = { debug: fail, info: fail, warn: fail, error: fail }
@@ -82,7 +82,7 @@ describe.each(FAILURES)('a callback that %s', (_, fail) => {
   })
 })
 
-it('reports the first error of a logger on standard error, and counts all', () => {
+it("reports a logger's first error on standard error, and counts every error", () => {
   const write = vi.spyOn(sinkOf('stderr'), 'write').mockReturnValue()
   onTestFinished(() => write.mockRestore())
   const counters = new CounterMap()
@@ -93,7 +93,7 @@ it('reports the first error of a logger on standard error, and counts all', () =
   expect(counters.get('callback-errors')).toBe(2)
 })
 
-it('calls a listener that registers itself again once per block', async () => {
+it('a listener that re-registers itself is called only once per block', async () => {
   const { files, node } = await start()
   const heights: number[] = []
   const listen = (): void => {
@@ -108,8 +108,8 @@ it('calls a listener that registers itself again once per block', async () => {
   expect(heights.filter((heard) => heard === height)).toEqual([height])
 })
 
-describe('every submission gets one answer', () => {
-  it('while its signature is verified at a stop, and after the stop', async () => {
+describe('every submission gets exactly one response', () => {
+  it('if the node stops while its signature is being verified, or has already stopped', async () => {
     const { node, encode, submit } = await start()
     const [first, second] = [await encode(), await encode()]
     let finish = (_: readonly boolean[]): void => undefined
@@ -128,7 +128,7 @@ describe('every submission gets one answer', () => {
     expect(node.replica.status().health).toBe('stopped')
   })
 
-  it('at whatever stage it is when the replica stops', async () => {
+  it('whatever stage it has reached when the replica stops', async () => {
     const { node, encode, submit } = await start()
     const answers: (readonly string[])[] = []
     for (const bytes of await Promise.all(Array.from({ length: 20 }, encode))) {

@@ -21,7 +21,7 @@ function limitsWith(groups: string, mounts: string, files: Readonly<Record<strin
   return [usableCores(at(root), 16), cgroupMemoryBytes(at(root))]
 }
 
-describe('the limits of cgroups v2', () => {
+describe('the cgroups v2 limits', () => {
   const MOUNT = '30 22 0:26 / /sys/fs/cgroup rw,nosuid shared:4 - cgroup2 cgroup2 rw,nsdelegate'
 
   it.each([
@@ -34,12 +34,12 @@ describe('the limits of cgroups v2', () => {
     expect(limitsWith('0::/a/b:c', MOUNT, files)).toEqual([cores, bytes])
   })
 
-  it('are found in a container with a namespace of its own', () => {
+  it('are found in a container with its own namespace', () => {
     expect(limitsWith('0::/', MOUNT, { 'cpu.max': '200000 100000', 'memory.max': 500 })).toEqual([2, 500])
   })
 })
 
-describe('the limits of cgroups v1', () => {
+describe('the cgroups v1 limits', () => {
   const groups = (path: string): string => `5:cpuset:/\n4:memory:${path}\n1:cpu,cpuacct:${path}\n0::/`
   const mounts = (top: string): string =>
     [
@@ -52,7 +52,7 @@ describe('the limits of cgroups v1', () => {
     [`cpu,cpuacct/${folder}/cpu.cfs_period_us`]: 100_000,
   })
 
-  it('include those of a parent', () => {
+  it("include a parent group's limits", () => {
     const memory = { 'memory/a/memory.limit_in_bytes': 600, 'memory/a/b/memory.limit_in_bytes': '9223372036854771712' }
     const files = { ...quota('a', 300_000), ...quota('a/b', -1), ...memory }
     expect(limitsWith(groups('/a/b'), mounts('/'), files)).toEqual([3, 600])

@@ -5,7 +5,7 @@ import { contractReports } from '../../src/node/monitoring/contract-reports.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { silent, testGenesis } from '../support/in-process.js'
 
-it('logs only those queries that await something for too long', async () => {
+it('logs only the queries that take too long to return', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const after = (ms: number) => ({ handler: () => new Promise<null>((resolve) => setTimeout(resolve, ms, null)) })

@@ -124,7 +124,7 @@ describe('a network in this process', () => {
     }
   })
 
-  it('vouches for the program, and takes a key for a method that demands a signature', async () => {
+  it('vouches for the embedding program, and accepts a key for a method that requires a signature', async () => {
     const [node] = network.nodes
     const key = network.adminKey('notified')
     expect((await node.contract(counter).who()).result).toBe('nmi embedded vouched')
@@ -140,7 +140,7 @@ describe('a network in this process', () => {
     await expect(noKey.who()).rejects.toMatchObject({ code: 'client/no-identity' })
   })
 
-  it('refuses the name of a contract in place of its definition', () => {
+  it('refuses a contract name in place of a contract definition', () => {
     const [node] = network.nodes
     const name = 'counter' as never
     for (const use of [
@@ -151,7 +151,7 @@ describe('a network in this process', () => {
       expect(use).toThrow('counter is not a contract definition')
   })
 
-  it('tells a node and a client to ask for a smaller page of an answer that is too large', async () => {
+  it('tells both a node and a client to request a smaller page if a response is too large', async () => {
     for (const handle of [network.nodes[0].contract(old), clientOf('maker').contract(old)])
       await expect(handle.flood()).rejects.toMatchObject({ remedy: expect.stringContaining('smaller page') })
   })
@@ -202,7 +202,7 @@ describe('a network in this process', () => {
     }
   })
 
-  it('yields the calls of one contract with their types, and ends at an abort', async () => {
+  it("yields one contract's calls with their types, and stops when aborted", async () => {
     const [node] = network.nodes
     const abort = new AbortController()
     const blocks = node.blocks({ contract: counter, signal: abort.signal })
@@ -218,7 +218,7 @@ describe('a network in this process', () => {
   })
 })
 
-describe('a network of one', () => {
+describe('a single-replica network', () => {
   it('resumes from a named folder, and notifies every caller and reader when it stops', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -242,7 +242,7 @@ describe('a network of one', () => {
     await expect(handle.value()).rejects.toMatchObject(stopping)
   })
 
-  it('admits observers by votes, lets them forward, and continues with the same ones', async () => {
+  it('admits observers by vote, lets them forward calls, and resumes with the same observers', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
@@ -271,7 +271,7 @@ describe('a network of one', () => {
     expect(cluster.observers.map(({ peerId }) => peerId)).toEqual(after.map(({ peerId }) => peerId))
   })
 
-  it('explains that an older governance admits no observers, and still starts without them', async () => {
+  it('explains that an older governance version does not support observers, and still starts without them', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const cluster = await LocalCluster.prepare({ folder, replicas: 1, parameters })
@@ -306,7 +306,7 @@ describe('a network of one', () => {
   })
 })
 
-it('leaves the outcome of a call open if its node stops before it is final', async () => {
+it('reports an unknown outcome if a node stops before a call is final', async () => {
   const { nodes, stop } = await startNetwork({ replicas: 2, contracts: [counter], logger: silent, parameters })
   onTestFinished(stop)
   await nodes[1]?.stop()
@@ -319,7 +319,7 @@ it('leaves the outcome of a call open if its node stops before it is final', asy
   expect(await outcome).toBeInstanceOf(OutcomeUnknownError)
 })
 
-it('refuses a wrong definition before it founds a network', async () => {
+it('refuses an invalid contract definition before it founds a network', async () => {
   const folder = join(tmpdir(), `etalon-never-${process.pid}`)
   await expect(startNetwork({ contracts: [{ ...counter, name: 'Counter' }], folder })).rejects.toThrow('invalid name')
   await expect(startNetwork({ replicas: 0, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })

@@ -24,18 +24,18 @@ function start(changes: Partial<NodeConfigFile>) {
   return startNode(readConfig(path('config.json')), { logger: silent })
 }
 
-it("rejects another replica's id", async () => {
+it("a node rejects another replica's id", async () => {
   await expect(start({ replica: 2 })).rejects.toMatchObject({
     code: 'config/wrong-key',
     message: 'the key file belongs to replica 1 of notified, but the config names replica 2',
   })
 })
 
-it('refuses another organization', async () => {
+it('a node refuses to start for another organization', async () => {
   await expect(start({ organization: 'maker' })).rejects.toMatchObject({ code: 'config/wrong-key' })
 })
 
-it('accepts its own number and organization', async () => {
+it('a node accepts its own replica id and organization', async () => {
   const node = await start({ organization: 'notified' })
   await node.stop()
 })

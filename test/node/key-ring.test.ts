@@ -28,7 +28,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const open = (): FileKeyRing => new FileKeyRing(path, readReplicaKeys(path))
 
-it('changes nothing while its file cannot be written, and offers only a key that is stored', () => {
+it('the key ring changes nothing while its file cannot be written, and offers only stored keys', () => {
   const keys = open()
   keys.retain([first])
   mkdirSync(`${path}.new`)
@@ -42,7 +42,7 @@ it('changes nothing while its file cannot be written, and offers only a key that
 })
 
 describe('a key created for a recovery', () => {
-  it('is unused until a view with it begins, even after restarts, and then used permanently', () => {
+  it('stays unused, even across restarts, until a view that contains it begins, and is then used permanently', () => {
     expect(open().isUnused(made)).toBe(true)
     expect(open().isUnused(first)).toBe(false)
     expect(open().signer(made)).toBeDefined()
@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('is followed by another key once the announced one is spent', () => {
+  it('is followed by a new key once the announced key can no longer be used', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()
@@ -72,7 +72,7 @@ describe('a key created for a recovery', () => {
     expect(keys.next((key) => key === announced)).not.toBe(announced)
   })
 
-  it('survives older keys and is erased with its view', () => {
+  it('is kept when the older keys are erased', () => {
     const keys = open()
     keys.use(made)
     keys.retain([made])

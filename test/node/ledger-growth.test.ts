@@ -25,7 +25,7 @@ it('keeps its totals across a restart, counts no block twice, and reports how ma
   expect(second.sums()).toEqual({ height: 9, blocks: 3, bytes: { a: 6, constructor: 12 } })
 })
 
-it('saves its sums every minute, so that a crash loses little', async () => {
+it('saves its totals every minute, so that a crash loses little', async () => {
   const growth = started('crash')
   const laterMs = performance.now() + 60_000
   for (const event of [final(1, { a: 5 }), { kind: 'written' }, final(2, { a: 1 }), { kind: 'written' }])

@@ -47,7 +47,7 @@ describe('LineSink', () => {
     expect([one, cut, reported(notice), rest]).toEqual(['one', 'tw', 3, []])
   })
 
-  it('writes or reports every line once, however the output fails', () => {
+  it('either writes or reports every line exactly once, however the output fails', () => {
     const step = fc.record({ room: fc.nat(150), code: fc.constantFrom('EAGAIN', 'ENOSPC', 'EPIPE') })
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {

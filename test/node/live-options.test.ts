@@ -64,7 +64,7 @@ describe('a reload', () => {
     }
   })
 
-  it('serves a certificate from other files, and keeps it if the next ones are broken', async () => {
+  it('serves a certificate from new files, and keeps it if later files are invalid', async () => {
     const { api } = node.config()
     node.configure({ api: { ...api, tls: writeCertificate(node.path(), 'a.example') } })
     const live = new LiveOptions(readConfig(path))

@@ -27,13 +27,13 @@ describe('a secret file', () => {
     ['root and a group that may write', 0o460, 0, 7, 5, false],
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],
-  ])('of %s (%i, %i:%i, user %i) is private: %s', (_, mode, uid, gid, user, expected) => {
+  ])('that belongs to %s (mode %i, owner %i:%i, user %i) is private: %s', (_, mode, uid, gid, user, expected) => {
     expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
   })
 })
 
 describe('a key file that never changes', () => {
-  it('counts as used after firstStartBefore, if all folders are lost', async () => {
+  it('counts as already used if all folders are lost after firstStartBefore has passed', async () => {
     const files = await create({ stateDir: 'volume/state', data: 'volume/data', firstStartBefore: inHours(1) })
     chmodSync(files.path('keys.json'), 0o400)
     await files.start()

@@ -4,7 +4,7 @@ import { QueryTurns } from '../../src/node/query-turns.js'
 
 afterEach(() => vi.useRealTimers())
 
-it('gives queries of deployed code a fifth of the time, and refuses those beyond its queue', async () => {
+it('gives deployed-code queries a fifth of the time, and refuses queries that do not fit in the queue', async () => {
   vi.useFakeTimers()
   const counters = new CounterMap()
   const turns = new QueryTurns(counters)
@@ -23,7 +23,7 @@ it('gives queries of deployed code a fifth of the time, and refuses those beyond
   expect([answered, await answers[1], counters.get('code-queries-delayed')]).toEqual([64, 'failed', 63])
 })
 
-describe('with a contract whose queries are heavy', () => {
+describe("when one contract's queries are heavy, the scheduler", () => {
   /** `ran` lists the contracts in the order in which their queries started. */
   function setUp() {
     vi.useFakeTimers()
@@ -40,7 +40,7 @@ describe('with a contract whose queries are heavy', () => {
     return { turns, ran, ask }
   }
 
-  it('refuses only that contract, and runs another one next', async () => {
+  it("refuses only that contract's queries, and runs another contract's query next", async () => {
     const { ran, ask } = setUp()
     const heavy = ask('heavy', 100, 65)
     expect(await heavy.at(-1)).toMatchObject({ code: 'replica/busy', detail: expect.stringContaining('heavy') })
@@ -58,7 +58,7 @@ describe('with a contract whose queries are heavy', () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it('keeps charging its time across consecutive queries', async () => {
+  it('keeps charging that contract for its time across consecutive queries', async () => {
     const { ran, ask } = setUp()
     ask('light', 5, 60)
     void (async () => {

@@ -20,8 +20,8 @@ async function tableIn(data: string): Promise<string> {
   return join(data, 'ledger', name)
 }
 
-describe('the start after a crash', () => {
-  it('finds a read error by the second crash at the latest, and immediately after that', async () => {
+describe('startup after a crash', () => {
+  it('detects a read error after the second crash at the latest, and on every start after that', async () => {
     const data = at('large')
     const table = await tableIn(data)
     rmSync(table)

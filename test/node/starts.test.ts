@@ -17,7 +17,7 @@ afterEach(() => node.close())
 /** The only replica of a network refuses to start. Others abstain. */
 const check = () => areVotesLost(readConfig(node.path('config.json')), readReplicaKeys(node.path('keys.json')))
 
-describe('the last votes of a key', () => {
+describe("a key's latest votes", () => {
   it('are in the data folder after a graceful shutdown, even without the start counter beside the key file', async () => {
     await node.stop()
     expect(check()).toBe(false)
@@ -25,7 +25,7 @@ describe('the last votes of a key', () => {
     expect(check()).toBe(false)
   })
 
-  it('are missing in a copy from before the orderly stop', async () => {
+  it('are missing from a copy that was made before the graceful shutdown', async () => {
     cpSync(node.path('data'), node.path('copy'), { recursive: true })
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
@@ -33,7 +33,7 @@ describe('the last votes of a key', () => {
     expect(check).toThrow('does not hold its last votes')
   })
 
-  it('are missing on a machine that got only the key file', async () => {
+  it('are missing on a machine that received only the key file', async () => {
     await node.stop()
     for (const name of ['data', 'keys.json.used']) rmSync(node.path(name), { recursive: true })
     expect(check).toThrow('does not hold its last votes')
@@ -63,7 +63,7 @@ describe('the last votes of a key', () => {
   })
 })
 
-it('a start closes an existing data folder to other users', async () => {
+it('startup makes an existing data folder inaccessible to other users', async () => {
   await node.stop()
   chmodSync(node.path('data'), 0o755)
   await node.start()

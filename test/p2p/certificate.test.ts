@@ -5,7 +5,7 @@ import { certificateOwner, createCertificate } from '../../src/p2p/tls/certifica
 
 const derOf = (pem: string): Uint8Array => new X509Certificate(pem).raw
 
-describe('a certificate of the TLS handshake', () => {
+describe('a TLS handshake certificate', () => {
   afterEach(() => void vi.useRealTimers())
 
   it('proves the peer id of the transport key', async () => {

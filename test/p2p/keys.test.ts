@@ -5,7 +5,7 @@ import { decodeTransportKey, generateTransportKey, isTransportPeerId, peerIdOf }
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { protocolIds } from '../../src/p2p/protocol-ids.js'
 
-describe('transport keys', () => {
+describe('a transport key', () => {
   it('can be restored from its protobuf form and from its seed', async () => {
     const key = await generateTransportKey()
     const seed = key.raw.slice(0, 32)
@@ -21,14 +21,14 @@ describe('transport keys', () => {
     expect(peerIdOf(key)).toBe('12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN')
   })
 
-  it('rejects other bytes and other kinds of keys', async () => {
+  it('cannot be read from arbitrary bytes or from other key types', async () => {
     const ecdsa = privateKeyToProtobuf(await generateKeyPair('ECDSA'))
     for (const bytes of [new Uint8Array(0), new Uint8Array(31), new Uint8Array(68).fill(0xff), ecdsa]) {
       await expect(decodeTransportKey(bytes)).rejects.toMatchObject({ code: 'p2p/bad-transport-key' })
     }
   })
 
-  it('distinguishes peer ids from other texts', async () => {
+  it('has a peer id that is distinguished from other strings', async () => {
     expect(isTransportPeerId(peerIdOf(await generateTransportKey()))).toBe(true)
     for (const text of ['', 'peer', '12D3KooW', 'QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n']) {
       expect(isTransportPeerId(text)).toBe(false)

@@ -29,7 +29,7 @@ function attacked(): { readonly peer: MessageStream; readonly own: MessageStream
 }
 
 describe('the multiplexer', () => {
-  it('carries more than a window in both directions', async () => {
+  it('transfers more than one window of data in both directions', async () => {
     const [left, right] = multiaddrConnectionPair()
     const [a, b] = [left, right].map((end) => muxer(OPTIONS)().createStreamMuxer(end))
     const received: number[] = []
@@ -52,7 +52,7 @@ describe('the multiplexer', () => {
     expect(echoed).toEqual(all)
   })
 
-  it('accepts messages in pieces of one byte', async () => {
+  it('accepts messages that arrive one byte at a time', async () => {
     const { peer, streams } = attacked()
     for (const byte of [...message(0, 1, 0), ...message(1, 1, 3, 7, 8, 9), ...message(3, 1, 0)]) {
       peer.send(Uint8Array.of(byte))

@@ -104,7 +104,7 @@ describe('Outbox', () => {
     expect(counters.snapshot()['sendRefused.oversize.batch']).toBe(1)
   })
 
-  it('starts over after a discard, including a frame written in part', () => {
+  it('drops everything on a discard, including a partly written frame, and then works normally', () => {
     const { outbox, counters } = createOutbox()
     const end = new FakeEnd()
     for (const frame of [frameOf(1_000_000), frameOf(5), frameOf(6)]) outbox.offer(frame)
@@ -143,7 +143,7 @@ describe('OutgoingLink', () => {
     expect(ends.consensus.writes).toHaveLength(1)
   })
 
-  it('writes consensus first and starves no class while the connection accepts one write at a time', () => {
+  it('writes consensus frames first, and starves no class, while the connection accepts one write at a time', () => {
     const { link, ends, runTurn } = createLink()
     link.open(ends)
     const order: string[] = []
@@ -167,7 +167,7 @@ describe('OutgoingLink', () => {
     expect(rest).toHaveLength(20)
   })
 
-  it('refuses frames before it is open and after it is closed, and discards those that wait', () => {
+  it('refuses frames before it opens and after it closes, and discards queued frames', () => {
     const { link, ends, counters, runTurn } = createLink()
     expect(link.send('batch', frameOf(1))).toBe(false)
     link.open(ends)

@@ -29,7 +29,7 @@ async function warnings(unreachableMsMax: number): Promise<readonly string[]> {
   return warned
 }
 
-it('warns that a peer is unreachable only after it had time to start', async () => {
+it('warns that a peer is unreachable only after the peer has had time to start', async () => {
   expect(await warnings(600_000)).toEqual([])
   expect(await warnings(0)).toEqual(['cannot reach the peer; retrying'])
 })

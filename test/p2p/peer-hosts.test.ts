@@ -39,7 +39,7 @@ function setup(records: Map<string, readonly string[]>) {
 }
 
 describe('PeerHosts', () => {
-  it('follows the records of a name, and keeps them while the resolver fails', async () => {
+  it("tracks a name's DNS records, and keeps them while the resolver fails", async () => {
     const records = new Map([['a.example', ['192.0.2.1', '2001:DB8:0:0::1']]])
     const { hosts, later } = setup(records)
     hosts.replace([['missing.example'], ['a.example'], ['192.0.2.9']])
@@ -53,7 +53,7 @@ describe('PeerHosts', () => {
     expect(await later()).toEqual(['192.0.2.9'])
   })
 
-  it('warns once of a name that fails, and counts each failure, while another name is silent', async () => {
+  it("warns once about a failing name and counts each failure, even while another name's lookup hangs", async () => {
     const records = new Map([['a.example', ['192.0.2.1']]])
     const { hosts, later, counters, warned } = setup(records)
     hosts.replace([['silent.example'], ['a.example']])
@@ -66,7 +66,7 @@ describe('PeerHosts', () => {
     expect(counters.snapshot().lookupFailures).toBe(2)
   })
 
-  it('bounds the addresses of one peer', async () => {
+  it('limits the number of addresses per peer', async () => {
     const { hosts, later } = setup(new Map([['a.example', [1, 2, 3, 4].map((n) => `192.0.2.${n}`)]]))
     hosts.start()
     hosts.replace([['192.0.2.9', 'a.example'], ['192.0.2.8']])

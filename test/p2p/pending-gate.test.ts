@@ -45,7 +45,7 @@ describe('PendingGate', () => {
     expect([count('pendingSocket'), count('handshake')]).toEqual([2, 0])
   })
 
-  it('reserves slots for the hosts of peers', () => {
+  it("reserves slots for peers' hosts", () => {
     const { gate, cut, socket } = setup()
     gate.setPeerHosts(new Set(['p', 'q']))
     const peers = [socket('p'), socket('p'), socket('q')]
@@ -56,7 +56,7 @@ describe('PendingGate', () => {
     expect(cut.at(-1)).toBe(peers[0])
   })
 
-  it('frees the slot of a socket that proved a key', () => {
+  it("frees a socket's slot once the socket has authenticated", () => {
     const { gate, cut, socket, count } = setup()
     for (let i = 0; i < 9; i++) {
       const stranger = socket(`s${i}`)
@@ -68,7 +68,7 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(0)
   })
 
-  it('counts sockets that close without a key', () => {
+  it('counts sockets that close without authenticating', () => {
     const { gate, socket, count } = setup()
     const stranger = socket('s')
     gate.admit(stranger)
@@ -77,7 +77,7 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(1)
   })
 
-  it('P4: limits the handshakes of each host of a peer, even across lookups', () => {
+  it("P4: limits the handshakes from each of a peer's hosts, even across lookups", () => {
     const { gate, time, socket } = setup()
     const admitted = (host: string): number => {
       gate.setPeerHosts(new Set(['p', 'q']))

@@ -24,7 +24,7 @@ it.each([
   ['lets everyone read', `D:P(A;;FA;;;${USER})(A;;FR;;;WD)`, true],
   ['lets the users of the domain read', `D:(A;;FR;;;${USER.replace('1001', '513')})`, true],
   ['is missing', 'D:NO_ACCESS_CONTROL', true],
-])('an access control list of Windows that %s', (_, list, isShared) => {
+])('detects whether other users have access under a Windows ACL that %s', (_, list, isShared) => {
   expect(grantsToStrangers(list)).toBe(isShared)
 })
 
@@ -32,17 +32,17 @@ describe('doctor', () => {
   const warnings = (platform: NodeJS.Platform, node: string, day: string) =>
     platformFindings({ whyUnfit: whyOnlyForTrials(platform), node, nowMs: Date.parse(day) }).map((it) => it.text)
 
-  it('has no warning on Linux with a maintained Node', () => {
+  it('gives no warning on Linux with a maintained Node version', () => {
     expect(warnings('linux', '24.1.0', '2027-01-01')).toEqual([])
     expect(warnings('linux', '20.19.0', '2026-04-01')).toEqual([])
   })
 
-  it('says why macOS and Windows are only for trials', () => {
+  it('explains why macOS and Windows are only for trials', () => {
     expect(warnings('darwin', '24.1.0', '2027-01-01')).toEqual([expect.stringContaining('F_FULLFSYNC')])
     expect(warnings('win32', '24.1.0', '2027-01-01')).toEqual([expect.stringContaining('cannot sync a folder')])
   })
 
-  it('warns of a Node after its end of life', () => {
+  it('warns about a Node version that has reached its end of life', () => {
     expect(warnings('linux', '20.19.0', '2026-05-02')).toEqual([
       'Node 20 reached its end of life on 2026-04-30, and gets no security fixes',
     ])
@@ -55,7 +55,7 @@ if (!hasScript) process.stderr.write('no `script` of util-linux: the tests with 
 it.skipIf(!hasScript).each([
   ['is not shown, and can be corrected', 'grüne Wiesx\u007fe\r', 'grüne Wiese'],
   ['is empty after Ctrl-C', 'abc\u0003', ''],
-])('a passphrase that is typed %s', async (_, typed, expected) => {
+])('a typed passphrase %s', async (_, typed, expected) => {
   const module = new URL('../../dist/src/platform/processes.js', import.meta.url)
   const program = `import('${module}').then((it) => console.log(Buffer.from(it.readHiddenLine('Say: ')).toString('hex')))`
   const terminal = spawn('script', ['--quiet', '--command', `'${process.execPath}' -e "${program}"`, '/dev/null'])

@@ -43,12 +43,12 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     expect(light.readReceipt(read().toString('utf8'))).toMatchObject({ proven: { receipt: { status } } })
   })
 
-  it('verifies with the cryptography of browsers too', () => {
+  it('also verifies with the browser crypto suite', () => {
     const genesis = parseGenesis(readFileSync(join(folder, 'genesis.json'), 'utf8'))
     expect(new LightClient(genesis).readReceipt(read().toString('utf8'))).toHaveProperty('proven')
   })
 
-  it('does not verify with any changed byte', () => {
+  it('does not verify if any byte is changed', () => {
     const file = read()
     for (let at = 0; at < file.length; at++) {
       for (const bit of shortOrLong([0], [0, 1, 5])) {
@@ -95,7 +95,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     for (const other of others) expect(light.readReceipt(other)).toEqual({ ...proven, isReformatted: true })
   })
 
-  it('does not verify after any change of a value, except that it may lack signatures that are not needed', () => {
+  it('does not verify after any value is changed, except when surplus signatures are removed', () => {
     const document = JSON.parse(read().toString('utf8')) as unknown
     for (const [change, changed] of jsonMutations(document)) {
       const isHarmless = /signatures without \d+$/.test(change)
@@ -107,7 +107,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     )
   })
 
-  it('is reformatted with reordered keys in any object, and does not verify with an additional key', () => {
+  it("is marked as reformatted if any object's keys are reordered, and does not verify with an additional key", () => {
     const document: unknown = JSON.parse(read().toString('utf8'))
     const variants = reordered(document)
     expect(variants.length).toBeGreaterThan(5)
@@ -122,7 +122,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
   })
 })
 
-it('does not verify against the genesis of another network', () => {
+it("a receipt file does not verify against another network's genesis", () => {
   const genesis = parseGenesis(readFileSync(join(folder, 'genesis.json'), 'utf8'))
   const other = new LightClient({ ...genesis, createdMs: genesis.createdMs + 1 }, nativeSuite)
   expect(other.readReceipt(readFileSync(join(folder, 'done.json'), 'utf8'))).toHaveProperty('problem')

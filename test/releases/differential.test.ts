@@ -30,14 +30,14 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     await compareSeed(released, THIS_BUILD, seed, tally, versions)
   })
 
-  it('were compared on calls of which many succeed and many are refused', () => {
+  it('are compared on a mix of many successful and many refused calls', () => {
     process.stdout.write(`${release}, ${SEEDS.length} seeds from ${FIRST_SEED}: ${tally}\n`)
     expect(tally.done / tally.transactions).toBeGreaterThan(0.4)
     expect(tally.done / tally.transactions).toBeLessThan(0.8)
   })
 
   // One seed has one number of endorsements, and with none of them nothing can be endorsed.
-  it.runIf(SEEDS.length >= 3)('were compared on a successful call of every method and query', () => {
+  it.runIf(SEEDS.length >= 3)('are compared on a successful call to every method and query', () => {
     const calls = [...newest.values()].flatMap(({ name, methods, queries }) => [
       ...Object.keys(methods).map((method) => `method ${name}.${method}`),
       ...Object.keys(queries).map((query) => `query ${name}.${query}`),
@@ -45,7 +45,7 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
   })
 
-  it('differ if one of them accepts no signature, and the report names the seed and the call', async () => {
+  it('are reported as different, with the seed and the call, if one of them rejects every signature', async () => {
     const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
     await expect(compareSeed(released, deaf, 7, new Tally(), versions)).rejects.toThrow(
       /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,

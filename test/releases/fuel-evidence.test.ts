@@ -10,7 +10,7 @@ import { releaseFolder, testedSince } from './builds.js'
 const inFolder = temporaryFolder()
 
 it.each(testedSince('f2da1a4'))(
-  'this build and %s verify the files that the other writes with `fuel verdict --out`',
+  'this build and %s each verify the files that the other writes with `fuel verdict --out`',
   async (release) => {
     const at = (name: string): string => inFolder(`${release}-${name}`)
     const program = join(releaseFolder(release), 'dist/bundle/cli/main.js')

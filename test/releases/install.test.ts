@@ -100,7 +100,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await etalon('--version')).toContain(version)
   })
 
-  it('gives no warning about a version of Node for the pinned dependencies', () => {
+  it('gives no Node version warning for the pinned dependencies', () => {
     expect(here.output).not.toMatch(/'(cookie|content-disposition|p-event|p-timeout)@|TAR_ENTRY_ERROR/)
   })
 
@@ -111,7 +111,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect([script.status, script.headers.get('content-type')]).toEqual([200, expect.stringContaining('javascript')])
   })
 
-  it('has the sources of the measuring algorithms', async () => {
+  it('contains the sources of the measuring algorithms', async () => {
     expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
   })
 
@@ -176,7 +176,7 @@ describe.each(WAYS)('the package %s', (way) => {
 
     // One run of the compiler checks both files, because each run takes seconds.
     it.each(['false', 'true'])(
-      'compiles it, but not with a wrong argument (noUncheckedIndexedAccess: %s)',
+      'compiles it, and rejects a wrong argument at compile time (noUncheckedIndexedAccess: %s)',
       async (isChecked) => {
         writeFileSync(join(here.app, 'counter.ts'), counter)
         writeFileSync(join(here.app, 'wrong.ts'), counter.replace('{ by: 2 }', "{ by: '2' }"))
@@ -255,7 +255,7 @@ describe.each(WAYS)('the package %s', (way) => {
     )
 
     if (hasCounter) {
-      it('runs the counter of its README', async () => {
+      it("runs the counter from that release's README", async () => {
         expect(await run(home(), node, 'readme.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
       })
 
@@ -267,7 +267,7 @@ describe.each(WAYS)('the package %s', (way) => {
       })
     }
 
-    it('compiles their custom contract as released, passes its tests, and runs it as a module', async () => {
+    it('compiles the custom contract as released, passes its tests, and runs it as a module', async () => {
       const project = home('own-contract')
       const types = ['--typeRoots', resolve('node_modules/@types')]
       await run(project, node, resolve('node_modules/typescript/bin/tsc'), ...types)

@@ -11,7 +11,7 @@ const SWITCH = /^etalon org propose contract governance|^approve 0 /
 
 // One terminal can follow the page only once.
 it.each(testedSince('7129efe').slice(0, 1))(
-  'run-an-observer.md adds an observer to a running network that %s founded, and promotes, demotes and removes it',
+  'the steps in run-an-observer.md add an observer to a running network founded by %s, then promote, demote and remove it',
   async (release) => {
     const { version } = JSON.parse(readFileSync(join(releaseFolder(release), 'package.json'), 'utf8'))
     const hasObservers = release !== '7129efe'

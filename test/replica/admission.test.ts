@@ -24,7 +24,7 @@ function lengthMax(): number {
   return length
 }
 
-describe('the queue of a replica', () => {
+describe("a replica's admission queue", () => {
   it('holds half a second of transactions at the current throughput', () => {
     work(5_000)
     expect(lengthMax()).toBeCloseTo(2_500, -2)
@@ -54,13 +54,13 @@ describe('the queue of a replica', () => {
     expect(admission.capacity).toBeCloseTo(8_000, -2)
   })
 
-  it('takes a burst after a quiet time, and on a slow machine', () => {
+  it('accepts a burst after an idle period, even on a slow machine', () => {
     expect(lengthMax()).toBe(1_024)
     work(10)
     expect(lengthMax()).toBe(1_024)
   })
 
-  it('has a maximum on the fastest machine', () => {
+  it('has an upper limit, even on the fastest machine', () => {
     work(1_000_000)
     expect(lengthMax()).toBe(WAITING_MAX)
   })

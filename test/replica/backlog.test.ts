@@ -4,7 +4,7 @@ import { FairQueue } from '../../src/replica/intake/fair-queue.js'
 import { InProcessNetwork } from '../support/in-process.js'
 
 describe('a fair queue', () => {
-  it('alternates between clients, and between the connections of each', () => {
+  it("alternates between clients, and between each client's connections", () => {
     const queue = new FairQueue(1_000)
     for (const item of ['a1x', 'a1y', 'a1z', 'a2x', 'a3x', 'b1x', 'b1y']) queue.push(item[0], Number(item[1]), item, 1)
     expect([queue.take(3), queue.take(9)]).toEqual([
@@ -53,7 +53,7 @@ describe('the backlog', () => {
     expect([seen.granted, seen.denied]).toEqual([[1, 2, 3, 4], []])
   })
 
-  it('gives a free place to the longest waiter, not to a newcomer', () => {
+  it('gives a free slot to the transaction that has waited longest, not to a new one', () => {
     const { backlog, seen, add } = backlogOf(2)
     add([1, 2, 3, 4])
     backlog.release(10)
@@ -63,7 +63,7 @@ describe('the backlog', () => {
     expect(seen.last.bytes.buffer.byteLength).toBe(10)
   })
 
-  it('tells clients apart by name, or else by address', () => {
+  it('identifies clients by name, or by address if they have no name', () => {
     const { backlog, seen, add } = backlogOf(3)
     add([0, 0, 0, 1], { client: 'x', address: 'a' })
     add([2], { client: 'x', address: 'b' })

@@ -98,7 +98,7 @@ it('P3: a batch costs a forwarder less than its author', () => {
   expect(paid.get(VICTIM)).toBeLessThan(paid.get(FLOOD) ?? 0)
 })
 
-describe('P2: batches of peers', () => {
+describe('P2: batches from peers', () => {
   it('that proposals reference are queued up to 8 MiB per forwarding peer', () => {
     const { one, give, named } = intake()
     const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
@@ -109,7 +109,7 @@ describe('P2: batches of peers', () => {
     expect(batches.filter(({ digest }) => one.isUnderWay(digest))).toHaveLength(64)
   })
 
-  it('are verified lane by lane: however much one author sends, the next batch of another one starts at once', async () => {
+  it("are verified lane by lane, so however much one author sends, another author's next batch starts immediately", async () => {
     const { begun, give } = intake()
     for (let number = 1; number <= 12; number++) void give(full(FLOOD, number))
     expect(begun.map(({ lane }) => lane)).toEqual([FLOOD, FLOOD])
@@ -128,7 +128,7 @@ describe('P2: batches of peers', () => {
     expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
   })
 
-  it('pause reading from their author if it is too far ahead, and from no other peer', async () => {
+  it('pause reads from their author if it is too far ahead, but not reads from other peers', async () => {
     const { begun, give, end } = intake()
     const held: (void | Promise<void>)[] = []
     for (let number = 1; held.at(-1) === undefined; number++) {
@@ -146,7 +146,7 @@ describe('P2: batches of peers', () => {
     expect(goesOn).toBe(true)
   })
 
-  it('of a lane that is too far ahead are accepted from others only if a proposal names them', () => {
+  it('in a lane that is too far ahead are accepted from other peers only if a proposal names them', () => {
     const { one, give, named } = intake()
     for (let number = 1; number <= 18; number++) void give(full(FLOOD, number))
     const [left, wanted] = [full(FLOOD, 50), full(FLOOD, 51)]
@@ -156,14 +156,14 @@ describe('P2: batches of peers', () => {
     expect([left, wanted].map(({ digest }) => one.isUnderWay(digest))).toEqual([false, true])
   })
 
-  it('are verified in the order of their lane', async () => {
+  it('are verified in lane order', async () => {
     const { begun, give, end } = intake()
     for (const number of [1, 2, 9, 4, 7, 3]) void give(full(FLOOD, number))
     for (let i = 0; i < 6; i++) await end(begun[i] ?? expect.fail('nothing under way'))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3, 4, 7, 9])
   })
 
-  it('are verified once, however often and from whatever peer they arrive', async () => {
+  it('are verified only once, however often they arrive and from whichever peer', async () => {
     const { begun, give, end, taken } = intake()
     const batch = full(FLOOD, 1)
     void give(batch)
@@ -175,7 +175,7 @@ describe('P2: batches of peers', () => {
     expect(taken).toEqual([batch.digest, batch.digest])
   })
 
-  it('are remembered if invalid, and the other waiting batches of their author are dropped', async () => {
+  it("are remembered if they are invalid, and their author's other queued batches are dropped", async () => {
     const { begun, accused, give, end, one, opened } = intake()
     const batches = [1, 2, 3, 4].map((number) => full(FLOOD, number))
     for (const batch of batches) void give(batch)
@@ -221,7 +221,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
   })
 
-  it('are verified again once the core has reached the start of the run, although it lacks the skipped ones', () => {
+  it("resume being verified once the core's lane reaches the first skipped batch, even though the skipped batches are missing", () => {
     const { begun, give, held } = intake()
     for (const number of [5, 6]) void give(signed(number))
     Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })

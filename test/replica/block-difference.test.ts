@@ -25,7 +25,7 @@ const compare = (own: ExecutedBlock, peer: ExecutedBlock) =>
 const ROOT = 'ab'.repeat(32)
 
 describe('the first difference between two blocks', () => {
-  it('names the header field, the transaction and the lowest state key, whatever the order of the changes', () => {
+  it('names the header field, the transaction and the lowest state key, regardless of the order of the changes', () => {
     const own = block({}, [change('c', '1'), change('b', '1'), change('a', '1')])
     const peer = block(
       { receiptRoot: ROOT, stateRoot: ROOT },
@@ -35,7 +35,7 @@ describe('the first difference between two blocks', () => {
     expect(compare(own, peer)).toEqual({ field: 'receiptRoot', transaction: 'id of two', stateKey: 'b' })
   })
 
-  it('finds a key that only one of them wrote or removed', () => {
+  it('names a key that only one of the blocks wrote or removed', () => {
     const peer = block({ stateRoot: ROOT }, [change('a', '1'), change('b')])
     expect(compare(block({}, [change('a', '1')]), peer)).toEqual({ field: 'stateRoot', stateKey: 'b' })
     expect(compare(block({}, [change('a', '1'), change('b', '1')]), peer)).toEqual({
@@ -44,14 +44,14 @@ describe('the first difference between two blocks', () => {
     })
   })
 
-  it('names no key if a list is truncated before the difference, or the peer has no changes any more', () => {
+  it('names no key if a list is truncated before the difference, or if the peer no longer has the changes', () => {
     const many = Array.from({ length: COMPARED_ITEMS_MAX }, (_, i) => change(`a${String(i).padStart(5, '0')}`, '1'))
     const peer = block({ stateRoot: ROOT }, [...many, change('b', '1')])
     expect(compare(block({}, [...many, change('c', '1')]), peer)).toEqual({ field: 'stateRoot' })
     expect(compare(block({}, [change('c', '1')]), block({ stateRoot: ROOT }))).toEqual({ field: 'stateRoot' })
   })
 
-  it('ignores an answer about another header', () => {
+  it('ignores a response about a different header', () => {
     const [own, peer] = [block({}), block({ stateRoot: ROOT })]
     expect(differenceOf(sha256, own, summaryOf(sha256, peer), own.sealed.hash)).toBeUndefined()
     expect(compare(own, own)).toBeUndefined()

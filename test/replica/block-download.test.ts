@@ -116,7 +116,7 @@ describe('T6: downloading blocks', () => {
     [100, 3],
     [1_000, 8],
     [100_000, 64],
-  ])('at %i bytes per ms, settles on %i blocks per request', (bytesPerMs, count) => {
+  ])('at %i bytes per ms settles on %i blocks per request', (bytesPerMs, count) => {
     const test = new Downloading([{ bytesPerMs }], 200)
     test.run()
     const { from, to } = test.asked.at(-1) ?? expect.fail()
@@ -134,7 +134,7 @@ describe('T6: downloading blocks', () => {
     expect(test.sentBlocks).toBe(6)
   })
 
-  it('accepts a late reply, and does not ask its peer again meanwhile', () => {
+  it('accepts a late reply, and does not ask that peer again in the meantime', () => {
     const test = new Downloading([{ ...GOOD, delayMs: 20_000 }], 4)
     expect(test.run()).toBeLessThan(20_100)
     expect(test.asked).toHaveLength(1)
@@ -158,7 +158,7 @@ describe('T6: downloading blocks', () => {
     expect(test.asked.filter(({ peer }) => peer === 0)).toHaveLength(1)
   })
 
-  it('stops requesting while 16 MiB wait for execution', () => {
+  it('stops requesting while 16 MiB of blocks are waiting for execution', () => {
     const test = new Downloading([{ bytesPerMs: 10_000 }], 100, MIB)
     test.adopter.isReady = false
     test.run(10_000)

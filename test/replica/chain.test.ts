@@ -212,7 +212,7 @@ describe('a certificate', () => {
     expect(ledger.header(4)?.hash).toBe(blocks[3]?.sealed.hash)
   })
 
-  it('provides blocks to peers and clients before they are written, each with its proof', async () => {
+  it('makes blocks available to peers and clients before they are written, each with its proof', async () => {
     const values = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks(values)
     let written: () => void = () => undefined
@@ -233,14 +233,14 @@ describe('a certificate', () => {
     expect(chain.finalBlock(1)?.finality.certificate.cid).toBe(2)
   })
 
-  it('stops the replica if it names another block than the one executed here', async () => {
+  it('stops the replica if it names a block that differs from the locally executed one', async () => {
     await run(1, [valueAt(1)])
     const [other] = await peerBlocks([valueAt(2)])
     expect(() => chain.makeFinal(certify(other))).toThrow('final with another block')
   })
 })
 
-describe('final blocks that follow a write', () => {
+describe('blocks that become final right after a write', () => {
   const values = [1, 2, 3, 4, 5, 6].map(valueAt)
   const writes = () => told.filter((line) => line.startsWith('written'))
   let blocks: CarriedBlock[]
@@ -269,7 +269,7 @@ describe('final blocks that follow a write', () => {
     ['a reader waits', () => chain.flush()],
     ['more than half a window is executed', () => run(4, values.slice(3))],
     ['the chain stops', () => chain.stop()],
-  ])('share the next write when %s', async (_when, act) => {
+  ])('are written together once %s', async (_when, act) => {
     chain.makeFinal(certify(blocks[2]))
     await turn()
     expect(tip()).toBe(1)
@@ -278,7 +278,7 @@ describe('final blocks that follow a write', () => {
     expect(writes()).toEqual(['written 1', 'written 3'])
   })
 
-  it('are written after execution has failed during a write', async () => {
+  it('are still written if execution fails during a write', async () => {
     let resume = (): void => undefined
     disk = new Promise((resolve) => {
       resume = resolve
@@ -294,7 +294,7 @@ describe('final blocks that follow a write', () => {
 })
 
 describe("a peer's blocks", () => {
-  it('replace speculative ones with other values, and keep equal ones', async () => {
+  it('replace speculative blocks that have different values, and keep identical ones', async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks([a, b, c])
     await run(1, [a, valueAt(9), c])
@@ -308,7 +308,7 @@ describe("a peer's blocks", () => {
     expect(failure).toBeUndefined()
   })
 
-  it('stop the replica if the same value on the same chain gave another header here', async () => {
+  it('stop the replica if the same value on the same chain produced a different header locally', async () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values, 'two')
     await run(1, values.slice(0, 1))
@@ -319,7 +319,7 @@ describe("a peer's blocks", () => {
     expect([chain.final, tip()]).toEqual([0, 0])
   })
 
-  it('are ignored with an invalid certificate, from another chain, or of another view', async () => {
+  it('are ignored if they have an invalid certificate, or belong to another chain or view', async () => {
     const blocks = await peerBlocks([valueAt(1), valueAt(2)])
     const certificate = certify(blocks[1])
     chain.adopt({ segments: [{ blocks, certificate: { ...certificate, signatures: [] } }] })
@@ -332,7 +332,7 @@ describe("a peer's blocks", () => {
     await until(() => tip() === 2, 'the true ones')
   })
 
-  it('are dropped at the end of a view, with all speculative ones', async () => {
+  it('are dropped at the end of a view, along with all speculative blocks', async () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values)
     await run(1, values)

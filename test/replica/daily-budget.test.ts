@@ -28,7 +28,7 @@ function budgetOf(used, { dailyBytesMax = 1_000, count = new DayCount() } = {}) 
   return { budget, warn, add, accepts: (it, nowMs = NOON) => budget.refusal(it, nowMs) === undefined }
 }
 
-it('warns once at 80 % and once at 100 %, and then refuses only that organization until midnight in UTC', () => {
+it('warns once at 80 % and once at 100 %, and then refuses only that organization until midnight UTC', () => {
   const { budget, warn, add, accepts } = budgetOf(799)
   expect(warn).not.toHaveBeenCalled()
   add(2, 1)
@@ -71,7 +71,7 @@ it("exempts votes, key changes, revocations, expiry proofs and the replica's own
   expect(new Set(methods.filter((name) => isExempt(call(name)))).size).toBe(21)
 })
 
-it('bounds an exempt call, without blocking other calls, the admins, or the next day', () => {
+it('limits an exempt method too, without blocking other methods or the admins, and resets the limit the next day', () => {
   const { accepts, add } = budgetOf(1_000)
   const flood = call('identity.retire', { length: 1024 * 1024 })
   expect(Array.from({ length: 5 }, () => accepts(flood))).toEqual([true, true, true, true, false])
@@ -80,7 +80,7 @@ it('bounds an exempt call, without blocking other calls, the admins, or the next
   expect(accepts(flood, MIDNIGHT)).toBe(true)
 })
 
-it('stops a burst at intake, charges nobody else for copies and forgeries, and is lifted by a vote', async () => {
+it('stops a burst at intake, does not charge others for copies and forgeries, and can be lifted by a vote', async () => {
   await avoidMidnight()
   const network = new InProcessNetwork(4, PATIENT)
   Object.assign(network.genesis, { contracts: foundingVersions() })

@@ -45,7 +45,7 @@ function reader() {
 }
 
 describe('F2: a fresh read', () => {
-  it('needs a quorum of distinct members, whose heights are final here', async () => {
+  it('needs a quorum of distinct members whose reported heights are final locally', async () => {
     const { reads, begin, wait, answer, reach } = reader()
     const read = begin()
     await wait()
@@ -59,7 +59,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('ignores answers to another round or process, and answers from another view', async () => {
+  it('ignores responses for another round or process, and responses from another view', async () => {
     const { begin, wait, answer } = reader()
     const read = begin()
     await wait()
@@ -69,7 +69,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('shares a round with concurrent reads, but never one that has begun', async () => {
+  it('shares a round with concurrent reads, but never joins a round that has already begun', async () => {
     const { begin, wait, answer, sent } = reader()
     const early = [begin(), begin()]
     await wait()
@@ -99,7 +99,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('does not trust a view that view links prove to have ended', async () => {
+  it('does not trust a view that has ended according to the view links', async () => {
     const { reads, begin, wait, answer, views, second } = reader()
     views.newest = second
     const read = begin()
@@ -144,7 +144,7 @@ describe('F2: a fresh read', () => {
     expect([sent.map(({ to }) => to), read.outcomes]).toEqual([[1, 2, 2, 2], []])
   })
 
-  it('is refused once by a replica that stops', async () => {
+  it('is refused exactly once when the replica stops', async () => {
     const { reads, begin, wait } = reader()
     const all = [begin()]
     await wait()
@@ -158,7 +158,7 @@ describe('F2: a fresh read', () => {
   it.each([
     ['a voter', {}, 1],
     ['an observer', undefined, 10],
-  ])('rate-limits the rounds of %s', async (_, signer, divisor) => {
+  ])('is rate-limited per round on %s', async (_, signer, divisor) => {
     const { reads, wait, views, cores } = reader()
     views.at = () => ({ view: viewOf(0, [0]) })
     cores.signer = signer

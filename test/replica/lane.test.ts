@@ -44,21 +44,21 @@ it('a restarted author never reuses an incarnation, even if none of its batches 
   }
 })
 
-it('a restart after a new view uses an incarnation of its own', () => {
+it('an author that restarts after a view change uses a new incarnation', () => {
   const head = { incarnation: 0, number: 0 }
   const before = live(1, head)
   before.lane.renew()
   expect(live(2, head).pack().incarnation).toBeGreaterThan(before.pack().incarnation)
 })
 
-it('continues above the head if the start counter was lost', () => {
+it("an author continues above its lane's head if the start counter was lost", () => {
   const head = live(9, { incarnation: 0, number: 0 }).pack()
   const [first, second] = [live(1, head).pack(), live(2, head).pack()]
   expect(first.incarnation).toBeGreaterThan(head.incarnation)
   expect(second.incarnation).toBeGreaterThan(first.incarnation)
 })
 
-it('abandons its incarnation if it learns during catch-up that an earlier process used it', () => {
+it('an author abandons its incarnation if it learns during catch-up that an earlier process used it', () => {
   const NOTHING = { incarnation: 0, number: 0 }
   // Both lives are the first start by their own count: the second one has only the key file.
   const earlier = live(1, NOTHING)
@@ -68,7 +68,7 @@ it('abandons its incarnation if it learns during catch-up that an earlier proces
   expect(pack().incarnation).toBeGreaterThan(head.incarnation)
 })
 
-it('L9: withdraws only transactions that are about to expire, and that no incarnation has sent', () => {
+it('L9: an author withdraws only transactions that are about to expire and that no incarnation has sent', () => {
   let room = Infinity
   const { lane, pack } = live(1, { incarnation: 0, number: 0 }, () => room)
   pack()

@@ -28,7 +28,7 @@ it('distinguishes a voter that is down from one that only this replica cannot re
   expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
 })
 
-it('uses the round trips of a 0.7.0 peer', () => {
+it('uses the round-trip times that a 0.7.0 peer reports', () => {
   const roundTrips = [0, 3].map((replica) => ({ replica, ms: 1 }))
   expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
 })

@@ -15,7 +15,7 @@ it('publishes round-trip times only for peers that responded recently', () => {
   expect(measures.roundTripMs([1], 2)).toBeCloseTo(20.4)
 })
 
-it('L4: does not let expensive single calls stretch the estimate of a full proposal to minutes', () => {
+it('L4: does not let individual expensive calls inflate the time estimate for a full proposal to minutes', () => {
   const measures = new Measures({} as Clock)
   measures.executed(1, 60)
   expect([measures.proposalMs(2), measures.proposalMs(2_048)]).toEqual([120, 2_000])

@@ -77,7 +77,7 @@ describe("L8: one caller's calls", () => {
     expect([withdrawn.outcomes, network.get(0).counters.get('transactions')]).toEqual([[], calls.length])
   })
 
-  it('are not held back forever by one that is never signed', async () => {
+  it('are not held back forever by a call that is never signed', async () => {
     const { encode, enqueue, send, finish } = await stalled()
     const unsigned = enqueue(await encode(VOUCHED, -1))
     expect(await finish([unsigned, await send()])).toEqual(['replica/busy', expect.any(Number)])
@@ -93,7 +93,7 @@ describe("L8: one caller's calls", () => {
     expect([queued.place.withdraw(), network.get(0).replica.status().queued]).toEqual([true, undefined])
   })
 
-  it('are all answered by a replica that stops, and only the admitted ones may still execute', async () => {
+  it('all get a response when the replica stops, and only the admitted ones may still execute', async () => {
     const { network, encode, enqueue, fillUp } = await stalled()
     const calls = await fillUp()
     const transaction = await encode()

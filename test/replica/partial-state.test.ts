@@ -7,23 +7,26 @@ import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.js'
 
 const { sha256 } = nativeSuite
 
-it.each([0, 1, 2, 3, 40, 300])('reads and changes a state of %i keys as the ledger does', async (count) => {
-  const ledger = await openWith({ database: memoryDatabase() })
-  const keys = Array.from({ length: count + 5 }, (_, i) => `test/${i}`)
-  await appendBlocks(ledger, 1, { changes: keys.slice(0, count).map((key) => ({ key, value: utf8(key) })) })
-  expect(await ledger.list('test/', 1_000)).toHaveLength(count)
-  const { stateRoot } = ledger.tip().header
-  const subsets = [keys, ...keys.slice(-45).map((key) => [key]), keys.filter((_, i) => i % 3 > 0)]
-  for (const subset of subsets) {
-    for (const valueAt of [() => undefined, () => utf8('new'), (i) => (i % 2 === 0 ? undefined : utf8(''))]) {
-      const changes = subset.map((key, i) => ({ key, value: valueAt(i) }))
-      const use = (state) => [state.stage(changes).root, ...subset.map((key) => state.get(key)?.join())]
-      const collecting = new PartialState(sha256, stateRoot, [], ledger)
-      expect(use(collecting)).toEqual(use(ledger))
-      expect(use(new PartialState(sha256, stateRoot, [...collecting.preimages.values()]))).toEqual(use(ledger))
+it.each([0, 1, 2, 3, 40, 300])(
+  'a partial state with %i keys is read and changed in the same way as the ledger',
+  async (count) => {
+    const ledger = await openWith({ database: memoryDatabase() })
+    const keys = Array.from({ length: count + 5 }, (_, i) => `test/${i}`)
+    await appendBlocks(ledger, 1, { changes: keys.slice(0, count).map((key) => ({ key, value: utf8(key) })) })
+    expect(await ledger.list('test/', 1_000)).toHaveLength(count)
+    const { stateRoot } = ledger.tip().header
+    const subsets = [keys, ...keys.slice(-45).map((key) => [key]), keys.filter((_, i) => i % 3 > 0)]
+    for (const subset of subsets) {
+      for (const valueAt of [() => undefined, () => utf8('new'), (i) => (i % 2 === 0 ? undefined : utf8(''))]) {
+        const changes = subset.map((key, i) => ({ key, value: valueAt(i) }))
+        const use = (state) => [state.stage(changes).root, ...subset.map((key) => state.get(key)?.join())]
+        const collecting = new PartialState(sha256, stateRoot, [], ledger)
+        expect(use(collecting)).toEqual(use(ledger))
+        expect(use(new PartialState(sha256, stateRoot, [...collecting.preimages.values()]))).toEqual(use(ledger))
+      }
     }
-  }
-})
+  },
+)
 
 it('never mistakes a withheld key for an absent one', () => {
   const state = new PartialState(sha256, stateRootOf(sha256, [{ key: 'test/key', value: utf8('1') }]), [])

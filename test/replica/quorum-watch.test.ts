@@ -7,7 +7,7 @@ import { silent } from '../support/in-process.js'
 
 const at = (quorum: NetworkView['quorum']): NetworkView => ({ voting: 1, needed: 3, silent: [], quorum })
 
-it('concludes nothing from the silence of others right after the start', () => {
+it('draws no conclusion from silent peers right after startup', () => {
   let nowMs = 1_000
   const warnings: string[] = []
   const clock = { monotonicMs: () => nowMs, nowMs: () => nowMs, after: () => () => undefined, soon: () => undefined }

@@ -36,7 +36,7 @@ it.each([
   expect(parts.readiness.statement()).toBeUndefined()
 })
 
-it('V4: a replica states that it has caught up unless f + 1 members are ahead', () => {
+it('V4: a replica reports that it has caught up unless f + 1 members are ahead', () => {
   const { readiness, peers } = candidate()
   const claimsMore = (peer: number) => peers.note(peer, { final: Number.MAX_SAFE_INTEGER } as Status, 0)
   claimsMore(3)

@@ -41,8 +41,8 @@ function seenBy({ runtime, state, height, timeMs }: Chain, ...statuses: Status[]
   return releasesOf({ context, peers: { all: heard }, runtime, ledger, chain: { final: height, finalState: state } })
 }
 
-describe('the versions that members lack', () => {
-  it('are none if all have announced the proposed one', () => {
+describe('missing contract versions', () => {
+  it('are not reported if all members have announced the proposed version', () => {
     expect(seenBy(proposed(), statusWith(READY), statusWith(READY)).missingVersions).toEqual([])
   })
 
@@ -63,13 +63,13 @@ describe('the versions that members lack', () => {
     ])
   })
 
-  it('exclude those of an expired proposal', () => {
+  it('exclude the versions in an expired proposal', () => {
     const chain = proposed()
     chain.timeMs = 1_000_001
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('include an approved version, and once it is active only for members that report lacking it', () => {
+  it('include an approved version, but once it is active only for members that report lacking it', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]
@@ -82,7 +82,7 @@ describe('the versions that members lack', () => {
     ])
   })
 
-  it('are still reported by a replica that has halted for lack of one', () => {
+  it('are still reported by a replica that has halted because it lacks one of them', () => {
     const chain = proposed([])
     approve(chain)
     while (chain.height < FROM - 1) chain.block()
@@ -97,7 +97,7 @@ describe('the members that cannot run the sandbox', () => {
   const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
   const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
 
-  it('are those that say so, and never an older release or a silent member', () => {
+  it('are those that report it, and never include members on an older release or silent members', () => {
     const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,
@@ -107,11 +107,11 @@ describe('the members that cannot run the sandbox', () => {
   })
 })
 
-describe('the release in a status', () => {
+describe('the release information in a status', () => {
   const sent = (release?: Release) =>
     decodeFrame(nativeSuite.sha256, encodeFrame({ kind: 'status', status: statusWith(release) }))
 
-  it('arrives as it was sent, up to its limit', () => {
+  it('round-trips unchanged, up to its size limit', () => {
     const full = { ...READY, contracts: Array(256).fill(VERSION) }
     for (const release of [undefined, READY, full, { ...READY, lacksSandbox: true as const }])
       expect(sent(release)).toEqual({ kind: 'status', status: statusWith(release) })

@@ -7,7 +7,7 @@ let network: InProcessNetwork
 afterEach(() => network.close())
 
 describe('a network of replicas', () => {
-  it('finalizes signed transactions with equal blocks everywhere', async () => {
+  it('finalizes signed transactions, with identical blocks on every replica', async () => {
     network = await InProcessNetwork.start(4)
     const outcomes = await Promise.all(Array.from({ length: 40 }, (_, i) => network.append(i % 4, `entry ${i}`)))
     for (const outcome of outcomes) expect(outcome).toMatchObject({ kind: 'final' })
@@ -68,7 +68,7 @@ describe('a network of replicas', () => {
     expect(heights[0]).toBeGreaterThan(0)
   })
 
-  it('continues after the leader stopped, and includes it again after its restart', async () => {
+  it('continues after the leader stops, and lets it rejoin after a restart', async () => {
     network = await InProcessNetwork.start(4)
     expect(await network.append(0, 'before')).toMatchObject({ kind: 'final' })
     await network.stop(1)
@@ -103,7 +103,7 @@ describe('a network of replicas', () => {
     await peer.leave()
   })
 
-  it('accepts transactions of a client that a final block enrolled, however long the ledger takes to write it', async () => {
+  it('accepts transactions from a client that was enrolled in a final block, however long the ledger takes to write that block', async () => {
     network = new InProcessNetwork(4)
     network.ledgerWriteDelayMs = 40
     for (const id of [0, 1, 2, 3]) await network.start(id)
@@ -122,7 +122,7 @@ describe('a network of replicas', () => {
     }
   })
 
-  it('continues with the same data after all stopped', async () => {
+  it('resumes with the same data after all replicas have stopped', async () => {
     network = await InProcessNetwork.start(4)
     expect(await network.append(0, 'before')).toMatchObject({ kind: 'final' })
     const height = await network.written([0])

@@ -63,7 +63,7 @@ describe('O3: replies to greedy peers', () => {
     expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
   })
 
-  it('use the whole uplink of an idle network, or a fast one', () => {
+  it('use the whole uplink if the network is idle or the uplink is fast', () => {
     expect(voter(1_250).flood([1], MIB, false).share).toBeGreaterThan(0.95)
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
   })

@@ -56,7 +56,7 @@ it.each([
   },
 )
 
-it('speeds up after damage, requests a restart for a damaged table, and halts only for damaged state', async () => {
+it('the scrub speeds up after damage, requests a restart for a damaged table, and halts only for damaged state', async () => {
   const { share, events } = await scrubbing({
     days: 0,
     damage: [{ height: 3 }, { table: '000005.ldb' }, { detail: 'state' }],
@@ -65,7 +65,7 @@ it('speeds up after damage, requests a restart for a damaged table, and halts on
   expect(events).toEqual(['table-damaged', 'ledger/state-damaged'])
 })
 
-it('tries again every minute while too many files are open', async () => {
+it('the scrub retries every minute while too many files are open', async () => {
   const { events, counters } = await scrubbing({ days: 0, error: new Error('IO error: x: Too many open files') })
   expect([events, counters.get('scrub.postponed')]).toEqual([[], 4])
 })

@@ -29,18 +29,18 @@ describe('a replica falls back from blocks to a snapshot', () => {
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
     ['prunes, and is far behind', true, FAR],
-  ])('on the word of f + 1 peers only, if it %s', (_, prunes, claim) => {
+  ])('only if f + 1 peers confirm the need, when it %s', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it('T3: below the base of a recovery, even if the only survivor has pruned and f others are not ahead', () => {
+  it("T3: if it is below a recovery's base, even if the only survivor has pruned and f other peers are not ahead", () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)
     expect(isConvinced(false, FAR, [3], 61, [1, 2])).toBe(false)
   })
 
-  it('not on the word of peers outside the view', () => {
+  it('but not based on reports from peers outside the view', () => {
     for (const prunes of [false, true]) expect(isConvinced(prunes, PRUNED, [3, 8, 9])).toBe(false)
   })
 })

@@ -13,12 +13,12 @@ function suspects(isConnectedAt: (second: number) => boolean, isHeardAt = (_seco
   return watch.isShadowed
 }
 
-it('T5: suspects a second process even if its connections come and go, but not if its peers are gone', () => {
+it('T5: a replica suspects a twin if its connections keep coming and going, but not if its peers are simply gone', () => {
   expect(suspects((second) => second % 4 === 0)).toBe(true)
   expect(suspects((second) => second === 0)).toBe(false)
 })
 
-it('T5: does not suspect a second process while it is cut off, or when its links return', () => {
+it('T5: a replica does not suspect a twin while it is cut off, or when it reconnects', () => {
   expect(DEAD_LINK_MS).toBeGreaterThanOrEqual(DEFAULT_LIMITS.pingIntervalMs + DEFAULT_LIMITS.pingMsMax)
   for (let back = 1; back <= 60; back++) {
     const isConnectedAt = (second: number) => second <= DEAD_LINK_MS / 1_000 || second >= back
@@ -32,7 +32,7 @@ it('T5: does not suspect a second process while it is cut off, or when its links
   ).toBe(true)
 })
 
-it('T5: logs once that a peer abstains because of a second process, even if it saw only one of them', () => {
+it('T5: a replica logs once that a peer abstains because of a twin, even if it saw only one of the two processes', () => {
   const errors = []
   const logger = { ...silent, error: (facts, message) => errors.push([facts, message]) }
   const watch = new TwinWatch({ self: 0, instance: 1 }, { counters: new CounterMap(), logger })

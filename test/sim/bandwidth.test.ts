@@ -72,7 +72,7 @@ it('lets a slow receiver hold back only its own connection', async () => {
   expect(await arrivals()).toEqual({ slow: 200, fast: 100 })
 })
 
-it('keeps the rate of a line with less than a byte per connection and ms', async () => {
+it('keeps the correct rate on a link that carries less than one byte per connection per ms', async () => {
   const { send, arrivals } = await connect({ upMbit: 0.01 })
   send('a', 0, 1, 1_000)
   send('b', 0, 2, 1_000)
@@ -108,7 +108,7 @@ it('refuses only the class whose outbox is full, until it has drained', async ()
   expect(send('batch', 0, 1, MIB)).toBe(true)
 })
 
-it('discards the queues from and to a dead machine, which frees their share', async () => {
+it('discards the queues to and from a dead machine, which frees their share of the bandwidth', async () => {
   const { send, arrivals, network } = await connect({ upMbit: 8 }, { upMbit: 8 })
   send('to the dead', 0, 1, 50_000)
   send('from the dead', 1, 2, 50_000)

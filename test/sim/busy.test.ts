@@ -15,7 +15,7 @@ const newProcess = (scheduler: Scheduler) =>
   )
 
 describe('a busy process', () => {
-  it('has clocks that advance at once, and callbacks that wait in order for simulated time', async () => {
+  it('advances its own clocks immediately, and runs callbacks in order once simulated time catches up', async () => {
     const scheduler = new Scheduler()
     const process = newProcess(scheduler)
     const seen: string[] = []
@@ -34,7 +34,7 @@ describe('a busy process', () => {
 })
 
 describe('N4: execution that takes CPU time', () => {
-  it('yields to the event loop between transactions, and between the blocks of a peer', async () => {
+  it('yields to the event loop between transactions, and between blocks from a peer', async () => {
     const absent: Fault = { kind: 'kill', at: 2_000, until: 18_000, targets: [2], parameters: {} }
     const rounds = [{ lastsMs: 20_000, restMs: 1_000, faults: [absent] }]
     const history = new History(5, { n: 4, link: GOOD_LINK, transactionMs: 4, rounds })

@@ -93,7 +93,7 @@ describe('a chain produced by four replicas', () => {
     expect(check.check(altered({ view: 'ff' }), receipts, parent)).toContain('view')
   })
 
-  it('certificates: detects missing signatures, certificates of another block and invalid signatures', () => {
+  it('certificates: detects missing signatures, certificates for another block and invalid signatures', () => {
     const certificate = record.certificate ?? expect.fail('no certificate of its own')
     const checked = (change: Partial<typeof certificate>) =>
       check.check({ ...record, certificate: { ...certificate, ...change } }, receipts, parent)
@@ -107,7 +107,7 @@ describe('a chain produced by four replicas', () => {
     expect(checked({ signatures })).toContain('signature')
   })
 
-  it('certificates: accepts a later certificate only with the headers between the block and it', () => {
+  it("certificates: accepts a later block's certificate only with the intervening headers", () => {
     const { sealed } = record
     const next = ledger.header(2) ?? expect.fail('no second block')
     const certificate = ledger.certificate(2) ?? ledger.finality(2)?.certificate ?? expect.fail('no certificate')

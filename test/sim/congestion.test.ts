@@ -6,7 +6,7 @@ import { GOOD_LINK } from '../../src/sim/network.js'
 import { makePlan, type PlanOptions } from '../../src/sim/search/plan.js'
 import { World } from '../../src/sim/world.js'
 
-it('draws limited links for some ordinary seeds, and for dense ones only on request', () => {
+it('plans have bandwidth-limited links for some ordinary seeds, and for dense seeds only on request', () => {
   const limited = (options: PlanOptions): number =>
     Array.from({ length: 40 }, (_, seed) => makePlan(seed, 0.01, options)).filter(({ lines }) => lines).length
   expect(limited({})).toBeGreaterThan(4)
@@ -15,13 +15,13 @@ it('draws limited links for some ordinary seeds, and for dense ones only on requ
   expect(limited({ dense: true, limitedLinks: true })).toBe(40)
 })
 
-it('leaves the rest of a plan unchanged', () => {
+it('adding congestion leaves the rest of a plan unchanged', () => {
   const { lines: _, rounds, ...rest } = makePlan(3, 0.2, { dense: true, limitedLinks: true })
   const others = rounds.map((round) => ({ ...round, faults: round.faults.filter(({ kind }) => kind !== 'congestion') }))
   expect({ ...rest, rounds: others }).toEqual(makePlan(3, 0.2, { dense: true }))
 })
 
-it('throttles an upload until the fault heals', async () => {
+it('congestion throttles an upload until the fault heals', async () => {
   const random = new Random(1)
   const world = new World({ n: 2, random, link: GOOD_LINK })
   const workload = new Workload(world, random, () => undefined)

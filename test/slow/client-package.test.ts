@@ -83,7 +83,7 @@ describe('the package etalon-client', () => {
     ])
   })
 
-  it('needs none of the protobuf field types that the build for browsers omits', () => {
+  it('needs none of the protobuf field types that the browser build omits', () => {
     const generated = readFileSync('src/protocol/codec/generated/wire.js', 'utf8')
     const used = new Set(Array.from(generated.matchAll(/(?:\breader|\bwriter|\))\.(\w+)\(/g), ([, method]) => method))
     expect(used).toContain('uint64')
@@ -106,7 +106,7 @@ describe('the package etalon-client', () => {
     expect(browser.p256Signer(secret).sign(secret)).toEqual(p256Signer(secret).sign(secret))
   })
 
-  it('has a small build for browsers, which imports nothing and explains its errors', async () => {
+  it('has a small browser build, which imports nothing and explains its errors', async () => {
     const path = join(built, 'browser.js')
     const code = readFileSync(path, 'utf8')
     expect(ts.preProcessFile(code, true, true).importedFiles).toEqual([])

@@ -8,7 +8,7 @@ describe('the interface', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })
 
-  it('is never recorded again for a release', () => {
+  it('is never re-recorded for an existing release', () => {
     expect(compare('--record', '1e5742b')).toMatchObject({
       status: 1,
       findings: [expect.stringContaining('never recorded again')],

@@ -57,14 +57,17 @@ describe('the package etalon-verify', () => {
     ['series', at('series'), ['--genesis', at('genesis')], SIGNATURE],
     ['records', at('record'), ['--public-key', at('key')], /(?<="T)1/],
     ['certificate', CERTIFICATE, [], /(?<=SN-)4/],
-  ])('judges a good and a changed file like `etalon verify`: %s', async (_, path, options, character) => {
-    expect(await both(path, ...options)).toMatchObject({ exit: 0 })
-    writeFileSync(
-      at('changed'),
-      read(path).replace(character, (it) => (it === '1' ? '2' : '1')),
-    )
-    expect(await both(at('changed'), ...options, '--json')).toMatchObject({ exit: 1 })
-  })
+  ])(
+    'gives the same verdicts as `etalon verify` on a valid and a modified file: %s',
+    async (_, path, options, character) => {
+      expect(await both(path, ...options)).toMatchObject({ exit: 0 })
+      writeFileSync(
+        at('changed'),
+        read(path).replace(character, (it) => (it === '1' ? '2' : '1')),
+      )
+      expect(await both(at('changed'), ...options, '--json')).toMatchObject({ exit: 1 })
+    },
+  )
 
   it('opens a PDF in a ZIP archive, and reads time stamps', async () => {
     const pdf = PDF.create()
@@ -81,18 +84,18 @@ describe('the package etalon-verify', () => {
     expect((await both(at('bill.zip'), ...GENESIS, ...stamps, '--json')).stdout).toContain('"existedBy"')
   })
 
-  it('writes the same page', async () => {
+  it('writes the same HTML page as `etalon verify`', async () => {
     packed(RECEIPT, ...GENESIS, '--page', at('packed.html'))
     await spawned(['verify', RECEIPT, ...GENESIS, '--page', at('main.html')])
     expect(read(at('packed.html'))).toBe(read(at('main.html')))
   })
 
-  it('says that a data folder needs the whole program', () => {
+  it('explains that verifying a data folder requires the full program', () => {
     const { exit, stderr } = packed(`${RELEASE}/network/nmi/data`, ...GENESIS)
     expect([exit, stderr]).toEqual([2, expect.stringContaining('Install the etalon package')])
   })
 
-  it('has the library, whose types need no missing package', () => {
+  it('includes the library, whose types do not depend on any missing package', () => {
     writeFileSync(at('program.js'), PROGRAM)
     expect(node(at('program.js')).stdout).toBe('valid\n')
     const types = at('node_modules/etalon-verify/types')
@@ -102,7 +105,7 @@ describe('the package etalon-verify', () => {
     expect(new Set(imported)).toEqual(new Set(['libxml2-wasm']))
   })
 
-  it('installs only libxml2, and bundles no replica', () => {
+  it('installs only libxml2, and does not bundle the replica', () => {
     const { packages } = JSON.parse(read(at('package-lock.json'))) as { packages: object }
     const own = 'node_modules/etalon-verify'
     expect(Object.keys(packages)).toEqual(['', own, `${own}/node_modules/libxml2-wasm`])

@@ -14,14 +14,14 @@ describe.each(OPENED)('the billing run of %s', (release) => {
   it.each([
     ['right', '2_right.json --billed 30kWh', 'matches'],
     ['wrong', '3_wrong.json --billed 35kWh', 'differs'],
-  ])('wrote a series that decides the %s bill as it did', async (name, words, verdict) => {
+  ])('produced a series that still gives the same verdict on the %s bill', async (name, words, verdict) => {
     const at = copy(release)
     const { json } = await etalon(at, `verify /bills/run/${words} G`)
     expect(json).toMatchObject(jsonOf(at(`printed/bill-${name}.json`)))
     expect(json).toMatchObject({ valid: true, bill: { verdict } })
   })
 
-  it('continues from its checkpoint, and checks no bill again', async () => {
+  it('resumes from its checkpoint, and does not recheck any bill', async () => {
     const at = copy(release)
     const { results, mismatches: _mismatches, ...counts } = jsonOf(at('printed/bills.json'))
     const table = textOf(at(String(results)))

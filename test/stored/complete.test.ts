@@ -116,7 +116,7 @@ describe('every release', () => {
     expect(paths.filter((path) => !existsSync(path))).toEqual([])
   })
 
-  it('that the page on compatibility names is in scripts/releases.mjs', () => {
+  it('listed on the compatibility page is in scripts/releases.mjs', () => {
     const page = readFileSync('docs/reference/compatibility.md', 'utf8')
     const named = [...page.matchAll(/^\| \d+\.\d+\.\d+ \| ([0-9a-f]{7}) \|/gm)].map(([, commit]) => commit)
     expect(named).toContain(RELEASES[0])

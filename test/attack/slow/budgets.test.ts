@@ -125,7 +125,7 @@ describe('P1: a flooding peer', () => {
     expect(attacker.replies().length).toBeLessThan(500)
   })
 
-  it('pays for blocks that are read for it, although the answer omits their batches', async () => {
+  it('is charged for the full blocks that it fetches, even if the response omits their batches', async () => {
     await begin()
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
     await until(() => network.get(0).ledger.tip().header.height >= 20, 'blocks')
@@ -172,7 +172,7 @@ describe('P1: a flooding peer', () => {
 })
 
 describe('P1: an invalid signature', () => {
-  it('of the connected peer closes its connection for a limited time', async () => {
+  it("from the connected peer closes that peer's connection for a limited time", async () => {
     await begin({ banMs: 400 })
     attacker.say(vote(), { signer: stranger }, 0)
     await until(() => count(0, 'peers.banned') === 1, 'the ban')
@@ -182,7 +182,7 @@ describe('P1: an invalid signature', () => {
     await expectService()
   })
 
-  it('of a batch by the connected peer closes its connection as well', async () => {
+  it("on a batch from the connected peer also closes that peer's connection", async () => {
     await begin()
     const entry = { category: 'c', subject: 's', payload: 'x' }
     const { bytes } = await network.encode(network.identity(3), 'logbook', 'append', entry)
@@ -191,7 +191,7 @@ describe('P1: an invalid signature', () => {
     await expectService()
   })
 
-  it('in a forwarded message closes neither the connection of the named author nor that of the forwarder', async () => {
+  it('in a forwarded message disconnects neither the named author nor the forwarder', async () => {
     await begin()
     for (const sender of CORRECT) attacker.say(vote(), { sender })
     const stops = CORRECT.map((sender) => {

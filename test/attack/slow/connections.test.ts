@@ -54,7 +54,7 @@ it.each([
   await works()
 })
 
-it('limits event streams: refuses one too many with a retry hint, and accepts it after another one has ended', async () => {
+it('limits event streams: refuses a stream above the limit with a retry hint, and accepts it once another stream has ended', async () => {
   await works()
   const streams = await Promise.all(
     Array.from({ length: EVENT_STREAMS_MAX }, async () => {

@@ -54,15 +54,15 @@ describe('one Byzantine member', () => {
     expect(await attack.serves()).toBe(true)
   })
 
-  it('cannot hold a replica up by sending only the beginning of a run', () =>
+  it('cannot stall a replica by sending only the beginning of a run of blocks', () =>
     expectHarmless((records) => records.map((record, i) => (i === 0 ? record : { ...record, body: new Uint8Array() }))))
 
-  it('cannot put a forged signature of a batch into the ledger of another replica', () =>
+  it("cannot put a forged batch signature into another replica's ledger", () =>
     expectHarmless((records) =>
       records.map((record) => ({ ...record, body: new Uint8Array(record.body).fill(1, -64) })),
     ))
 
-  it('T2: cannot skip correct leaders by claiming a lost disk, to one member after another', async () => {
+  it('T2: cannot skip correct leaders by reporting a lost disk to one member after another', async () => {
     const attack = await new ScriptedAttack(3).start()
     while (attack.status(0).finalized < 2) expect(await attack.serves()).toBe(true)
     await attack.run(10_000)
@@ -125,7 +125,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(1)
   })
 
-  it('cannot make a block unfit for snapshots by signing one transaction twice', async () => {
+  it('cannot make a block unusable in snapshots by signing the same transaction twice', async () => {
     const attack = await new ScriptedAttack(1).start()
     // Simulated signatures are unique. A real key has many valid ones for a message.
     Object.assign(attack.world.crypto.suite, { verifyEd25519: () => true })

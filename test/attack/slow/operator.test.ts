@@ -60,7 +60,7 @@ describe('the config', () => {
     await expectRefusal('config/unreadable')
   })
 
-  it('must have all fields of its schema and no others', async () => {
+  it('must have all the fields in its schema and no others', async () => {
     const whole = node.config()
     for (const field of ['format', 'replica', 'genesis', 'keys', 'data', 'listen', 'api'] as const) {
       const { [field]: _, ...rest } = whole
@@ -94,7 +94,7 @@ describe('the config', () => {
     await expectStart()
   })
 
-  it('must name a replica of the genesis with the matching keys', async () => {
+  it('must name a replica that is in the genesis and has matching keys', async () => {
     node.configure({ replica: 1 })
     await expectRefusal('config/not-in-genesis', 'no replica 1')
     node.configure({ replica: 0 })
@@ -104,7 +104,7 @@ describe('the config', () => {
     await expectRefusal('config/wrong-key')
   })
 
-  it('must name a key file that other users of the machine cannot read', async () => {
+  it('must name a key file that other users on the machine cannot read', async () => {
     const keys = node.path('keys.json')
     for (const mode of [0o640, 0o604, 0o660]) {
       chmodSync(keys, mode)
@@ -160,7 +160,7 @@ describe('the config', () => {
 })
 
 describe('the data folder', () => {
-  it('of another network is refused and not modified', async () => {
+  it('is refused and left unmodified if it belongs to another network', async () => {
     const height = await grow()
     const other = await RealNode.create()
     renameSync(node.path('data'), other.path('data'))
@@ -173,13 +173,13 @@ describe('the data folder', () => {
     await expectStart(height)
   })
 
-  it('that is already open is refused, and the running node continues', async () => {
+  it('is refused if it is already open, and the running node continues', async () => {
     const running = await node.start()
     await expectRefusal('ledger/locked')
     expect(await node.append(running, 'goes on')).toMatchObject({ status: 'done' })
   })
 
-  it('that is a file or not writable is refused', async () => {
+  it('is refused if it is a file or is not writable', async () => {
     writeFileSync(node.path('a-file'), 'x')
     node.configure({ data: 'a-file' })
     await expect(node.start()).rejects.toThrow()
@@ -190,7 +190,7 @@ describe('the data folder', () => {
   })
 })
 
-describe('a port in use', () => {
+describe('a port that is already in use', () => {
   let server: Server
 
   const occupy = (port: number): Promise<void> => {
@@ -200,7 +200,7 @@ describe('a port in use', () => {
   }
   const release = () => new Promise((resolve) => server.close(resolve))
 
-  it('of the API is reported, and the node starts once the port is free', async () => {
+  it('is reported for the API, and the node starts once the port is free', async () => {
     const height = await grow()
     await occupy(node.config().api.port)
     await expectRefusal('api/port-in-use', String(node.config().api.port))
@@ -208,7 +208,7 @@ describe('a port in use', () => {
     await expectStart(height)
   })
 
-  it('of the transport is reported, and the node starts once the port is free', async () => {
+  it('is reported for the transport, and the node starts once the port is free', async () => {
     const height = await grow()
     await occupy(Number(node.config().listen[0]?.split('/').at(-1)))
     await expectRefusal('p2p/port-in-use')
@@ -306,7 +306,7 @@ describe('the ledger', () => {
     return chain
   }
 
-  it('with one changed byte is refused, or opens with a prefix of the same chain', async () => {
+  it('is either refused or opens with a prefix of the same chain if one byte is changed', async () => {
     const whole = await growAndCopy()
     const places = shortOrLong(2, 8)
     let refused = 0
@@ -326,7 +326,7 @@ describe('the ledger', () => {
     expect(refused).toBeGreaterThan(0)
   })
 
-  it('that lacks one of its files is refused or complete, and never treated as new', async () => {
+  it('is either refused or still complete if one of its files is missing, and is never treated as new', async () => {
     const whole = await growAndCopy()
     for (const name of files()) {
       rmSync(file(name))

@@ -52,7 +52,7 @@ async function tell(envelopes: readonly Uint8Array[], rejected: string, view = 0
   await until(() => counters.get(`rejected.${rejected}`) > before, `${rejected} is counted`)
 }
 
-it('ignores an unsolicited answer', async () => {
+it('a replica ignores an unsolicited response about its earlier votes', async () => {
   await votes(0)
   // The attacker may have been queried when it joined. The first of these answers that query.
   attacker.send(encodeFrame({ kind: 'told', view: 0, envelopes: [] }), 0)
@@ -82,14 +82,14 @@ it.each([
   ],
   ['an answer of another view', () => new Uint8Array(), 'wrong-view', 7],
   ['bytes that are not a message', () => Uint8Array.of(1, 2, 3), 'malformed-message', 0],
-])('votes despite a false answer: %s', async (_, envelope, rejected, view) => {
+])('a replica votes despite a false response about its earlier votes: %s', async (_, envelope, rejected, view) => {
   await restart()
   await tell(view === 0 ? [envelope()] : [], rejected, view)
   await votes(0)
   expect(network.get(0).counters.get('unknown-votes')).toBe(0)
 })
 
-it('votes despite an old vote with a valid signature that its log contains or its ledger covers', async () => {
+it('a replica still votes after a peer replays one of its old votes that its log contains or its ledger covers', async () => {
   for (let i = 0; i < 3; i++) await network.append(i, `entry ${i}`)
   const accepts = attacker.inbox.flatMap(({ from, frame }) => {
     if (from !== 0 || frame.kind !== 'envelope') return []
@@ -106,13 +106,13 @@ it('votes despite an old vote with a valid signature that its log contains or it
   }
 })
 
-it('votes although one member never answers', async () => {
+it('a replica votes even if one member never responds', async () => {
   await restart()
   await votes(0)
   expect(attacker.inbox.some(({ frame }) => frame.kind === 'ask')).toBe(true)
 })
 
-it('rate-limits its responses to vote queries', async () => {
+it('a replica rate-limits its responses to vote queries', async () => {
   await votes(0)
   attacker.inbox.length = 0
   const startMs = skippingClock.monotonicMs()
@@ -125,7 +125,7 @@ it('rate-limits its responses to vote queries', async () => {
   expect(answers.length).toBeLessThanOrEqual(10 * seconds)
 })
 
-it('votes although one member reports a second process or claims several process ids', async () => {
+it('a replica votes even if one member reports a second process or claims several process ids', async () => {
   await until(
     () => CORRECT.every((id) => attacker.inbox.some(({ from, frame }) => from === id && frame.kind === 'status')),
     'statuses',

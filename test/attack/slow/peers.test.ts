@@ -138,13 +138,13 @@ describe('frames', () => {
     await counted(0, 'rejected.malformed-frame', whole.length)
   })
 
-  it('above the limit of their class close the connection of the sender, which may reconnect', async () => {
+  it("above their class's size limit close the sender's connection, but the sender may reconnect", async () => {
     attacker.send(new Uint8Array(2 * 1024 * 1024), 0, 'consensus')
     await until(() => (attacker.counters().connectionsClosed ?? 0) > 0, 'the cut')
     await until(() => attacker.connected().length === 3, 'the connection back')
   })
 
-  it('with an envelope or a batch above the protocol limits are counted', async () => {
+  it('are counted if they contain an envelope or a batch that exceeds the protocol limits', async () => {
     attacker.sendEnvelope(new Uint8Array(LIMITS.envelopeBytesMax + 1), 0)
     await counted(0, 'rejected.malformed-message')
     attacker.sendBatch(new Uint8Array(LIMITS.batchBytesMax + 1), 0)
@@ -153,7 +153,7 @@ describe('frames', () => {
 })
 
 describe('votes', () => {
-  it('from a non-member, of another view, or signed with another key are counted', async () => {
+  it('are counted as rejected if they come from a non-member, belong to another view, or are signed with another key', async () => {
     attacker.say(write(), { sender: 9 }, 0)
     await counted(0, 'rejected.unknown-sender')
     attacker.say(write(), { view: 1 }, 0)
@@ -197,7 +197,7 @@ describe('votes', () => {
     }
   })
 
-  it('for two headers of one value are evidence within one regency, but not across regencies', async () => {
+  it('for the same value with two different headers are evidence within one regency, but not across regencies', async () => {
     const accept = { kind: 'accept', height: next(), regency: 1, digest: DIGEST, header: DIGEST } as const
     attacker.say(accept)
     attacker.say({ ...accept, regency: 2, header: 'cd'.repeat(32) })
@@ -214,14 +214,14 @@ describe('votes', () => {
     expect(network.get(0).replica.status()).toMatchObject({ finalized: before.finalized, openInstances: 0 })
   })
 
-  it('with a thousand contradictions exceed neither the memory limit nor the limit of the evidence list', async () => {
+  it("exceed neither the memory limit nor the evidence list's limit, even after a thousand equivocations", async () => {
     attacker.say(write())
     for (let i = 0; i < 1_000; i++) attacker.say(write({ digest: i.toString(16).padStart(64, '0') }), {}, 0)
     await counted(0, 'misbehaviour.equivocation', 1_000)
     expect(network.get(0).replica.evidence().length).toBeLessThanOrEqual(16)
   })
 
-  it('for slots far ahead do not open these slots', async () => {
+  it('for slots far ahead do not open those slots', async () => {
     const before = network.get(0).replica.status().openInstances
     for (let i = 0; i < 1_000; i++) attacker.say(write({ height: FAR + i }), {}, 0)
     attacker.say(write({ height: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }), {}, 0)
@@ -246,7 +246,7 @@ describe('a leader', () => {
     expect(votes).toEqual([])
   })
 
-  it('is exposed as equivocating by two proposals in its regency', async () => {
+  it('is exposed as equivocating if it sends two proposals for one slot in its regency', async () => {
     const height = next()
     const one = attacker.say({ kind: 'propose', height, regency: 3, value: makeValue(sha256, Date.now(), []) }, {}, 0)
     const two = attacker.say(
@@ -261,7 +261,7 @@ describe('a leader', () => {
   })
 })
 
-describe('a change of the regency', () => {
+describe('a regency change', () => {
   const stop = (number: number, changes: Partial<Stop> = {}): Stop => ({
     kind: 'stop',
     regency: 2,
@@ -277,7 +277,7 @@ describe('a change of the regency', () => {
     for (const id of CORRECT) expect(network.get(id).replica.status()).toMatchObject({ regency: 1, phase: 'normal' })
   }
 
-  it('needs more than one replica that requests it, regardless of the reason', async () => {
+  it('must be requested by more than one replica, regardless of the reason', async () => {
     let number = 0
     for (const regency of [2, FAR, Number.MAX_SAFE_INTEGER]) {
       for (const reason of ['unserved', 'barred', 'resign'] as const) attacker.say(stop(++number, { regency, reason }))
@@ -286,7 +286,7 @@ describe('a change of the regency', () => {
     await expectNoChange()
   })
 
-  it('is not triggered by forged STOPs or by repeated STOPs of one replica', async () => {
+  it('is not triggered by forged STOPs or by repeated STOPs from one replica', async () => {
     const own = Array.from({ length: 3 }, (_, i) => attacker.sign(stop(i + 1)).bytes)
     const borrowed = CORRECT.map((sender) => attacker.sign(stop(9), { sender }).bytes)
     for (const stops of [own, borrowed, []]) attacker.send(encodeFrame({ kind: 'installation', stops }))
@@ -397,7 +397,7 @@ describe('batches', () => {
     await counted(0, 'rejected.wrong-view')
   })
 
-  it('vouch only for clients of the organization of their author', async () => {
+  it("can vouch only for clients of their author's organization", async () => {
     const args = entry('vouched')
     const foreign = await network.encode({ organization: 'org1', client: 'meter-reader' }, 'logbook', 'append', args)
     attacker.sendBatch(attacker.batch([foreign.bytes]).bytes)
@@ -416,7 +416,7 @@ describe('batches', () => {
     await counted(0, 'rejected.bad-batch', 4)
   })
 
-  it('with expired, unknown or refused transactions are executed, with matching receipts or none', async () => {
+  it('with expired or unknown-key transactions are still executed: expired transactions are skipped, and an unknown key gets a refusal receipt', async () => {
     const { dedupWindowMs } = network.genesis.parameters
     const expired = await network.encode(network.identity(3), 'logbook', 'append', entry('old'), -1_000)
     const long = await network.encode(network.identity(3), 'logbook', 'append', entry('long'), 2 * dedupWindowMs)
@@ -466,7 +466,7 @@ describe('batches', () => {
 })
 
 describe('fetch requests', () => {
-  it('of absurd ranges are answered within the limit of a response, or not at all', async () => {
+  it('for absurd ranges are answered within the response size limit, or not at all', async () => {
     for (let i = 0; i < LIMITS.fetchBlocksMax + 6; i++) await network.append(0, `${i}`)
     const height = await level(0)
     expect(height).toBeGreaterThan(LIMITS.fetchBlocksMax)
@@ -521,7 +521,7 @@ describe('fetch requests', () => {
     expect(await outcome).toMatchObject({ kind: 'final' })
   })
 
-  it('of blocks omit the batches that the member holds, and no others', async () => {
+  it('for blocks get responses that omit exactly the batches that the member already holds', async () => {
     await network.append(0, 'one')
     const answered = async (held: readonly string[]) => {
       const { length } = attacker.replies()
@@ -536,7 +536,7 @@ describe('fetch requests', () => {
     expect((await answered(batches)).batches.map(({ length }) => length)).toEqual([0])
   })
 
-  it('have their responses verified: invalid ones are counted', async () => {
+  it('have their responses verified, and invalid responses are counted', async () => {
     await network.append(0, 'one')
     attacker.fetch({ fromHeight: 1, toHeight: 1 }, 0)
     await until(() => attacker.replies().length > 0, 'a true block')
@@ -591,7 +591,7 @@ function forgedHeader({ sealed, body }: BlockRecord, previous: string): BlockRec
   return { sealed: sealHeader(sha256, { ...sealed.header, previous, stateRoot: DIGEST }), body }
 }
 
-describe('a replica that lags', () => {
+describe('a lagging replica', () => {
   /**
    * Blocks that the others produced while replica 2 was disconnected, as received by the attacker. Replica 2 is then
    * connected to the attacker only.
@@ -636,7 +636,7 @@ describe('a replica that lags', () => {
     }
   }
 
-  it('rejects a block whose certificate is forged, too small, missing or of another block', async () => {
+  it('rejects a block whose certificate is forged, too small, missing or for another block', async () => {
     const { blocks, height } = await lag()
     const [first = expect.fail(), second = expect.fail()] = blocks
     const certificate = first.certificate ?? expect.fail()
@@ -676,7 +676,7 @@ describe('a replica that lags', () => {
     await catchUp(height)
   })
 
-  it('accepts valid blocks that only the certificate of a later block proves', async () => {
+  it("accepts valid blocks that are proven only by a later block's certificate", async () => {
     const { blocks, height } = await lag()
     attacker.reply(
       { blocks: blocks.map((block, i) => (i === blocks.length - 1 ? block : withoutCertificate(block))) },

@@ -112,7 +112,7 @@ describe('the signer', () => {
     await expectRefusal(small, 401, 'transaction/bad-signature')
   })
 
-  it('may be replaced by the token of a client, at the replica of its organization only', async () => {
+  it("may be replaced by a client token, but only at a replica of the client's organization", async () => {
     const own = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
     await expectRefusal(await forge({ authentication: own }), 401, 'api/unauthorized')
@@ -135,7 +135,7 @@ describe('the signer', () => {
 describe('the signature', () => {
   const CODE = 'transaction/bad-signature'
 
-  it('of Ed25519 is invalid after any bit was flipped', async () => {
+  it('is invalid after any bit flip (Ed25519)', async () => {
     const outcomes = await Promise.all(
       Array.from({ length: 64 }, async (_, at) => {
         const bytes = await forge({ tamper: (signature) => signature.with(at, (signature[at] ?? 0) ^ (1 << (at % 8))) })
@@ -145,7 +145,7 @@ describe('the signature', () => {
     expect(new Set(outcomes)).toEqual(new Set([CODE]))
   })
 
-  it('of Ed25519 must have S below the group order', async () => {
+  it('must have S below the group order (Ed25519)', async () => {
     const order = 2n ** 252n + 27742317777372353535851937790883648493n
     const tamper = (signature: Uint8Array): Uint8Array => {
       const s = BigInt(`0x${toHex(signature.slice(32).reverse())}`) + order
@@ -173,7 +173,7 @@ describe('the signature', () => {
     await expectRefusal(bytes, 401, CODE)
   })
 
-  it('of P-256 must have a low S, even with the right key', async () => {
+  it('must have a low S, even with the right key (P-256)', async () => {
     const signer = p256Signer(testSeed('p256 device'))
     const admin = new EtalonClient({
       genesis: network.genesis,
@@ -201,7 +201,7 @@ describe('the signature', () => {
   })
 })
 
-describe('the encoding', () => {
+describe('an encoded transaction', () => {
   it('is refused when the bytes are not a transaction', async () => {
     const random = new Random(7)
     const codes = new Set<string>()
@@ -236,7 +236,7 @@ describe('the encoding', () => {
   })
 })
 
-describe('the network and the validity period', () => {
+describe('the network and validity period checks', () => {
   it('refuse a transaction for another network with a specific code', async () => {
     await expectRefusal(await forge({ network: sha256(networkId) }), 422, 'transaction/wrong-network')
   })

@@ -98,7 +98,7 @@ describe('signatures that satisfy the cofactored equation', () => {
   })
 })
 
-describe('forged edge cases', () => {
+describe('the crypto suites, on forged edge cases,', () => {
   const random = new Random(25519)
   const pair = () => {
     const secret = random.bytes(32)
@@ -150,7 +150,7 @@ describe('forged edge cases', () => {
     ...Array.from({ length: 19 }, (_, i) => toLittleEndian(BigInt(i))),
   ].flatMap((it) => [it, flip(it, 31, 0x80)])
 
-  it('reject R and A of small order or in non-canonical encoding, whatever S is', () => {
+  it('reject an R or A that has small order or a non-canonical encoding, regardless of S', () => {
     const it = signed()
     const zero = new Uint8Array(32)
     for (const point of ODD) {

@@ -17,7 +17,7 @@ function cacheOf(size: number) {
   }
 }
 
-it('caches all keys of a fleet that fits', () => {
+it('caches every key if the fleet fits in the cache', () => {
   const round = cacheOf(100)
   expect([round(0, 100), round(0, 100)]).toEqual([0, 100])
 })

@@ -40,13 +40,13 @@ describe('MerkleTree', () => {
     expect(toHex(MerkleTree.ofData(sha256, LEAVES.slice(0, size)).root)).toBe(root)
   })
 
-  it('has the hash of the empty string for no leaves', () => {
+  it('has the hash of the empty string as its root if it has no leaves', () => {
     expect(toHex(MerkleTree.ofData(sha256, []).root)).toBe(
       'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855',
     )
   })
 
-  it('matches the definition forevery size', () => {
+  it('matches the definition for every size', () => {
     for (let size = 0; size <= 130; size++) {
       expect(toHex(treeOf(size).root), `${size}`).toBe(toHex(rootByDefinition(leavesOf(size))))
     }
@@ -86,7 +86,7 @@ describe('verifyInclusion', () => {
     }
   })
 
-  it('rejects every size for which the path would have another shape', () => {
+  it('rejects every tree size for which the path would have a different shape', () => {
     // A path cannot distinguish sizes that give a leaf the same path shape. The header states the size.
     for (let size = 1; size <= 40; size++) {
       const tree = treeOf(size)
@@ -152,7 +152,7 @@ describe('verifyInclusion', () => {
     expect(verifyInclusion(sha256, leafOf(1), 1, 3.5, tree.path(1), tree.root)).toBe(false)
   })
 
-  it('rejects a root of another length', () => {
+  it('rejects a root of the wrong length', () => {
     const tree = treeOf(3)
     expect(verifyInclusion(sha256, leafOf(0), 0, 3, tree.path(0), tree.root.subarray(0, 31))).toBe(false)
   })

@@ -70,7 +70,7 @@ function signed(): Signed {
 const compactOf = (r: bigint, s: bigint) => concatBytes(bigEndian(r), bigEndian(s))
 const derOf = (r: bigint, s: bigint) => sequence(integer(r), integer(s))
 
-describe('transactions: compressed key, r || s, low S', () => {
+describe('the crypto suites, for transactions (compressed key, r || s, low S),', () => {
   it('accept low S and reject high S', () => {
     for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, r, s } = signed()
@@ -79,7 +79,7 @@ describe('transactions: compressed key, r || s, low S', () => {
     }
   })
 
-  it('reject r and s of zero, of n and above, and r + n', () => {
+  it('reject an r or s that is zero or at least n, including r + n', () => {
     const { message, compressed, r, s } = signed()
     for (const odd of [0n, ORDER, ORDER + 1n, (1n << 256n) - 1n]) {
       expect(verdict('verifyP256', compressed, message, compactOf(odd, s))).toBe(false)
@@ -98,7 +98,7 @@ describe('transactions: compressed key, r || s, low S', () => {
     expect(verdict('verifyP256', compressed, message, derOf(r, s))).toBe(false)
   })
 
-  it('return false, and do not throw, forevery other length', () => {
+  it('return false, and do not throw, for every other length', () => {
     const { message, compressed, r, s } = signed()
     for (let length = 0; length < 100; length++) {
       if (length !== 64) expect(verdict('verifyP256', compressed, message, random.bytes(length))).toBe(false)
@@ -118,7 +118,7 @@ describe('transactions: compressed key, r || s, low S', () => {
   })
 })
 
-describe('instruments: any key encoding, DER, low or high S', () => {
+describe('the crypto suites, for instruments (any key encoding, DER, low or high S),', () => {
   it('accept both encodings of the key and both values of S', () => {
     for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, uncompressed, r, s } = signed()
@@ -218,7 +218,7 @@ describe('instruments: any key encoding, DER, low or high S', () => {
   })
 })
 
-describe('points', () => {
+describe('the crypto suites, when they decode points,', () => {
   const { message, compressed, uncompressed, r, s } = signed()
   const x = uncompressed.subarray(1, 33)
   const y = uncompressed.subarray(33)
@@ -250,24 +250,24 @@ describe('points', () => {
       'the SubjectPublicKeyInfo around it',
       concatBytes(bytes('3059301306072a8648ce3d020106082a8648ce3d030107034200'), uncompressed),
     ],
-  ])('refuse %s', (_, key) => {
+  ])('refuse an invalid point: %s', (_, key) => {
     expect(p256Point(key)).toBeUndefined()
     expect(verdict('verifyP256Der', key, message, derOf(r, s))).toBe(false)
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('finds x coordinates that are not on the curve, and non-canonical ones (x + p) that are', () => {
+  it('are tested with x coordinates that are off the curve, and with non-canonical ones (x + p) that are on it', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })
 
-  it('return one key for both encodings', () => {
+  it('return the same key for both encodings', () => {
     const point = { compressed: toHex(compressed), uncompressed: toHex(uncompressed) }
     expect(p256Point(compressed)).toEqual(point)
     expect(p256Point(uncompressed)).toEqual(point)
   })
 
-  it('agree on the point of the other parity', () => {
+  it("all reject a signature if the key's y parity is flipped", () => {
     const mirrored = concatBytes(Uint8Array.of(3 - parity), x)
     expect(verdict('verifyP256', mirrored, message, compactOf(r, s))).toBe(false)
   })

@@ -46,7 +46,7 @@ describe('RSA signatures made by OpenSSL', () => {
     }
   })
 
-  it('need exactly the padding and digest of the standard', () => {
+  it('must have exactly the padding and digest that the standard specifies', () => {
     expect(verifyRsa(scheme, modulus, message, signBlock(padded(`00${INFO}`)))).toBe(true)
     const without = INFO.replace('3031300d', '302f300b').replace('05000420', '0420')
     const wrong = [padded(`00${without}`), padded(`00${DIGEST}`), `0001ffffffffffffffff00${INFO}`, padded(`01${INFO}`)]

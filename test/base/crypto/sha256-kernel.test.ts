@@ -22,11 +22,11 @@ function expectHashes(kernel, prefixLength, lengths) {
 describe('the SHA-256 kernel agrees with OpenSSL', () => {
   const kernel = new Sha256Kernel(instance, noFallback, LIMITS.transactionBytesMax + 53)
 
-  it.each([0, 1, 53])('forevery length up to ten blocks, in every lane, after a prefix of %i bytes', (prefix) => {
+  it.each([0, 1, 53])('for every length up to ten blocks, in every lane, after a prefix of %i bytes', (prefix) => {
     for (let length = 0; length <= 640; length++) expectHashes(kernel, prefix, Array(5).fill(length))
   })
 
-  it('for the largest transaction, also at the end of a full call', () => {
+  it('for the largest transaction, including at the end of a full call', () => {
     for (const before of [[0], [1, 2], [16_000, 0]]) expectHashes(kernel, 53, [...before, LIMITS.transactionBytesMax])
   })
 
@@ -43,7 +43,7 @@ describe('the SHA-256 kernel agrees with OpenSSL', () => {
   })
 })
 
-it.each(['hashEach', 'hashPairs'])('the self-test finds a kernel whose %s is wrong', (method) => {
+it.each(['hashEach', 'hashPairs'])('the self-test detects a kernel whose %s is wrong', (method) => {
   const wrongAnswers = () => cryptoAnswers(nativeSuite).flatMap(([what, isRight]) => (isRight() ? [] : what))
   const broken = vi.spyOn(Sha256Kernel.prototype, method).mockReturnValue(undefined)
   expect(wrongAnswers()).toEqual(['SHA-256 of many inputs at once'])

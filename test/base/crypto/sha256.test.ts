@@ -19,7 +19,7 @@ describe('sha256', () => {
     }
   })
 
-  it('is equal in all implementations, forevery length around the block size, and in every form of the result', () => {
+  it('gives the same digest in all implementations and output forms, for every length around the block size', () => {
     const lengths = [
       ...Array.from({ length: 200 }, (_, i) => i),
       ...Array.from({ length: 40 }, (_, i) => 492 + i),

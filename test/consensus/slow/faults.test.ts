@@ -71,7 +71,7 @@ function serve(
 }
 
 describe('D1, N5: a decision never depends on data that a crash can lose', () => {
-  it('the only replica that decided a height keeps its block, whatever replica loses power afterwards', () => {
+  it('a block that only one replica decided is preserved, whichever replica loses power afterwards', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed, { window: 8 })
       cluster.delayMs = () => 2
@@ -186,7 +186,7 @@ describe('L4, L7: clocks', () => {
     expect(cluster.run(6_000, () => OTHERS.every((id) => cluster.isFinal(id, digest)))).toBe(true)
   })
 
-  it.each([500, 700, 1_500])('ticks that are %d ms late still replace a dead leader', (lateMs) => {
+  it.each([500, 700, 1_500])('a dead leader is still replaced if ticks are %d ms late', (lateMs) => {
     const cluster = new Cluster(4, 6)
     cluster.tickDelayMs = () => lateMs
     cluster.crash(LEADER)
@@ -206,7 +206,7 @@ describe('L4, L7: clocks', () => {
 describe('L6: one lost message costs one retransmission', () => {
   const LOST = ['propose', 'write', 'accept'] as const
   it.each(LOST.flatMap((kind) => [50, 200, 5_000].map((everyMs) => ({ kind, everyMs }))))(
-    '$kind, with a batch every $everyMs ms and one replica down',
+    'for a lost $kind, with a batch every $everyMs ms and one replica down',
     ({ kind, everyMs }) => {
       const cluster = new Cluster(4, 8, { window: 8 })
       cluster.delayMs = () => 2
@@ -234,7 +234,7 @@ describe('L6: one lost message costs one retransmission', () => {
 })
 
 describe('R10: evidence does not desynchronize replicas', () => {
-  it('it reaches all if only one replica saw it, and the leader is replaced', () => {
+  it('evidence that only one replica saw reaches all replicas, and the leader is replaced', () => {
     const cluster = new Cluster(4, 9)
     const changes = countChanges(cluster)
     // Two proposals for one height, the second one to replica 3 only.
@@ -251,19 +251,22 @@ describe('R10: evidence does not desynchronize replicas', () => {
 })
 
 describe('L4, L6: high-latency links', () => {
-  it.each([150, 400, 1_500])('%d ms one way: no leader is replaced once the round trip is known', (oneWayMs) => {
-    const cluster = new Cluster(4, 10)
-    cluster.delayMs = () => oneWayMs
-    for (const id of ALL) cluster.step(id, { kind: 'measured', roundTripMs: 2 * oneWayMs, proposalMs: 10 })
-    cluster.run(4 * oneWayMs + 1_000)
-    const changes = countChanges(cluster)
-    let batches = 0
-    cluster.watch = (_, effect) => {
-      if (effect.kind === 'send-batch') batches += effect.to.length
-    }
-    const took = serve(cluster, ALL, 500, 20_000)
-    expect(changes()).toBe(0)
-    expect(batches).toBe(0)
-    expect(Math.max(...took.values())).toBeLessThan(12 * oneWayMs + 500)
-  })
+  it.each([150, 400, 1_500])(
+    'no leader is replaced once the round trip is known, at a one-way latency of %d ms',
+    (oneWayMs) => {
+      const cluster = new Cluster(4, 10)
+      cluster.delayMs = () => oneWayMs
+      for (const id of ALL) cluster.step(id, { kind: 'measured', roundTripMs: 2 * oneWayMs, proposalMs: 10 })
+      cluster.run(4 * oneWayMs + 1_000)
+      const changes = countChanges(cluster)
+      let batches = 0
+      cluster.watch = (_, effect) => {
+        if (effect.kind === 'send-batch') batches += effect.to.length
+      }
+      const took = serve(cluster, ALL, 500, 20_000)
+      expect(changes()).toBe(0)
+      expect(batches).toBe(0)
+      expect(Math.max(...took.values())).toBeLessThan(12 * oneWayMs + 500)
+    },
+  )
 })

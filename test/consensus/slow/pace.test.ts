@@ -52,7 +52,7 @@ function serve(
   return undefined
 }
 
-describe('L4: the pace of a leader', () => {
+describe('L4: the leader pace check', () => {
   it('replaces a leader that stays just below T_turn within seconds', () => {
     const ms = serve(new OneReplica(2), { turn: () => 0.9 * turnMs, heights: 60 })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
@@ -76,7 +76,7 @@ describe('L4: the pace of a leader', () => {
     expect(serve(new OneReplica(2), { turn, heights: 1_000 })).toBeUndefined()
   })
 
-  it('permits lateness for at most a sixth of the time, whatever the mixture of proposals', () => {
+  it('permits lateness for at most a sixth of the time, regardless of the mix of proposals', () => {
     const turn = (height: number) => (height % 3 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 200 })).toBeDefined()
   })

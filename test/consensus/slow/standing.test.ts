@@ -36,7 +36,7 @@ function withoutStanding(one = new OneReplica(LEADER)): OneReplica {
   return one
 }
 
-describe('L5: standing', () => {
+describe("L5: a lane's standing", () => {
   it('is lost when f + 1 members had to fetch three batches that the leader had named', () => {
     const one = new OneReplica(LEADER)
     for (const number of [1, 2]) fetched(one, number)
@@ -48,7 +48,7 @@ describe('L5: standing', () => {
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
-  it('makes the leader forward the batches of a lane that lost it, and propose them once a quorum holds them', () => {
+  it("once lost, makes the leader forward the lane's batches and propose them only when a quorum holds them", () => {
     const one = withoutStanding()
     const effects = one.giveBatch(4, AUTHOR)
     expect(all(effects, 'send-batch')).toMatchObject([{ to: [0, 2], digest: digest(4) }])
@@ -56,7 +56,7 @@ describe('L5: standing', () => {
     expect(named(shows(one, 2, 4))).toEqual([digest(4)])
   })
 
-  it('delays a batch by at most half the pace limit, and does not delay other lanes', () => {
+  it('once lost, delays a batch by at most half the pace limit, and does not delay other lanes', () => {
     const one = withoutStanding()
     const timer = all(one.giveBatch(4, AUTHOR), 'set-timer')
     expect(timer).toMatchObject([{ timer: 'propose', afterMs: WAIT_MS }])
@@ -66,7 +66,7 @@ describe('L5: standing', () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
-  it("limits forwarding to part of the leader's send window, but proposes immediately what a quorum holds", () => {
+  it("once lost, limits forwarding to part of the leader's send window, but batches that a quorum holds are proposed immediately", () => {
     const one = withoutStanding()
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
     const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })
@@ -135,7 +135,7 @@ describe('a trickle of small batches under load', () => {
 })
 
 describe('L5: fetches', () => {
-  it('go first to the leader that named the batch, and then to its holders in turn, with growing pauses', () => {
+  it('go first to the leader that named the batch, and then to each holder in turn, with increasing delays', () => {
     const one = new OneReplica(2)
     const value = one.valueOf([digest(1)])
     one.propose(1, value)
@@ -179,7 +179,7 @@ function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor
 }
 
 describe('L5: an author that sends only to the leader', () => {
-  it.each([1, 2, 3])('delays a few blocks, and none after those (seed %i)', (seed) => {
+  it.each([1, 2, 3])('delays only the first few blocks (seed %i)', (seed) => {
     const { fetches, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
     // Without the rule, two or three replicas would fetch each of its 80 batches.
     expect(fetches).toBeLessThan(40)
@@ -187,7 +187,7 @@ describe('L5: an author that sends only to the leader', () => {
     expect(regencies).toEqual([1, 1, 1, 1])
   })
 
-  it.each([1, 2, 3])('never costs a correct leader its regency, however many blocks follow (seed %i)', (seed) => {
+  it.each([1, 2, 3])('never causes a correct leader to be replaced, however many blocks follow (seed %i)', (seed) => {
     const cluster = new Cluster(4, seed, { window: 8, bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const { unserved, regencies } = serve(cluster, 120, 40, 15)
     expect(cluster.chain(0).length).toBeGreaterThan(300)
@@ -195,7 +195,7 @@ describe('L5: an author that sends only to the leader', () => {
     expect(regencies).toEqual([1, 1, 1, 1])
   })
 
-  it('does not cause a leader change on slow, lossy links either', () => {
+  it('does not cause a leader change, even on slow, lossy links', () => {
     const cluster = new Cluster(4, 7, { window: 8 })
     cluster.delayMs = (from, to) => (from === 0 || to === 0 ? 300 : 20)
     cluster.lossRate = 0.05

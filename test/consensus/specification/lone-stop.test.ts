@@ -69,7 +69,7 @@ describe('a replica that reconnects after being the only one to request a leader
     },
   )
 
-  it('does not support a later request of another replica, because it withdrew its own', () => {
+  it("does not support another replica's later request, because it has withdrawn its own", () => {
     const { cluster, digest } = afterLoneWish(3)
     cluster.run(5_000, () => [0, 1, 2, 3].every((id) => cluster.isFinal(id, digest)))
     cluster.run(500)
@@ -100,8 +100,8 @@ describe('a replica that reconnects after being the only one to request a leader
   })
 })
 
-describe('any mixture of regencies and requests, with one replica silent from then on', () => {
-  it('converges, and orders the batches of correct replicas', () => {
+describe('a network with any mix of regencies and requests, in which one replica then falls silent,', () => {
+  it("converges, and orders the correct replicas' batches", () => {
     let changed = 0
     for (let seed = 1; seed <= 30; seed++) {
       const cluster = new Cluster(4, seed)

@@ -22,7 +22,7 @@ const NONE = [
 const problem = (message: StopData): string | undefined => stopDataProblem(message, { window: WINDOW, firstHeight: 1 })
 
 describe('R7: having no lock is different from a lock in the first regency', () => {
-  it('two locks of the first regency and one empty report bind the value', () => {
+  it('two locks from the first regency and one empty report bind the value', () => {
     const locks = [lock(1, 1, digestOf('decided'))]
     const reports = [{ locks }, { locks }, {}].map((changes) => stopDataOf(REGENCY, changes))
     for (const order of [reports, [...reports].reverse()]) {
@@ -31,7 +31,7 @@ describe('R7: having no lock is different from a lock in the first regency', () 
     }
   })
 
-  it('a replica votes for the value that one lock of the first regency binds, and for no other', () => {
+  it('a replica votes only for the value that a single lock from the first regency binds', () => {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
     replica.giveBatch(1, 3)
@@ -78,7 +78,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
     ['height', { ...good, cid: 2 }],
     ['epoch', { ...good, regency: 3 }],
     ['value', { ...good, digest: digestOf('b') }],
-  ])('a certificate of another %s proves nothing', (_, proof) => {
+  ])('a certificate for a different %s proves nothing', (_, proof) => {
     const locked = stopDataOf(REGENCY, { locks: [claimed] })
     expect(isProven(locked, [proof], 1)).toBe(false)
     expect(isProven(locked, [good], 1)).toBe(true)
@@ -90,7 +90,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
     ['height, beyond the window', lock(2 + WINDOW + 1, 1), 'window'],
     ['epoch, that of the change itself', lock(3, REGENCY), `regency ${REGENCY}`],
     ['epoch, none', lock(3, 0), 'regency 0'],
-  ])('a lock of another %s does not count', (_, wrong, words) => {
+  ])('a lock for a different %s does not count', (_, wrong, words) => {
     const base = baseAt(2)
     expect(problem(stopDataOf(REGENCY, { base, locks: [wrong] }))).toContain(words)
     expect(problem(stopDataOf(REGENCY, { base, locks: [claimed] }))).toBeUndefined()
@@ -119,7 +119,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
   })
 })
 
-describe('R8: votes of a regency count only in that regency', () => {
+describe('R8: votes count only in their own regency', () => {
   function inRegency3(): OneReplica {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
@@ -129,7 +129,7 @@ describe('R8: votes of a regency count only in that regency', () => {
     return replica
   }
 
-  it('stored WRITEs of an abandoned regency make no certificate with those of the next', () => {
+  it('stored WRITEs from an abandoned regency do not combine with those from the next regency into a certificate', () => {
     const replica = inRegency3()
     const value = replica.value(1)
     replica.propose(1, value, 3)
@@ -138,14 +138,14 @@ describe('R8: votes of a regency count only in that regency', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 3, digest: value.digest }])
   })
 
-  it('a late quorum of an abandoned regency is neither accepted nor locked', () => {
+  it('a late quorum from an abandoned regency causes neither an ACCEPT nor a lock', () => {
     const replica = inRegency3()
     const late = replica.writes(1, replica.value(1), 1, [3])
     expect(sent(late, 'accept')).toEqual([])
     expect(sent(replica.stops([0, 1, 3], 4), 'stop-data')).toMatchObject([{ locks: [] }])
   })
 
-  it('ACCEPTs of two regencies decide nothing together', () => {
+  it('ACCEPTs from two regencies do not combine into a decision', () => {
     const replica = inRegency3()
     const value = replica.value(1)
     replica.propose(1, value, 3)
@@ -179,7 +179,7 @@ describe('R7, L3: a batch that a regency change displaced is proposed again', ()
     )
   })
 
-  it('above a gap, if it was prepared and not decided', () => {
+  it('if it was prepared above a gap and not decided', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.giveBatch(2)

@@ -73,7 +73,7 @@ function mount({ one, container }: ReturnType<typeof render>, root: string) {
   return { config: readConfig(join(root, container.args[1] ?? '')), folderOf }
 }
 
-it('the chart has the version of the release', () => {
+it("the chart's version matches the release", () => {
   expect(readFileSync(join(CHART, 'Chart.yaml'), 'utf8')).toContain(`\nappVersion: ${RELEASE}\n`)
 })
 
@@ -83,7 +83,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     expect(status, stdout).toBe(0)
   })
 
-  it.each(Object.keys(REQUIRED))('says that %s is missing', (missing) => {
+  it.each(Object.keys(REQUIRED))('reports an error if %s is missing', (missing) => {
     const rest = Object.entries(REQUIRED).flatMap(([name, flag]) => (name === missing ? [] : [flag]))
     const { status, stderr } = helm('template', 'nmi', CHART, ...rest)
     expect([status, stderr]).toEqual([1, expect.stringMatching(new RegExp(`(set|-file) ${missing}`))])
@@ -122,7 +122,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     for (const { all } of [render(), render('--set=gateway=null')]) expect(all('Deployment')).toEqual([])
   })
 
-  it('adds gateways that only their own Service selects, and leaves the replica as it is', () => {
+  it('adds gateways that only their own Service selects, and leaves the replica unchanged', () => {
     const { all, one } = render(OPTIONAL, GATEWAYS)
     expect(one('StatefulSet')).toEqual(render(OPTIONAL).one('StatefulSet'))
     const servicesOf = (kind: string) =>

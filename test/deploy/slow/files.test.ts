@@ -86,7 +86,7 @@ it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('syste
   expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])
 })
 
-it('the unit of a replica waits for the clock once per boot, for a limited time, and then starts anyway', () => {
+it("a replica's systemd unit waits for the clock once per boot, for a limited time, and then starts anyway", () => {
   const unit = readFileSync('deploy/etalon.service', 'utf8')
   expect(unit).not.toMatch(/^(Wants|Requires|After)=.*time-/m)
   const [, script = ''] = /^ExecStartPre=-\/bin\/sh -c '(.*)'$/m.exec(unit) ?? []

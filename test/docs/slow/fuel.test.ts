@@ -61,7 +61,7 @@ afterAll(async () => {
 
 it.each(PAGES)('%s', (page) => followPage(`docs/${page}`, shell, { varying: VARYING }))
 
-it('the survey in README.md', async () => {
+it('the survey in README.md runs as shown', async () => {
   await shell.run('npx() { "$@"; }')
   await followPage('README.md', shell, {
     select: (steps) => steps.filter(({ command }) => command.includes('fuel survey')),

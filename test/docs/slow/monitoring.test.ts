@@ -19,8 +19,8 @@ const hasPromtool = spawnSync('promtool', ['--version']).status === 0
 if (!hasPromtool) console.warn('skipped: promtool (Debian package prometheus) is not installed')
 const promtool = (...args: readonly string[]) => execFileSync('promtool', args, { cwd: FOLDER, stdio: 'pipe' })
 
-describe('the rules and the dashboard for Prometheus', () => {
-  it('use only metrics that a replica has', () => {
+describe('the Prometheus rules and dashboard', () => {
+  it('use only metrics that a replica exports', () => {
     const known = [...readFileSync('docs/reference/metrics.md', 'utf8').matchAll(/`(etalon_\w+)`/g)].map(([, it]) => it)
     const used = [read('alerts.yml'), ...expressions].flatMap((text) => text.match(/\betalon_\w+/g) ?? [])
     expect(new Set(used).size).toBeGreaterThan(15)

@@ -155,7 +155,7 @@ const CONTROLS = ['runtime@1e5742b', 'measuring@1.0.0']
 const UNCHANGED = `no difference\n${codeHashes(THIS_BUILD)}`
 
 describe('the replay', () => {
-  it.each(PLANTS)('notices a change of %s', async (_, history, edit, report) => {
+  it.each(PLANTS)('detects a change to %s', async (_, history, edit, report) => {
     const printed = await replayWith([edit], [history])
     expect(printed).toMatch(/^step \d+ /)
     expect(printed).toContain(report)
@@ -165,7 +165,7 @@ describe('the replay', () => {
     expect(await replayWith([], CONTROLS)).toBe(UNCHANGED)
   })
 
-  it('passes, with the same hashes, with an unused function in base/bytes and a comment in formats/decimal', async () => {
+  it('passes with the same hashes after adding an unused function to base/bytes and a comment to formats/decimal', async () => {
     const edits: Edit[] = [
       ['export function fromHex(', 'export const unused = (): number => 1\nexport function fromHex('],
       ['/** Exact decimal numbers.', '// A comment.\n/** Exact decimal numbers.'],

@@ -25,7 +25,7 @@ async function start(endorsements: number, entries: Entry[], tally: Tally, measu
   })
 }
 
-it('reaches every event and refusal of the methods for programs', async () => {
+it('the generator reaches every event and refusal of the program methods', async () => {
   const tally = new Tally()
   const driver = await start(1, [], tally)
   await measuringProgramsScenario(driver)
@@ -39,7 +39,7 @@ it('reaches every event and refusal of the methods for programs', async () => {
   expect(tally.faults).toBe(0)
 })
 
-it('reaches every event and refusal that 1.3.0 adds, and a replay repeats them', async () => {
+it('the generator reaches every event and refusal that 1.3.0 adds, and a replay reproduces them', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   const driver = await start(1, entries, tally, '1.3.0')
   await measuringDevicesScenario(driver)
@@ -51,7 +51,7 @@ it('reaches every event and refusal that 1.3.0 adds, and a replay repeats them',
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('generates results that are attested in several views, and that a replay repeats', async () => {
+it('the generator produces results that are attested in several views, and a replay reproduces them', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   await runPrograms(new World(await start(2, entries, tally), 2), 12)
   const results = entries.flatMap(([, { transactions = [] }]) =>
@@ -63,7 +63,7 @@ it('generates results that are attested in several views, and that a replay repe
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('generates single calls with which each method for programs succeeds', async () => {
+it('the generator produces a successful single call for each program method', async () => {
   const tally = new Tally()
   await generate(new World(await start(1, [], tally), 100), { measuring: 1, governance: 0.2 }, 1_500)
   expect([...tally.reached]).toEqual(

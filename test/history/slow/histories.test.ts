@@ -49,7 +49,7 @@ const entriesOf = (name: string): History['entries'] => HISTORIES.get(name)?.ent
 // Other test files run in this process afterwards.
 afterAll(() => HISTORIES.clear())
 
-it('has exactly the pinned histories', () => {
+it('the stored histories are exactly the pinned ones', () => {
   const hashes = historyNames().map((name) => [
     name,
     createHash('sha256')
@@ -59,7 +59,7 @@ it('has exactly the pinned histories', () => {
   expect(Object.fromEntries(hashes)).toEqual(PINNED)
 })
 
-it('has a history of every version in the table of releases, and of no other', () => {
+it('there is a history for every version in the release table, and for no other version', () => {
   const rows = readFileSync('docs/reference/compatibility.md', 'utf8').matchAll(
     /^\| (`.*`) \| \[?([\d.]+)\b.* \| (\S+) \|$/gm,
   )
@@ -123,7 +123,7 @@ describe('the histories', () => {
     expect([...formats]).toEqual(expect.arrayContaining(['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value']))
   })
 
-  it('anchor records after the period of verification, which pki 2.2.0 added', () => {
+  it('anchor records after the verification period, which pki 2.2.0 added', () => {
     expect(eventsOf('pki@2.2.0', 'pki/anchored').flatMap(({ findings }) => findings)).toContain('verification-expired')
   })
 
@@ -173,7 +173,7 @@ it.each(
     ['measuring@1.0.0', 'pki@2.1.0'],
     ['fuel@1.0.0', 'fuel@1.1.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
-)('has the same outcomes with worker threads: %s', async (name) => {
+)('a history has the same outcomes with worker threads: %s', async (name) => {
   const { WorkerPool } = await import('../../../dist/src/node/workers/worker-pool.js')
   const pool = new WorkerPool(2)
   onTestFinished(() => pool.close())
@@ -191,7 +191,7 @@ it.each(
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519 and P-256.
 const GOVERNANCE = ['governance@2.2.0', 'governance@2.3.0']
 it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVERNANCE]))(
-  'has the same outcomes with the noble crypto suite: %s',
+  'a history has the same outcomes with the noble crypto suite: %s',
   async (name) => {
     const entries = entriesOf(name)
     const scenario = entries.slice(
@@ -204,7 +204,7 @@ it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVER
   },
 )
 
-it('has the same outcomes on a build that also has a newer version', async () => {
+it('a history has the same outcomes on a build that also has a newer version', async () => {
   const first = THIS_BUILD.BUILT_IN_CONTRACTS.filter(({ name }) => name === 'identity').slice(0, 1)
   const newer = first.map((it) => ({ ...it, version: '99.0.0', methods: {}, queries: {}, refusals: {} }))
   const build = { ...THIS_BUILD, BUILT_IN_CONTRACTS: [...THIS_BUILD.BUILT_IN_CONTRACTS, ...newer] }

@@ -59,7 +59,7 @@ async function crashed(): Promise<Database> {
 const LEDGER_SPACES = KEY_SPACES.filter((space) => !['chunk', 'fetched', 'fillIndex'].includes(space))
 
 for (const space of LEDGER_SPACES) {
-  test(`detects any flipped bit of a ${space} row`, async () => {
+  test(`detects any flipped bit in a ${space} row`, async () => {
     const database = await (space === 'journal' ? crashed() : written())
     const [[key, value] = expect.fail()] = await database.iterator({ ...spaceRange(space), reverse: true }).all()
     const { text } = describeKey(key)
@@ -98,7 +98,7 @@ for (const space of LEDGER_SPACES) {
   })
 }
 
-test('detects a valid value under another key', () => {
+test('detects a valid value that is stored under the wrong key', () => {
   for (const [one, other] of [
     [heightKey('header', 1), heightKey('header', 2)],
     [heightKey('header', 1), heightKey('content', 1)],
@@ -193,7 +193,7 @@ test('verification detects wrong, missing and extra index entries and pages', as
   expect(await problemsWith(page, indexKey({ first: 2, bits: 1, page: 0 }))).toEqual(['ledger/wrong-index'])
 })
 
-test('continues verification after its callbacks reported problems', async () => {
+test('continues verification after its callbacks report problems', async () => {
   const database = await written()
   const { problems } = await verifyLedger(
     { database },
@@ -225,7 +225,7 @@ test('detects a tip that was reset to an older version', async () => {
   await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
 })
 
-test('refuses the data folder of another network and does not modify it', () =>
+test("refuses another network's data folder and does not modify it", () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const other = openLedger({ path, networkId: '22'.repeat(32), genesis: genesisOf([]), suite })
@@ -238,7 +238,7 @@ test('refuses the data folder of another network and does not modify it', () =>
     await (await openWith({ path })).close()
   }))
 
-test('keeps every acknowledged block and no partial one after the process was killed at any moment', () =>
+test('keeps every acknowledged block, and no partial block, if the process is killed at any moment', () =>
   inFolder(async (folder) => {
     const path = `${folder}/ledger`
     const ledger = await openWith({ path })
@@ -293,7 +293,7 @@ test.each([
   expect(await problemsOf(database)).toMatchObject([{ detail: expect.stringContaining(`format ${version}`) }])
 })
 
-test('does not treat a folder as new when LevelDB opens it as an empty one', () =>
+test('does not treat a folder as new just because LevelDB opens it as empty', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 2)
@@ -326,7 +326,7 @@ test('reports an error with a remedy when LevelDB cannot read the folder', () =>
     await expect(openWith({ path: `${path}/CURRENT/x` })).rejects.toMatchObject({ code: 'ledger/unavailable' })
   }))
 
-test('reports an error with a remedy when a table of LevelDB was truncated', () =>
+test('reports an error with a remedy when a LevelDB table is truncated', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 3)

@@ -111,7 +111,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect(await verifyLedger({ database }, { suite })).toMatchObject({ oldest: 12, older: [{ from: 1, to: 5 }] })
   })
 
-  it('leaves no gap and keeps the old format if its blocks reach the old tip', async () => {
+  it("leaves no gap, and keeps the old format, if the snapshot's blocks reach the old tip", async () => {
     const database = memoryDatabase()
     const ledger = await ledgerOf(5, database)
     await adopt(ledger, 4, 15)
@@ -146,7 +146,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect([...tips]).toEqual([15, 26])
   })
 
-  it('finishes an adoption that release 0.6.0 began by deleting the old chain', async () => {
+  it('finishes an interrupted adoption that release 0.6.0 had begun by deleting the old chain', async () => {
     const database = memoryDatabase()
     const manifest = await stageSnapshot(await ledgerOf(5, database), 12, 15)
     let writes = 0
@@ -171,7 +171,7 @@ describe('rule H2: filling a gap', () => {
     await expectHolds(reopened, database, span(1, 15))
   })
 
-  it('is complete or absent after a crash at any moment', async () => {
+  it('is atomic, whenever a crash occurs', async () => {
     const before = memoryDatabase()
     await withGap(before)
     const oldest = new Set<number>()
@@ -186,7 +186,7 @@ describe('rule H2: filling a gap', () => {
     expect([...oldest]).toEqual([12, 1])
   })
 
-  it('refuses blocks that do not link to their neighbours, or that nothing proves', async () => {
+  it('refuses blocks that do not link to their neighbours or have no proof', async () => {
     const ledger = await withGap()
     const fork = await ledgerOf(4)
     await fork.append([nextBlock(fork, { transactions: 1 })])
@@ -200,7 +200,7 @@ describe('rule H2: filling a gap', () => {
     expect(ledger.held()).toHaveLength(2)
   })
 
-  it('has an index whose damage is reported, and repaired by the scrub', async () => {
+  it('writes an index in which the scrub detects and repairs damage', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await ledger.fill(descending(6, 11))
@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('by an older release is treated as intentional, even after a snapshot', async () => {
+  it('by an older release is still treated as intentional after a snapshot is adopted', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)

@@ -63,7 +63,7 @@ function watchSnapshots(): () => number {
   return () => most
 }
 
-describe('a snapshot of LevelDB', () => {
+describe('a LevelDB snapshot', () => {
   it('never outlives a second write, because compaction could then bring back old values', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
@@ -118,7 +118,7 @@ describe('a checkpoint', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('is removed when the ledger closes, and at the start after a crash', () =>
+  it('is removed when the ledger closes, and at startup after a crash', () =>
     inFolder(async (folder) => {
       const ledger = await openWith({ path: `${folder}/live` })
       await appendBlocks(ledger, 2)
@@ -132,7 +132,7 @@ describe('a checkpoint', () => {
       await again.close()
     }))
 
-  it('is read at the next request if it could not be opened', () =>
+  it('is retried on the next request if it could not be opened', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       await appendBlocks(ledger, 2)
@@ -166,7 +166,7 @@ describe('a checkpoint', () => {
     }))
 })
 
-describe('the contents of blocks', () => {
+describe('block contents', () => {
   it('match the chain after a crash between any two writes', async () => {
     for (let writes = 0; writes <= 4; writes++) {
       const database = memoryDatabase()
@@ -203,7 +203,7 @@ describe('the contents of blocks', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('give their disk space back after pruning', () =>
+  it('release their disk space after pruning', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       const body = randomBytes(4 * 1024 * 1024)
@@ -215,7 +215,7 @@ describe('the contents of blocks', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('may be damaged once they are pruned', () =>
+  it('do not prevent the ledger from opening if they are damaged after being pruned', () =>
     inFolder(async (path) => {
       const table = await withTable(path)
       const ledger = await openWith({ path })
@@ -236,7 +236,7 @@ describe('the contents of blocks', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('get no folder in an older-format ledger, because that release would fail on it', () =>
+  it('are not given their own folder in an older-format ledger, because the older release would fail on it', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
@@ -245,7 +245,7 @@ describe('the contents of blocks', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it('do not open if the main database has lost its list of tables', () =>
+  it('are refused as corrupt if the main database has lost its list of tables', () =>
     inFolder(async (path) => {
       await withTable(path)
       await rm(`${path}/CURRENT`)

@@ -80,7 +80,7 @@ function withRows(bytesMax: number) {
 
 const overtaken = expect.objectContaining({ code: 'read/overtaken' })
 
-it('evicts the oldest pin when it uses too much memory, and keeps the newer one', async () => {
+it('evicts the oldest pin when pins use too much memory, and keeps the newer one', async () => {
   const { pins, write } = withRows(1_500)
   const older = pins.pin()
   await write(10)

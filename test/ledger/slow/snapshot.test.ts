@@ -61,7 +61,7 @@ describe('a snapshot', () => {
     await snapshot.close()
   })
 
-  it('is served for a state of one key and for an empty state', async () => {
+  it('is served for a state with one key and for an empty state', async () => {
     for (const count of [0, 1, 2]) {
       const ledger = await openWith({ database: memoryDatabase() })
       const keys = ['network/name', 'a', 'b'].slice(0, count).map((key) => ({ key, value: utf8(key) }))
@@ -75,7 +75,7 @@ describe('a snapshot', () => {
 })
 
 describe('forged snapshot data', () => {
-  it('in a manifest does not match the state root', async () => {
+  it('in a manifest is detected because it does not match the state root', async () => {
     const ledger = await source()
     const { manifest } = await manifestOf(ledger)
     const bytes = encodeManifest(manifest)
@@ -184,7 +184,7 @@ describe('an adopted snapshot', () => {
     expect(await database.keys(spaceRange('chunk')).all()).toEqual([])
   })
 
-  it('sets the first executed height, which is unknown if an older release adopted it', async () => {
+  it('sets the first executed height, which is unknown if an older release adopted the snapshot', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
@@ -260,7 +260,7 @@ describe('a write that the disk refuses', () => {
     ['storing', ({ staging }) => staging.putBlock(2, utf8('block'))],
     ['sorting out', ({ staging }) => staging.missing([])],
     ['removing', ({ staging }) => staging.clear()],
-  ])('stops all further writes, if it was for %s fetched parts', async (_, write) => {
+  ])('stops all further writes if it fails while %s fetched snapshot parts', async (_, write) => {
     const database = memoryDatabase()
     await (await openWith({ database })).staging.putBlock(1, utf8('block'))
     const ledger = await openWith({ database: failingOnce(database) })
@@ -269,7 +269,7 @@ describe('a write that the disk refuses', () => {
     await expect(appendBlocks(ledger, 1)).rejects.toMatchObject(FAILED)
   })
 
-  it('is not reported as damage while opening creates a ledger or finishes an adoption or pruning', async () => {
+  it('is not reported as damage if it occurs on opening, while creating a ledger or finishing an adoption or pruning', async () => {
     const database = memoryDatabase()
     const reopen = async (): Promise<LevelLedger> => {
       await expect(openWith({ database: failingOnce(database) })).rejects.toMatchObject(FAILED)
@@ -329,7 +329,7 @@ describe('pruning', () => {
     await expect(again.prune(10)).rejects.toThrow('would take the tip')
   })
 
-  it('is distinguished from a missing block above the oldest one', async () => {
+  it('is distinguished from a block that is missing above the oldest retained block', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)
@@ -372,7 +372,7 @@ describe('the scrub', () => {
     tree: treeKey(''),
     meta: metaKey('tip'),
   }
-  it.each(Object.entries(rows))('detects a flipped bit of a %s row', async (space, key) => {
+  it.each(Object.entries(rows))('detects a flipped bit in a %s row', async (space, key) => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)
@@ -385,7 +385,7 @@ describe('the scrub', () => {
     else expect(damage.some(({ height }) => height === undefined)).toBe(true)
   })
 
-  it('detects an intact row of an older version', async () => {
+  it('detects an intact but outdated row', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 1, { changes: [{ key: 'k', value: utf8('old') }] })

@@ -70,7 +70,7 @@ describe.each([
     expect((await verifyLedger({ database }, { suite })).problems).toEqual([])
   })
 
-  it('can be rolled back to any height, and another branch gets the correct roots', async () => {
+  it('can be rolled back to any height, after which a different branch gets the correct roots', async () => {
     const [one, other] = [await open(), await open()]
     const run = nextRun(
       one,

@@ -97,7 +97,7 @@ async function heal(path) {
   return lost
 }
 
-it('computes the check value of CRC-32C', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
+it('computes the standard CRC-32C check value', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
 
 describe('a table in the block contents database', () => {
   it.each([
@@ -110,13 +110,13 @@ describe('a table in the block contents database', () => {
     ['its deletion', (table) => rmSync(table), HEIGHTS],
     ['the loss of its folder', (table) => rmSync(join(table, '..'), { recursive: true }), HEIGHTS],
     ['the loss of its manifest', (table) => rmSync(join(table, '../CURRENT')), []],
-  ])('loses only the blocks that were hit by %s', async (_, damage, lost) => {
+  ])('loses only the blocks that are affected by %s', async (_, damage, lost) => {
     const { path, table } = copy()
     damage(table)
     expect(await heal(path)).toEqual(lost)
   })
 
-  it('no longer makes writes fail after a zeroed sector', async () => {
+  it('no longer makes writes fail once it has been repaired after a zeroed sector', async () => {
     const { path, table } = copy()
     zero((bytes) => pageBefore(heightKey('content', 90))(bytes), 512)(table)
     expect(isFailedCompaction(await compact(join(path, 'contents')).catch((error) => error))).toBe(true)
@@ -147,7 +147,7 @@ describe('a table in the block contents database', () => {
   })
 })
 
-describe('a table of the main database', () => {
+describe('a table in the main database', () => {
   const zeroHeaders = zero(pageBefore(heightKey('header', 60)), 512)
 
   it('is replaced if it has lost only headers', async () => {
@@ -185,20 +185,23 @@ it.each([
   ['its state', (table) => truncateSync(table, pageBefore(Buffer.from('k'))(readFileSync(table)))],
   ['its manifest', (table) => rmSync(join(table, '../CURRENT'))],
   ['its headers', (table) => rmSync(table)],
-])('a source that has lost a block and %s yields all other blocks, and is not modified', async (what, damage) => {
-  const { path, table } = copy()
-  flip((bytes) => offsetOf(bytes, 80))(table)
-  damage(join(path, tablesOf(path, '').at(-1).name))
-  const before = readFileSync(table)
-  const source = await salvageLedger({ path, networkId: NETWORK, genesis: genesisOf().sealed, suite })
-  const read = (height) => source.whole(height, what === 'its headers' ? blocks[height - 1].record.sealed : undefined)
-  expect([source.held(), HEIGHTS.filter((height) => read(height) === undefined)]).toEqual([
-    [{ from: 1, to: 150 }],
-    [80],
-  ])
-  await source.close()
-  expect([readFileSync(table).equals(before), existsSync(join(path, 'DAMAGE'))]).toEqual([true, false])
-})
+])(
+  'salvaging a ledger that has lost a block and %s yields all other blocks, and does not modify the ledger',
+  async (what, damage) => {
+    const { path, table } = copy()
+    flip((bytes) => offsetOf(bytes, 80))(table)
+    damage(join(path, tablesOf(path, '').at(-1).name))
+    const before = readFileSync(table)
+    const source = await salvageLedger({ path, networkId: NETWORK, genesis: genesisOf().sealed, suite })
+    const read = (height) => source.whole(height, what === 'its headers' ? blocks[height - 1].record.sealed : undefined)
+    expect([source.held(), HEIGHTS.filter((height) => read(height) === undefined)]).toEqual([
+      [{ from: 1, to: 150 }],
+      [80],
+    ])
+    await source.close()
+    expect([readFileSync(table).equals(before), existsSync(join(path, 'DAMAGE'))]).toEqual([true, false])
+  },
+)
 
 it('lists the damaged heights and files when it verifies a ledger', async () => {
   const { path, table } = copy()

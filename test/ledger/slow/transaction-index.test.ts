@@ -25,7 +25,7 @@ function encodeEntries(located: ReadonlyMap<string, { readonly height: number; r
   return page.bytes
 }
 
-describe('a page of the transaction index', () => {
+describe('a transaction index page', () => {
   const digest = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'))
   const location = fc.record({ height: fc.integer({ min: 1, max: 2 ** 40 - 1 }), index: fc.nat(2 ** 24 - 1) })
 
@@ -53,8 +53,8 @@ describe('a page of the transaction index', () => {
   })
 })
 
-describe('the runs of the transaction index', () => {
-  it('are merged until a few of each size remain', () => {
+describe('transaction index runs', () => {
+  it('are merged until only a few of each size remain', () => {
     let runs: readonly IndexRun[] = []
     for (let height = 1; height <= 1_000; height++) {
       runs = [...runs, { first: height, last: height, bits: 2 }]
@@ -191,7 +191,7 @@ describe('the transaction index', () => {
     fc.tuple(counts, share, fc.nat(2)).map((args) => (model: Model) => model.crash(...args)),
   )
 
-  it('finds exactly the transactions of the held blocks, after any appends, restarts, crashes and prunings', async () => {
+  it('finds exactly the transactions in the retained blocks, after any sequence of appends, restarts, crashes and pruning', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
         const model = await new Model().open()
@@ -303,7 +303,7 @@ describe('the transaction index', () => {
     expect((await model.database.keys(spaceRange('index')).all()).length).toBeLessThan(40)
   })
 
-  it('finds the transactions of new runs although their pages are damaged', async () => {
+  it('finds the transactions in new runs even if their pages are damaged', async () => {
     const model = await new Model().open()
     await model.append([3, 0, 4, 1])
     const pages = await model.database.keys(spaceRange('index')).all()

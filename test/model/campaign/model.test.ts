@@ -9,7 +9,7 @@ import { replay, walkOnce } from '../walk.js'
 
 describe('scripted histories', () => {
   it.each(HISTORIES)(
-    '$name is safe with all rules, and unsafe without one ($plant)',
+    '$name is safe with all rules, and unsafe if one rule is removed ($plant)',
     ({ scope, actions, plant, broken }) => {
       expect(replay(modelOf(scope, 4), actions)).toBe('')
       expect(replay(modelOf({ ...scope, plant }, 4), actions, broken)).toContain(broken)
@@ -24,7 +24,7 @@ describe('planted bugs', () => {
   })
 })
 
-describe('random walks under the rules', () => {
+describe('random walks that follow the rules', () => {
   it.each(VARIANTS)('find no violation: $name', ({ walk }) => {
     const runs = walk.beginning === undefined ? 500 : 60
     // The search must reach decisions to be meaningful.

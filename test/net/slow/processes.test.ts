@@ -66,7 +66,7 @@ it('a client skips several unresponsive names, looks up each once, and exits whi
   expect(silent).toEqual([...new Set(silent)])
 })
 
-it('an error blames the names that do not resolve', async () => {
+it('an error lists the names that do not resolve', async () => {
   const { printed } = await run(`${clientOf(['gone.invalid', 'lost.invalid'])}
     await client.status().catch(({ message }) => console.log(message))`)
   expect(printed).toContain(`${at('gone.invalid')} (its name does not resolve)`)
@@ -156,7 +156,7 @@ it.each([
   `process.env.PATH = '/nowhere:'`,
   `process.env.PATH = ''`,
   `process.env.PATH = process.cwd(); Object.defineProperty(process, 'platform', { value: 'win32' })`,
-])('no getent is run from the current folder after %s', async (code) => {
+])('getent is never run from the current folder after %s', async (code) => {
   const current = folderWithGetent('echo 127.0.0.9 STREAM')
   const { printed } = await lookUp('127.1', `process.chdir('${current}'); ${code}`)
   expect([printed, existsSync(join(current, 'getent.ran'))]).toEqual(['127.0.0.1', false])

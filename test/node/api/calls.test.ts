@@ -38,7 +38,7 @@ it('executes a call that was sent as JSON, and returns a receipt that can be ver
   expect(event?.name).toBe('logbook/appended')
 })
 
-it('executes requests with one Idempotency-Key once, and calls without a key each time', async () => {
+it('executes requests with the same Idempotency-Key once, and requests without a key every time', async () => {
   const { timeMs } = network.get(0).replica.status()
   const query = `?validUntil=${timeMs + 40_000}`
   const again = () => receiptOf(append('once', query, { 'idempotency-key': 'reading 17' }))

@@ -11,7 +11,7 @@ it('maps a counter to its metric name and `kind` label', () => {
   expect(metricOf('dialFailures')).toBe('etalon_dial_failures_total')
 })
 
-it('describes everything that a replica counts, and nothing else', () => {
+it('the metric families describe every counter that a replica has, and nothing else', () => {
   const sources = readdirSync('src', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !file.startsWith('sim/'))
     .map((file) => readFileSync(join('src', file), 'utf8'))

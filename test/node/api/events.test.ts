@@ -61,7 +61,7 @@ describe('GET /v1/events', () => {
     expect(heights(await following)).toEqual([next + 1])
   })
 
-  it('says at once when the start is ahead of the newest block, or belongs to another network', async () => {
+  it('reports immediately if the start position is ahead of the newest block or belongs to another network', async () => {
     const { finalized } = network.get(0).replica.status()
     const first = async (query: string, last?: string) => {
       const controller = new AbortController()
@@ -77,7 +77,7 @@ describe('GET /v1/events', () => {
     expect(await first('', `3@${'0'.repeat(8)}`)).toContain('event: other-network')
   })
 
-  it('starts with the next block without a start height or with an invalid last event id', async () => {
+  it('starts with the next block if there is no start height or the last event id is invalid', async () => {
     for (const last of [undefined, 'x', '-1', '1e3', '']) {
       const controller = new AbortController()
       const headers = last === undefined ? {} : { 'last-event-id': last }
@@ -90,7 +90,7 @@ describe('GET /v1/events', () => {
     }
   })
 
-  it('returns only blocks with events of the requested contract', async () => {
+  it('returns only blocks with events from the requested contract', async () => {
     expect(heights(await blockEvents(`${url}/v1/events?from=1&contract=logbook`, upTo(3)))).toEqual([1, 2, 3])
     const following = blockEvents(`${url}/v1/events?from=1&contract=identity`, (events) => events.length === 2)
     const first = await enroll('first')
@@ -127,7 +127,7 @@ describe('GET /v1/events', () => {
     }
   })
 
-  it('replays a history that is longer than the queue of a listener', async () => {
+  it("replays a history that is longer than a listener's queue", async () => {
     const channel = await client.channel()
     const references = Array.from({ length: 16 }, (_, i) => `reference ${i} ${'r'.repeat(100)}`)
     const args = { category: 'test', subject: 'events', payload: 'long', references }

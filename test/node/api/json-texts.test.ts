@@ -28,7 +28,7 @@ async function appended(subject: unknown): Promise<unknown> {
   }
 }
 
-describe('texts', () => {
+describe('strings', () => {
   it.each([
     'NUL \u0000',
     'escape \u001b[31m',
@@ -36,11 +36,11 @@ describe('texts', () => {
     'composed \u00e9',
     'decomposed e\u0301',
     '\u{1f50f}',
-  ])('are kept exactly: %j', async (text) => {
+  ])('are preserved exactly: %j', async (text) => {
     expect(await appended(text)).toBe(text)
   })
 
-  it.each(['\ud800', 'a\udc00'])('with half of a surrogate pair are refused: %j', async (text) => {
+  it.each(['\ud800', 'a\udc00'])('with an unpaired surrogate are refused: %j', async (text) => {
     expect(await appended(text)).toBe('runtime/invalid-arguments')
   })
 })

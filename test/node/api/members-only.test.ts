@@ -59,7 +59,7 @@ it('a signature for reading all blocks authorizes no other route', async () => {
   await refused(get('/v1/blocks/1/receipts', await signed(testSigner('stranger'), '/v1/blocks/*/receipts')))
 })
 
-describe('a client whose key is in a device', () => {
+describe('a client whose key is on a device', () => {
   function deviceClient(sign: ClientSigner['sign'], options = {}) {
     const signer = { ...signerOf(0), sign: vi.fn(sign) }
     const identity = { organization: 'org0', signer }
@@ -80,7 +80,7 @@ describe('a client whose key is in a device', () => {
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 1])
   })
 
-  it('signs each block for a replica that accepts nothing else', async () => {
+  it('signs each block request separately if the replica does not accept a signature for all blocks', async () => {
     let ofAllBlocks = 'none yet'
     const sign = async (statement: Uint8Array) => {
       const signature = await working(statement)
@@ -151,7 +151,7 @@ it("every route is either listed as public, or needs a token or a member's signa
   }
 })
 
-it('a refusal does not tell whether something exists, however the path is written', async () => {
+it('a refusal does not reveal whether something exists, however the path is written', async () => {
   const known = await refused(get(`/v1/transactions/${transaction}`, { 'if-none-match': `W/"${transaction}"` }))
   expect(await refused(get(`/v1/transactions/${'0'.repeat(64)}`))).toEqual(known)
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
@@ -171,7 +171,7 @@ it('a submitter gets a receipt that verifies offline, also through the channel',
   channel.close()
 })
 
-it('pages of listed sites may send credentials', async () => {
+it('pages from listed sites may send credentials', async () => {
   const headers = {
     origin: 'https://a.example',
     'access-control-request-method': 'GET',
@@ -212,7 +212,7 @@ describe('a signature', () => {
     await refused(get('/v1/state/pki/a:c?minHeight=1', headers))
   })
 
-  it('of a retired key is refused, and its event stream ends', async () => {
+  it("by a retired key is refused, and the key's event stream ends", async () => {
     const signer = p256Signer(testSeed('reader'))
     await enroll('reader', signer)
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
@@ -229,7 +229,7 @@ describe('a signature', () => {
     expect(ofToken.destroyed).toBe(false)
   })
 
-  it('of an expelled organization is refused', async () => {
+  it('by an expelled organization is refused', async () => {
     const { ledger } = network.get(0)
     const read = ledger.get.bind(ledger)
     const record = utf8(JSON.stringify({ ended: { height: 1, timeMs: 1 } }))
@@ -250,7 +250,7 @@ it.each([
   [{ host: '127.0.0.2' }, false],
   [{ host: '::1' }, false],
   [{ host: 'localhost' }, false],
-] as const)('doctor warns of open reads with %j: %s', (api, isWarned) => {
+] as const)('doctor checks whether reads are open with %j (warns: %s)', (api, isWarned) => {
   const expected = isWarned ? [{ what: 'reads', isGood: true, isWarning: true }] : []
   expect(checkReads({ api: { port: 1, ...api } })).toMatchObject(expected)
 })

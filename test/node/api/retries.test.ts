@@ -105,7 +105,7 @@ it.each([
       vi.spyOn(ledger, 'locate').mockReturnValue(undefined)
     },
   ],
-])('leaves the outcome open if the replica %s the blocks of that time', async (_case, lose) => {
+])('reports an unknown outcome if the replica %s the blocks from that period', async (_case, lose) => {
   const { transaction } = await pay(FIRST)
   advanceClocks(3 * WINDOW_MS)
   await network.append(0, 'later')
@@ -118,7 +118,7 @@ it.each([
   })
 })
 
-it('never advises a new submission while the replica lacks a block after the deadline', async () => {
+it('never advises resubmitting while the replica lacks a block from after the deadline', async () => {
   const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
   setLinks('disconnect', 0, [1, 2, 3])
   advanceClocks(WINDOW_MS)

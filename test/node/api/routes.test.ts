@@ -54,7 +54,7 @@ const ROUTES = [
 ]
 
 describe('POST /v1/transactions', () => {
-  it('answers with the receipt file once the transaction is final', async () => {
+  it('returns the receipt file once the transaction is final', async () => {
     const { id, bytes } = await encode('one')
     const response = await post(`${url}/v1/transactions`, bytes)
     expect(response.status).toBe(200)
@@ -63,13 +63,13 @@ describe('POST /v1/transactions', () => {
     expect(read).toMatchObject({ proven: { receipt: { transaction: id, status: 'done' } } })
   })
 
-  it('returns the refusal of a contract as a receipt, not as a problem document', async () => {
+  it("returns a contract's refusal as a receipt, not as a problem document", async () => {
     const receipt = await client.submit('logbook', 'append', { ...entry('x'), payloadHash: '00'.repeat(32) })
     expect(receipt).toMatchObject({ status: 'refused', code: 'logbook/hash-mismatch' })
     expect(light.readReceipt(receipt.file)).toHaveProperty('proven')
   })
 
-  it('accepts a vouched transaction only with the bearer token of its client', async () => {
+  it("accepts a vouched transaction only with its client's bearer token", async () => {
     const identity = { organization: 'org0', client: TEST_CLIENT }
     const { bytes } = await network.encode(identity, 'logbook', 'append', entry('vouched'))
     const path = `${url}/v1/transactions`
@@ -80,7 +80,7 @@ describe('POST /v1/transactions', () => {
     expect(light.readReceipt(await response.text())).toHaveProperty('proven')
   })
 
-  it('refuses a body of another content type', async () => {
+  it('refuses a body with the wrong content type', async () => {
     await expectProblem(await post(`${url}/v1/transactions`, '{}'), 400, 'api/invalid-request')
     const text = { 'content-type': 'text/csv' }
     await expectProblem(await post(`${url}/v1/transactions`, 'a;b', text), 400, 'api/invalid-request')
@@ -92,7 +92,7 @@ describe('POST /v1/transactions/batch', () => {
     readonly results: readonly { readonly receipt?: string; readonly problem?: { readonly code: string } }[]
   }
 
-  it('answers each transaction at its index, with a receipt or a problem document', async () => {
+  it('returns a receipt or a problem document for each transaction, at the same index', async () => {
     const [a, b] = await Promise.all([encode('a'), encode('b')])
     const transactions = [toBase64(a.bytes), '%', toBase64(Uint8Array.of(1, 2, 3)), toBase64(b.bytes)]
     const response = await post(`${url}/v1/transactions/batch`, JSON.stringify({ transactions }))
@@ -126,7 +126,7 @@ describe('GET /v1/transactions/:id', () => {
     expect([sealed.hash, index]).toEqual([submitted.proven.sealed.hash, submitted.proven.index])
   })
 
-  it('answers 404 for unknown transactions', async () => {
+  it('returns 404 for unknown transactions', async () => {
     await expectProblem(await get(`/v1/transactions/${'0'.repeat(64)}`), 404, 'transaction/unknown')
     for (const id of ['0', 'A'.repeat(64), 'g'.repeat(64), '0'.repeat(65)]) {
       await expectProblem(await get(`/v1/transactions/${id}`), 400, 'api/invalid-request')
@@ -134,7 +134,7 @@ describe('GET /v1/transactions/:id', () => {
   })
 })
 
-it('returns the content of a transaction to clients of the organization, verified by its id', async () => {
+it("returns a transaction's content to the organization's clients, which verify it against the transaction id", async () => {
   const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
   const reader = new EtalonClient({
     genesis: network.genesis,
@@ -165,7 +165,7 @@ it("returns a transaction's content right after its receipt, before its block is
   }
 })
 
-describe('the content of a transaction, read with a key', () => {
+describe("a transaction's content, when read with a key,", () => {
   const reader = (organization: number, signer?: ClientSigner): EtalonClient => {
     const { genesis } = network
     const identity = signer === undefined ? network.identity(organization) : { organization: 'org0', signer }
@@ -174,7 +174,7 @@ describe('the content of a transaction, read with a key', () => {
   const statement = (path: string, untilMs: number): Uint8Array =>
     readStatement(network.get(0).replica.context.networkId, path, untilMs)
 
-  it('is shown to members of the organization whose replica is asked, and to nobody else', async () => {
+  it('is shown only to members of the organization that runs the queried replica', async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     expect(await reader(0).content(transaction)).toMatchObject({ id: transaction, args: entry('seal replaced') })
     await expect(reader(1).content(transaction)).rejects.toMatchObject({ code: 'api/unauthorized' })
@@ -182,7 +182,7 @@ describe('the content of a transaction, read with a key', () => {
     await expect(reader(0, stranger).content(transaction)).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it("is fetched from the caller's own organization's replica, whichever replica is asked first", async () => {
+  it("is fetched from a replica of the caller's organization, whichever replica is asked first", async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     const urls = [url, await network.serve(1)]
     const { genesis } = network
@@ -192,7 +192,7 @@ describe('the content of a transaction, read with a key', () => {
     await expect.poll(read, { timeout: 110_000 }).toMatchObject({ args: entry('seal replaced') })
   })
 
-  it('needs a signature of the same path that is valid now', async () => {
+  it('requires a currently valid signature over the requested path', async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     const path = `/v1/transactions/${transaction}/content`
     const { signer } = network.identity(0) as { readonly signer: ClientSigner }
@@ -274,7 +274,7 @@ describe('GET /v1/blocks/:height', () => {
     expect(latest.height).toBeGreaterThanOrEqual(height)
   })
 
-  it('answers 404 above the final height and for the genesis, and 400 for an invalid height', async () => {
+  it('returns 404 above the final height and for the genesis, and 400 for an invalid height', async () => {
     for (const height of ['999999999', '999999999999999']) {
       await expectProblem(await get(`/v1/blocks/${height}`), 404, 'block/unknown')
     }
@@ -316,12 +316,12 @@ describe('POST /v1/query/:contract/:query', () => {
     expect(await response.json()).toMatchObject({ height: expect.any(Number), value: { id: 'org1' } })
   })
 
-  it('explains a refusal with the title and the remedy of the contract', async () => {
+  it('explains a refusal with the title and remedy that the contract defines', async () => {
     const response = await post(`${url}/v1/query/privacy/key`, JSON.stringify({ key: 'nothing' }))
     expect(await response.json()).toMatchObject({ code: 'privacy/unknown-key', ...refusals['privacy/unknown-key'] })
   })
 
-  it('reports the refusal of the contract', async () => {
+  it("reports the contract's refusal", async () => {
     const query = (path: string, args: unknown) => post(`${url}/v1/query/${path}`, JSON.stringify(args))
     await expectProblem(await query('nothing/organization', {}), 422, 'runtime/unknown-contract')
     await expectProblem(await query('identity/nothing', {}), 422, 'runtime/unknown-query')
@@ -336,7 +336,7 @@ describe('POST /v1/query/:contract/:query', () => {
   })
 })
 
-describe('the description of the network', () => {
+describe('the routes that describe the network', () => {
   it('GET /v1/genesis returns the document that receipts are verified with', async () => {
     const genesis = parseGenesis(await (await get('/v1/genesis')).text())
     expect(genesis).toEqual(network.genesis)
@@ -374,7 +374,7 @@ describe('the description of the network', () => {
     await expect.poll(claims, { timeout: 110_000 }).toEqual(expect.arrayContaining(measured))
   })
 
-  it('GET /v1/health answers 200 while a quorum is connected, and 503 otherwise', async () => {
+  it('GET /v1/health returns 200 while a quorum is connected, and 503 otherwise', async () => {
     const other = await InProcessNetwork.start(4)
     try {
       const health = `${await other.serve(0)}/v1/health`
@@ -455,7 +455,7 @@ describe('the API', () => {
     expect(listed.sort()).toEqual(ROUTES)
   })
 
-  it('documents the status of every problem that it answers with', async () => {
+  it('documents the status code of every problem that it returns', async () => {
     const { paths } = (await (await get('/openapi.json')).json()) as {
       readonly paths: Record<
         string,

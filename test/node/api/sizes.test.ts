@@ -53,7 +53,7 @@ it('reports the length and limit of an overlong name', async () => {
   await expect(client.submit('c'.repeat(70), 'append', {})).rejects.toThrow('70 characters, and the limit is 64')
 })
 
-it('names the depth of arguments that would overflow the stack', async () => {
+it('reports the nesting depth of arguments that would overflow the stack', async () => {
   const text = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
   const depth = '20000 levels, and the limit is 8; flatten'
   await expect(client.encode('logbook', 'append', JSON.parse(text))).rejects.toThrow(depth)

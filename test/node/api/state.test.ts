@@ -35,7 +35,7 @@ function tamper(change: (document: Record<string, unknown>) => void): void {
   })
 }
 
-describe('the proof of one key of the state', () => {
+describe('the state proof for a key', () => {
   it('is valid before the first block, based on the genesis', async () => {
     const genesisHash = genesisHashOf(network.genesis)
     const knowing = new EtalonClient({ genesis: network.genesis, urls: [url], suite: nativeSuite, genesisHash })
@@ -61,7 +61,7 @@ describe('the proof of one key of the state', () => {
     expect((await client.state('k'.repeat(512))).value).toBeUndefined()
   })
 
-  it('reflects a change of the state', async () => {
+  it('reflects a state change', async () => {
     const publicKey = '11'.repeat(32)
     expect((await client.state('identity/members/org0/late')).value).toBeUndefined()
     const args = {

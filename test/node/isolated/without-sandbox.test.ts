@@ -15,7 +15,7 @@ import { RealNode } from '../../support/real-node.js'
 
 const CAUSE = 'the engine of the sandbox is missing'
 
-describe.concurrent('the self-test of the sandbox', () => {
+describe.concurrent('the sandbox self-test', () => {
   /** Returns the lines that a script prints in a new process with a limited address space. */
   async function linesUnder(gibibytes: number, body: string): Promise<readonly string[]> {
     const script = `import { sandboxProblem } from './dist/src/node/checkup/sandbox-test.js'\n${body}`
@@ -25,7 +25,7 @@ describe.concurrent('the self-test of the sandbox', () => {
   }
 
   // Each WebAssembly memory reserves 8 to 10 GiB. Newer versions of Node reserve less under a limit, and then both fit.
-  it('fails if there is room for calls but not for queries, and then holds no memory', async () => {
+  it('fails if there is enough memory for calls but not for queries, and then releases all of it', async () => {
     const body = `console.log(sandboxProblem())
       console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
     const bootBoth = `import { machineOfCalls, machineOfQueries } from './dist/src/contracts/sandbox/sandbox.js'
@@ -87,7 +87,7 @@ describe('a replica that cannot run the sandbox', () => {
     await files.close()
   })
 
-  it('says so in its log, health, status and metrics, and keeps working', async () => {
+  it('reports the problem in its log, health, status and metrics, and keeps working', async () => {
     expect(warnings).toContainEqual(expect.stringMatching(`cannot run the sandbox.*${CAUSE}`))
     expect((await files.append(node, 'entry')).status).toBe('done')
     expect(await (await get('/v1/health')).json()).toMatchObject({ healthy: true, sandboxProblem: CAUSE })
@@ -97,7 +97,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect(await doctor()).toMatchObject([{ isGood: true, isWarning: true, text: expect.stringContaining(CAUSE) }])
   })
 
-  it('is named to those who propose and approve a contract', async () => {
+  it('is named in a warning when a contract is proposed or approved', async () => {
     writeFileSync(files.path('probe.js'), handWritten(`return '["done",1]'`))
     expect((await asAdmin('org', 'propose', 'code', files.path('probe.js'))).stderr).toMatch(WARNING)
     const missing = { name: 'probe', engine: 1, proposal: 0, lacking: [{ organization: 'nmi' }] }
@@ -107,7 +107,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect(node.replica.releases().missingVersions).toMatchObject([{ ...missing, approved: true }])
   })
 
-  it('is named to those who propose and approve an algorithm', async () => {
+  it('is named in a warning when an algorithm is proposed or approved', async () => {
     await decide(files.client(node), { kind: 'roles', organization: 'nmi', roles: ['manufacturer', 'nmi'] })
     const script = `var etalon = () => '["done",{"values":[],"checks":[],"amounts":[]}]'\n`
     writeFileSync(

@@ -97,7 +97,7 @@ it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
   },
 )
 
-it('lets the replica continue while a reader waits, and throws when its next block is pruned', async () => {
+it("lets the replica continue while a reader waits, and throws if the reader's next block is pruned", async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const slow = blocks(1)

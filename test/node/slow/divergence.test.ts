@@ -22,7 +22,7 @@ beforeAll(() => installPackage('verify', at()))
 it.each([
   ['a built-in contract', false],
   ['deployed code', true],
-])('an observer proves a wrong result of %s offline, and stays halted', async (_, isDeployed) => {
+])('an observer saves offline-verifiable proof of a wrong result from %s, and stays halted', async (_, isDeployed) => {
   const files = await RealNode.create()
   let observer: NodeParts
   onTestFinished(async () => {

@@ -58,7 +58,7 @@ describe('in a network of four with an observer', () => {
     expect(count()).toEqual([rounds + 1, height])
   })
 
-  it('L8: calls keep their order if their signers finish in reverse, or one fails', async () => {
+  it('L8: calls keep their order even if their signers finish in reverse order or one signer fails', async () => {
     const { organization, signer } = network.adminKey('nmi')
     const calls = [101, 102, 103, 104].map((next) => {
       const sign = async (statement: Uint8Array) => {
@@ -75,7 +75,7 @@ describe('in a network of four with an observer', () => {
     expect(await Promise.all(calls)).toEqual([expect.any(Number), expect.stringContaining('locked'), 101, 103])
   })
 
-  it('an observer forwards calls, which keep their order if each awaits the one before', async () => {
+  it('an observer forwards calls, which keep their order if each call awaits the previous one', async () => {
     const handle = network.observers[0].contract(register, { key: network.adminKey('nmi') })
     await handle.swap({ next: 201 })
     expect((await handle.swap({ next: 202 })).result).toBe(201)
@@ -84,7 +84,7 @@ describe('in a network of four with an observer', () => {
     expect(values.toSorted()).toEqual([202, 203, 204, 205])
   })
 
-  it("a call keeps its handle's caller unless it names another", async () => {
+  it("a call uses its handle's caller unless it specifies a different one", async () => {
     const [node] = network.nodes
     const key = network.adminKey('nmi')
     const [signed, named] = [node.contract(register, { key }), node.contract(register, { client: 'app' })]
@@ -106,7 +106,7 @@ describe('in a network of four with an observer', () => {
     { timeoutMs: '5s' },
     { timeoutMs: Number.NaN },
     { signal: {} },
-  ])('refuses the option %j', async (options) => {
+  ])('the option %j is refused', async (options) => {
     const message = expect.stringContaining(Object.keys(options)[0])
     const answer = network.nodes[0].contract(register).get({}, options)
     await expect(answer).rejects.toMatchObject({ code: 'client/bad-arguments', message })
@@ -124,7 +124,7 @@ describe('without a quorum', () => {
   })
   afterAll(() => network.stop())
 
-  it('a query says what it waited for, and a plain one still answers', async () => {
+  it('a fresh query reports what it was waiting for, and a plain query still succeeds', async () => {
     const message = expect.stringMatching(/1 of 2 voters .*replica 1 has not answered/)
     await expect(handle.get({}, { fresh: true, timeoutMs: 50 })).rejects.toMatchObject({
       code: 'client/no-quorum',
@@ -147,7 +147,7 @@ describe('without a quorum', () => {
     expect(network.nodes[0].replica.status().waiting).toBe(0)
   })
 
-  it('an abandoned call says whether it may still execute', async () => {
+  it('an abandoned call reports whether it may still execute', async () => {
     const timedOut = await handle.who({}, { timeoutMs: 50 }).catch((error) => error)
     expect(timedOut).toBeInstanceOf(OutcomeUnknownError)
     const abort = new AbortController()
@@ -161,7 +161,7 @@ describe('without a quorum', () => {
     expect(network.nodes[0].replica.status().queued).toBeUndefined()
   })
 
-  it('a node that stops ends its waiting queries and queued calls', async () => {
+  it('a stopping node ends its waiting queries and queued calls', async () => {
     const waiting = [
       handle.get({}, { fresh: true, timeoutMs }),
       handle.get({}, { minHeight: 99, timeoutMs }),

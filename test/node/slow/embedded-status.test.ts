@@ -39,7 +39,7 @@ const expectAgreement = (node: Node, expected: object): Promise<void> =>
   }, PATIENT)
 
 describe('the status of an embedded node', () => {
-  it('equals that of GET /v1/status on a voter and on an observer', async () => {
+  it('matches GET /v1/status on both a voter and an observer', async () => {
     await voter.contract(idle).touch()
     await expectAgreement(voter, { quorum: 'present', voting: 2, votesNeeded: 2, added: {}, peers: [{ replica: 1 }] })
     await expectAgreement(observer, { quorum: 'present', observer: { lagMs: 0 }, silent: 'following' })
@@ -64,14 +64,14 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it('leaves the other members of the replica as they are', () => {
+  it("does not affect the replica's other properties and methods", () => {
     const onHalt = vi.fn()
     voter.replica.onHalt = onHalt
     expect(voter.replica.onHalt).toBe(onHalt)
     expect(voter.replica.evidence()).toEqual([])
   })
 
-  it('reports a missing quorum, and still answers after the node has stopped', async () => {
+  it('reports a missing quorum, and is still available after the node has stopped', async () => {
     const other = network.nodes[1] as Node
     await other.stop()
     expect(other.replica.status()).toMatchObject({ health: 'stopped', replica: 1 })

@@ -56,7 +56,7 @@ it('restarts and failed starts leave nothing behind, and the process ends by its
   expect(second).toEqual(first)
 })
 
-it('a second stop leaves the next node on the same folder alone', async () => {
+it('stopping a node again does not affect the next node in the same folder', async () => {
   const files = await networkFiles()
   const first = await createNode(readConfig(files.path('config.json')), {})
   await Promise.all([first.stop(), first.stop()])
@@ -67,7 +67,7 @@ it('a second stop leaves the next node on the same folder alone', async () => {
   expect(existsSync(files.path('data', 'running.json'))).toBe(true)
 })
 
-it('a stop closes the ledger although another part fails to stop', async () => {
+it('stopping a node closes the ledger even if another component fails to stop', async () => {
   const files = await networkFiles()
   const node = (await createNode(readConfig(files.path('config.json')))) as Awaited<ReturnType<RealNode['start']>>
   const stop = node.transport.stop.bind(node.transport)
@@ -76,7 +76,7 @@ it('a stop closes the ledger although another part fails to stop', async () => {
   expect((await files.start()).replica.status().health).toBe('running')
 })
 
-it('a stop closes a connection that has not begun its TLS handshake', async () => {
+it('stopping a node closes a connection that has not begun its TLS handshake', async () => {
   const files = await networkFiles()
   const { api } = files.config()
   files.configure({ api: { ...api, tls: writeCertificate(files.folder, 'localhost') } })

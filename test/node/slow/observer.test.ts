@@ -109,7 +109,7 @@ function ofStranger() {
   return encodeCall(observer.node.context, identity, call)
 }
 
-it('forwards submissions from every route over one channel, and responds from its own ledger', async () => {
+it('an observer forwards submissions from every route over one channel, and responds from its own ledger', async () => {
   const node = await observer.start(observer.voters)
   const client = observer.client()
   const { height } = await client.submit('logbook', 'append', entry)
@@ -136,7 +136,7 @@ it('forwards submissions from every route over one channel, and responds from it
   )
 })
 
-it('makes an idle network prove that a transaction has expired', async () => {
+it('an observer makes an idle network prove that a transaction has expired', async () => {
   const { context, ledger } = await observer.start(observer.voters)
   const validUntilMs = ledger.tip().header.timeMs + 1
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs }
@@ -144,7 +144,7 @@ it('makes an idle network prove that a transaction has expired', async () => {
   expect(await observer.client().outcome(transaction)).toBeUndefined()
 })
 
-it('gets past voters that are down, busy, stopping, lying or hung', async () => {
+it('an observer skips voters that are down, busy, stopping, lying or hung', async () => {
   const codes = ['replica/busy', 'replica/stopping', 'identity/revoked', undefined]
   const faulty = await Promise.all(codes.map((code) => faultyVoter(code)))
   await observer.start([dead, observer.url, ...faulty.map(({ url }) => url), observer.voters[0]])
@@ -153,7 +153,7 @@ it('gets past voters that are down, busy, stopping, lying or hung', async () => 
   expect(faulty.map((it) => it.received(transaction))).toEqual([true, true, true, true])
 })
 
-it('avoids a faulty voter for a minute, unless it was only busy', async () => {
+it('an observer avoids a faulty voter for a minute, unless the voter was only busy', async () => {
   const clock = manualClock()
   const faulty = await Promise.all([
     ...['replica/busy', 'replica/stopping', 'identity/revoked'].map((code) => faultyVoter(code)),
@@ -194,7 +194,7 @@ it.each([
     'transaction/outcome-unknown',
   ],
   ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
-])('reports only what it knows about the outcome if %s', async (_, voters, status, code) => {
+])('an observer reports no more about the outcome than it can be sure of if %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )
@@ -205,7 +205,7 @@ it.each([
   ['has no voters', () => [], 'observer.forwardTo is empty', 0],
   ['forwards to itself', () => [observer.url], 'does not forward for observers', 1],
   ['reaches no voter', () => [dead], 'does not answer', 1],
-])('explains that it %s', async (_, forwardTo, why, warnings) => {
+])('an observer explains why it cannot forward if it %s', async (_, forwardTo, why, warnings) => {
   await observer.launch([])
   observer.warnings.length = 0
   observer.reload(forwardTo())
@@ -216,7 +216,7 @@ it.each([
   expect('forwardingProblem' in health.observer).toBe(warnings > 0)
 })
 
-it('forwards over HTTP where WebSocket fails, and tries a channel again later', async () => {
+it('an observer forwards over HTTP if WebSocket fails, and retries the channel later', async () => {
   const { url, paths } = await httpProxy()
   const { forward, clock } = forwarderTo([url])
   expect([await forward(), await forward()]).toEqual([undefined, undefined])
@@ -226,7 +226,7 @@ it('forwards over HTTP where WebSocket fails, and tries a channel again later', 
   await until(() => paths.lastIndexOf('/v1/channel') > 0, 'a second dial')
 })
 
-it("forwards through the dispatcher of fetch, where Node's proxy settings take effect", async () => {
+it("an observer forwards through fetch's dispatcher, so that Node's proxy settings apply", async () => {
   const { url, paths } = await httpProxy()
   const key = Symbol.for(`undici.globalDispatcher.${Number.parseInt(process.versions.undici, 10) >= 8 ? 2 : 1}`)
   const direct = globalThis[key]
@@ -239,13 +239,13 @@ it("forwards through the dispatcher of fetch, where Node's proxy settings take e
   expect([paths, unreachable.headers]).toEqual([['/v1/transactions'], []])
 })
 
-it("does not pass a proxy's refusal on as a voter's", async () => {
+it("an observer does not report a proxy's refusal as a voter's refusal", async () => {
   const { forward, forwarder } = forwarderTo([(await httpProxy(readOnly)).url])
   expect(await forward()).toMatchObject({ code: 'replica/following', detail: expect.stringContaining('status 403') })
   expect(forwarder.problem).toContain('status 403')
 })
 
-it('limits its requests to a voter that does not answer them', async () => {
+it('an observer limits its requests to an unresponsive voter', async () => {
   const { url, paths } = await httpProxy(({ method }) => method === 'POST')
   const { forward } = forwarderTo([url])
   for (let i = 0; i < FORWARDED_REQUESTS_MAX; i++) void forward()
@@ -253,7 +253,7 @@ it('limits its requests to a voter that does not answer them', async () => {
   expect(await forward()).toMatchObject({ code: 'replica/busy' })
 })
 
-it('accepts only a voter of its network that takes submissions', async () => {
+it('an observer forwards only to a voter in its own network that accepts submissions', async () => {
   await observer.launch([])
   const { network } = observer.network.get(0).context.genesis
   const problem = async (url, name = network) => (await checkVoter(url, name)).problem
@@ -263,7 +263,7 @@ it('accepts only a voter of its network that takes submissions', async () => {
   expect(await problem((await httpProxy(readOnly)).url)).toContain('HTTP status 403')
 })
 
-it('reports unreachable voters before any client notices, and uses new addresses after a reload', async () => {
+it('an observer reports unreachable voters before any client notices, and uses new addresses after a reload', async () => {
   const [voter] = observer.voters
   const node = await observer.start([dead, voter])
   await until(() => node.replica.status().observer.forwardTo[0].problem !== undefined, 'the first check')
@@ -290,7 +290,7 @@ it('reports unreachable voters before any client notices, and uses new addresses
   expect(observer.warnings).not.toContain('these changed options need a restart')
 })
 
-it('serves proofs, blocks, an export and a backup', async () => {
+it('an observer serves proofs, blocks, an export and a backup', async () => {
   const node = await observer.start(observer.voters)
   const client = observer.client()
   const { height, transaction } = await client.submit('logbook', 'append', entry)
@@ -317,7 +317,7 @@ it('serves proofs, blocks, an export and a backup', async () => {
   expect(lastJson(backup).height).toBeGreaterThanOrEqual(height)
 })
 
-it('is left out wherever a client counts answers', async () => {
+it('an observer is excluded wherever a client counts responses', async () => {
   await observer.start(observer.voters.slice(0, 1))
   const [first, second] = observer.voters
   const mixed = observer.client([observer.url, first])
@@ -337,7 +337,7 @@ it('is left out wherever a client counts answers', async () => {
   await expect(mixed.submitEncoded(tooLong)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
 })
 
-it('does not count as a witness that a transaction was not executed', async () => {
+it('an observer does not count as a witness that a transaction was not executed', async () => {
   const { context } = await observer.start(observer.voters)
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() - 2_000 }
   const expired = await encodeCall(context, observer.network.identity(0), call)
@@ -371,7 +371,7 @@ it.each([
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
 
-it("hides a refusal's code from the 0.5.0 Python client unless f + 1 voters agree", async () => {
+it("an observer hides a refusal's code from the 0.5.0 Python client unless f + 1 voters agree", async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
   await observer.launch(observer.voters.slice(0, 1))
   const transaction = await ofStranger()

@@ -136,7 +136,7 @@ describe('behind an observer that is cut off', () => {
   const etalon = (...args: readonly string[]) =>
     inProcess(...args, '--url', url, '--genesis', join(network.folder, 'genesis.json'))
 
-  it('the API marks what newer blocks could change, and nothing else', async () => {
+  it('the API marks as stale only the responses that newer blocks could change', async () => {
     const mark = async (path: string) => (await fetch(url + path)).headers.get('etalon-stale')
     for (const path of [`/v1/state/${KEY}`, '/v1/blocks/latest', `/v1/blocks/${newTip}`, '/v1/entries?prefix=i'])
       expect(await mark(path), path).toBe(CUT_OFF)
@@ -154,7 +154,7 @@ describe('behind an observer that is cut off', () => {
     await expect(client.receipt('0'.repeat(64))).rejects.toMatchObject({ ...behind(), code: 'transaction/unknown' })
   })
 
-  it('a client prefers a current replica', async () => {
+  it('a client prefers an up-to-date replica', async () => {
     const { client, warnings } = clientOf([url, voter])
     expect(await client.height()).toBeGreaterThanOrEqual(newTip)
     expect((await client.state(KEY)).height).toBeGreaterThanOrEqual(newTip)
@@ -171,7 +171,7 @@ describe('behind an observer that is cut off', () => {
     expect(await clientOf([url, voter], { fetch: swapped }).client.height()).toBeGreaterThanOrEqual(newTip)
   })
 
-  it('a client recognizes it from the status of release 0.6.0', async () => {
+  it('a client detects staleness even from a status in the 0.6.0 format', async () => {
     const asOld = async (address: string, init: RequestInit) => {
       const response = await fetch(address, init)
       return address.endsWith('/v1/status') ? Response.json({ ...(await response.json()), stale: undefined }) : response
@@ -188,7 +188,7 @@ describe('behind an observer that is cut off', () => {
     )
   })
 
-  it('the time-stamp service keeps the blocks that it gets, and is unhealthy', async () => {
+  it('the time-stamp service keeps the blocks that it receives, and reports itself as unhealthy', async () => {
     const trust = () => ({ anchors: [], revocationLists: [] })
     const folder = new StampFolder(join(network.folder, 'stamps'), network.genesis)
     const stamper = new Stamper({ authorities: [], trust, everyMs: 1_000, renewBeforeMs: 0 }, folder, silent)
@@ -236,7 +236,7 @@ describe('on a voter that runs alone', () => {
   const clientOf = (more = {}) =>
     new EtalonClient({ genesis: network.genesis, urls: [url], clock: hastyClock(), timeoutMs: 200_000, ...more })
 
-  it('a program of 0.6.0 reads all blocks, and is warned', async () => {
+  it('a program written for 0.6.0 reads all blocks, and gets a warning', async () => {
     const warnings: Error[] = []
     const client = clientOf({ suite: nativeSuite, onStale: (warning: Error) => void warnings.push(warning) })
     const heights: number[] = []
@@ -260,7 +260,7 @@ describe('on a voter that runs alone', () => {
     }
   })
 
-  it('the height is refused once the voter knows that it lacks blocks', async () => {
+  it('a request for the height is refused once the voter finds that it lacks blocks', async () => {
     const { views } = network.get(0).replica.context
     views.learn({ ...views.newest, id: views.newest.id + 1 })
     await expect(clientOf().height()).rejects.toMatchObject(behind('it lacks final blocks'))

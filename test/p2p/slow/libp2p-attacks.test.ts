@@ -92,7 +92,7 @@ async function expectAlive(a: TestNode, b: TestNode): Promise<void> {
 }
 
 describe('an unknown peer', () => {
-  it('with a key of its own is refused after the handshake and counted', async () => {
+  it('with its own key is refused after the handshake, and is counted', async () => {
     const [a, b] = await honestPair()
     const stranger = await hostileHost(await generateTransportKey())
     const attempt = dial(stranger, a).then((connection) => connection.newStream(PROTOCOLS.consensus))
@@ -116,7 +116,7 @@ describe('an unknown peer', () => {
 })
 
 describe('sockets without a handshake', () => {
-  it('do not lock out an honest replica: 50 idle ones', async () => {
+  it('do not lock out an honest replica when 50 of them are idle', async () => {
     // The idle sockets stay open, so the honest replica connects beside them.
     const fabric = createFabric({ handshakeMsMax: 3_600_000 })
     const [a, b] = await honestPair(fabric)
@@ -127,7 +127,7 @@ describe('sockets without a handshake', () => {
     await expectAlive(a, late)
   })
 
-  it('do not lock out an honest replica: more than there are slots, from the host of a peer', async () => {
+  it("do not lock out an honest replica when they come from a peer's host and outnumber the slots", async () => {
     // Only eviction may free a slot, however long it takes to open the sockets.
     const fabric = createFabric({ handshakeMsMax: 3_600_000 })
     const [a, b] = await honestPair(fabric)
@@ -182,7 +182,7 @@ describe('a hostile peer', () => {
   it.each([
     ['opens and resets streams', often(open, reset)],
     ['asks for unknown protocols', [open, ...often(unknownProtocol)]],
-  ])('that %s without end is banned', async (_, messages) => {
+  ])('that endlessly %s is banned', async (_, messages) => {
     const [a, b] = await honestPair(createFabric({ barMs: 3_600_000, handshakeMsMax: 3_600_000 }))
     const hostile = await hostilePeer(a, b)
     const connection = await dial(hostile, a)
@@ -194,7 +194,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('P4: that keeps sending frames past a pause is banned', async () => {
+  it('is banned if it keeps sending frames during a pause (P4)', async () => {
     const [a, b] = await honestPair()
     const host = await hostilePeer(a, b)
     a.stall('transfer')
@@ -251,7 +251,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('cannot open a second stream of a class, or one of another protocol', async () => {
+  it('cannot open a second stream of the same class, or a stream for another protocol', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const connection = await dial(hostile, a)
@@ -268,7 +268,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('holds one connection of its own at a time', async () => {
+  it('can keep only one connection that it dialled open at a time', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const connections: Connection[] = []
@@ -279,7 +279,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('that writes on a stream of the victim is disconnected', async () => {
+  it('that writes to a stream that the victim opened is disconnected', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostileHost(await generateTransportKey())
     for (const protocol of Object.values(PROTOCOLS)) {

@@ -95,7 +95,7 @@ describe('libp2p transport', () => {
     expect(a.count('dialFailures')).toBeGreaterThan(0)
   })
 
-  it('stays connected with a peer that took over the address of another one', async () => {
+  it("stays connected to a peer that has taken over another peer's address", async () => {
     const [a, b] = [await open(1), await open(2)]
     await mesh(a, b)
     // Only a connection that is in use survives a newer one.
@@ -121,7 +121,7 @@ describe('libp2p transport', () => {
     expect([a.count('dialFailures'), b.count('dialFailures')]).toEqual([0, 0])
   })
 
-  it('connects once a peer comes up that was down from the start', async () => {
+  it('connects to a peer that was down at startup once it comes up', async () => {
     const [a, placeholder] = [await open(1), await open(2)]
     const address = placeholder.transport.addresses()[0]?.replace(/\/p2p\/.*/, '') ?? ''
     await placeholder.transport.stop()
@@ -147,7 +147,7 @@ describe('libp2p transport', () => {
     await a.transport.stop()
   })
 
-  describe('over a link that is slow or fails', () => {
+  describe('over a slow or failing link', () => {
     const relays: Relay[] = []
     afterEach(() => {
       for (const relay of relays.splice(0)) relay.close()
@@ -181,7 +181,7 @@ describe('libp2p transport', () => {
       expect(a.count('connectionsClosed')).toBe(0)
     })
 
-    it('closes a connection that became silent without a close, and reconnects when possible', async () => {
+    it('closes a connection that goes silent without being closed, and reconnects when possible', async () => {
       const { a, b } = await relayedPair(0, {
         pingIntervalMs: 100,
         pingMsMax: 1_000,

@@ -105,7 +105,7 @@ describe('a forward proxy', () => {
       undefined,
     ]),
     ...['', 'ample.org', 'example.org:80', '::1'].map((it) => [{ NO_PROXY: it }, 'outer']),
-  ])('is chosen by %j as %s', (env, host) => {
+  ])('is selected from the environment %j as %s', (env, host) => {
     for (const [name, value] of Object.entries({ NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'http://outer:3128', ...env }))
       vi.stubEnv(name, value)
     expect(proxyFor(webSocketAddress('/dns4/ledger.example.org/tcp/443/wss'))?.host).toBe(host)
@@ -154,7 +154,7 @@ describe('P4: when all connections come from one address', () => {
     expect(listener.count('refused.socketRate')).toBe(1)
   })
 
-  it("a member cannot use another's ticket, or reflect the one that it received", async () => {
+  it("a member cannot use another member's ticket, or reflect the ticket that it received", async () => {
     const keys = await Promise.all([0, 1, 2].map(() => generateTransportKey()))
     const [ids, [a, b, c]] = [keys.map(peerIdOf), keys.map((key) => new Tickets(key))]
     const owners = [b.forDialling(ids[0]), c.forDialling(ids[0]), b.forDialling(ids[2]), a.forDialling(ids[1]), '']
@@ -182,7 +182,7 @@ describe('P4: when all connections come from one address', () => {
     expect(listener.count('refused.socketRate')).toBe(refused)
   })
 
-  it('silent sockets make room for newer ones', async () => {
+  it('idle sockets are closed to make room for newer ones', async () => {
     const listener = await open(0, { limits: patient })
     for (let i = 0; i < 128; i++) await once(connect(portOf(listener), '127.0.0.1').resume(), 'connect')
     await dial(listener)
@@ -193,7 +193,7 @@ describe('P4: when all connections come from one address', () => {
     ['pings', (socket) => socket.ping()],
     ['empty messages', (socket) => socket.send(Buffer.alloc(0))],
     ['fragments', (socket) => socket.send(Buffer.of(1), { fin: false })],
-  ])('a flood of %s closes its connection', async (_, send) => {
+  ])('a connection that sends a flood of %s is closed', async (_, send) => {
     const listener = await open(0, { limits: patient })
     const { socket, closed } = await stranger(listener)
     for (let i = 0; i < 5_000; i++) send(socket)
@@ -219,7 +219,7 @@ describe('etalon doctor', () => {
     ['certificate: .*certificate', untrusted],
     ['upgrade: .*502', async () => local(await serve(createServer((_, response) => response.writeHead(502).end())))],
     ['peer key: 12D3\\w+ answered instead', async () => local(portOf(await open(1)))],
-  ])('names the step %s', async (step, addressOf) => {
+  ])('reports the failing step: %s', async (step, addressOf) => {
     vi.spyOn(names, 'find').mockResolvedValue([])
     const { findings, working } = await checkLinks({}, [
       { id: 0, organization: 'nmi', peerId: 'another', addresses: [await addressOf()] },
@@ -231,14 +231,14 @@ describe('etalon doctor', () => {
     expect(JSON.stringify(findings)).not.toContain('hunter')
   })
 
-  it('accepts the right peer at the address in `peers`', async () => {
+  it('accepts the expected peer at the address in `peers`', async () => {
     const node = await open(0)
     const peers = { 0: [local(portOf(node))] }
     expect((await checkLinks({ peers }, [{ ...node.info(), addresses: [] }])).working).toEqual(peers[0])
   })
 })
 
-it('a new replica listens without TLS for a reverse proxy, beside TCP', () => {
+it('a new replica listens on plain WebSocket for a reverse proxy, in addition to TCP', () => {
   expect(listenAddresses(['/dns4/a.test/tcp/443/wss', '/dns4/a.test/tcp/4001', '/dns6/a.test/tcp/4002/ws'])).toEqual([
     local(4011),
     '/ip4/0.0.0.0/tcp/4001',

@@ -19,7 +19,7 @@ function chaos(...args: string[]): Promise<Partial<ChaosResult> & { readonly sta
 }
 
 describe.skipIf(!hasGo)('Porcupine', () => {
-  it('judges short histories as a register with compare-and-swap would', () => {
+  it('checks short histories against the model of a compare-and-swap register', () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-history-'))
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
     const check = buildChecker(folder)

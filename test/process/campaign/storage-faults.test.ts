@@ -13,8 +13,8 @@ function storage(...args: string[]): Promise<{ readonly result: unknown; readonl
   })
 }
 
-describe.skipIf(!hasStrace).concurrent('faults of real storage', () => {
-  it('break no guarantee during a key rotation', async () => {
+describe.skipIf(!hasStrace).concurrent('real storage faults', () => {
+  it('do not break any guarantee during a key rotation', async () => {
     const points = [
       'wal.new rename.* 1 kill',
       'keys.json.new write main 1 ENOSPC',

@@ -28,7 +28,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
   })
   afterAll(() => postgres?.remove())
 
-  it('has the tables of a fresh export after feed, database and replicas were killed under load', async () => {
+  it('produces the same tables as a fresh export, even after the feed, the database and the replicas are killed under load', async () => {
     const network = await Processes.start(4)
     onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
     const { cluster } = network
@@ -129,7 +129,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('twice')).toEqual([[1, 98, 98]])
   })
 
-  it('refuses tables of another network, version or chain, and leaves them as they are', async () => {
+  it('refuses tables from another network, version or chain, and leaves them unchanged', async () => {
     await run('other', chainOf(10))
     await expect(run('other', chainOf(20), { network: 'bb' })).rejects.toMatchObject(
       failure('feed/other-network', 'bb'),
@@ -141,7 +141,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('other')).toEqual([[1, 10, 10]])
   })
 
-  it('says which blocks were pruned, and begins above them if it is told to', async () => {
+  it('reports which blocks were pruned, and starts above them on request', async () => {
     await expect(run('late', chainOf(50, 30))).rejects.toMatchObject({
       ...failure('block/pruned', 'needs block 1,'),
       remedy: expect.stringContaining('--from 30'),
@@ -150,7 +150,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('late')).toEqual([[30, 50, 21]])
   })
 
-  it('ends if the database is missing, has another encoding, or has a foreign table of the same name', async () => {
+  it('exits if the database is missing, has a different encoding, or has an unrelated table with the same name', async () => {
     await postgres.query("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0")
     await postgres.query('CREATE SCHEMA taken; CREATE TABLE taken.readings (own text)')
     for (const [schema, database, text] of [
@@ -203,7 +203,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     ])
   })
 
-  it('notices a restore and a dead database while the network is quiet, and still knows its lag', async () => {
+  it('detects a database restore and a database crash while the network is idle, and still reports its lag', async () => {
     const { tip, log, progress } = await following('quiet', 10)
     const deletions = TABLE_NAMES.map((name) => `DELETE FROM quiet.${name} WHERE height > 4;`).join('')
     await postgres.query(
@@ -258,7 +258,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     await expect(run('recovered', { ...chainOf(8), tip })).rejects.toMatchObject({ code: 'feed/left-behind' })
   })
 
-  it.skipIf(!hasPgBouncer)('works behind PgBouncer, and ends if that refuses it', async () => {
+  it.skipIf(!hasPgBouncer)('works behind PgBouncer, and exits if PgBouncer refuses the connection', async () => {
     const pooler = await PgBouncer.start(postgres)
     onTestFinished(() => pooler.remove())
     await run('pooled', chainOf(20), { url: pooler.url() })

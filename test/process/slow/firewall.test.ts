@@ -18,7 +18,7 @@ const shown = (language) => PAGE.split(`\`\`\`${language}\n`)[1].split('```')[0]
 const at = temporaryFolder()
 
 it.skipIf(!canRun)(
-  'four voters and an observer work where only the proxies are permitted',
+  'four voters and an observer work behind a firewall that permits only the proxies',
   { timeout: 900_000 },
   async () => {
     const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${at(name)};`)

@@ -24,7 +24,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
   }
 
   it.each(shortOrLong([false], [false, true]))(
-    'anchors each reading once although gateway, broker and replica are killed; single: %s',
+    'anchors each reading exactly once, even if the gateway, the broker and the replica are killed (single: %s)',
     async (single) => {
       const result = await benchGateway({ meters: 20, readings: 5, single, kill: true, wait: '0s' }, () => undefined)
       const exact = { anchoredOnce: 100, anchoredInAll: 100, proofsValid: 100, setAside: 0 }

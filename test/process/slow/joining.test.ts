@@ -50,7 +50,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
   })
   afterAll(() => network.close(hasFailed))
 
-  it('an observer reaches all voters from one URL, even one that has moved without telling anyone', async () => {
+  it('an observer that is given one URL reaches all voters, including a voter that has moved unannounced', async () => {
     await observer.configure({ observer: { forwardTo: [first.url] } }).start()
     await network.settle([observer])
 
@@ -61,7 +61,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
     await network.settle([observer])
   })
 
-  it('replicas say why they cannot join, and a reload of `peers` lets one in', async () => {
+  it('replicas report why they cannot join, and reloading `peers` lets one of them join', async () => {
     const stranger = await network.newObserver()
     await Promise.all([observer.start(), stranger.configure(via(first)).start()])
     await says(observer, 'It reaches no voter of view 0: nmi (replica 0), notified (replica 1).')
@@ -93,7 +93,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
     await network.settle([observer])
   })
 
-  it('an entry in `peers` overrides an address that was found', async () => {
+  it('an entry in `peers` overrides a discovered address', async () => {
     const unused = network.sites[0]?.address ?? ''
     await observer.configure({ peers: { ...via(first).peers, [moved.id]: [unused] } }).start()
     const isFound = (line: string) => line.startsWith('found a peer') && line.includes(moved.address)
@@ -104,7 +104,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
   })
 })
 
-it('V5: a replica that was off for years takes a snapshot from voters that it has never known', async () => {
+it('V5: a replica that was offline for years installs a snapshot from voters that it has never seen', async () => {
   const config = { retainBlocks: 1, snapshotEveryBlocks: 2, pruneWaitMs: 0 }
   const network = await ChangingNetwork.found({ voters: 1, config, parameters: { dedupWindowMs: 3_000 } })
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))

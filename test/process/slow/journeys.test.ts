@@ -22,29 +22,29 @@ async function foundAgain(running: string): Promise<void> {
   await follow('found-a-network.md')
 }
 
-it('found-a-network.md', () => follow('found-a-network.md'))
+it('the steps in found-a-network.md work as written', () => follow('found-a-network.md'))
 
-it('change-replicas.md', () => follow('change-replicas.md'))
+it('the steps in change-replicas.md work as written', () => follow('change-replicas.md'))
 
-it('rotate-keys.md', async () => {
+it('the steps in rotate-keys.md work as written', async () => {
   await foundAgain('nmi notified maker utility')
   await follow('rotate-keys.md')
 })
 
-it('back-up-and-recover.md', async () => {
+it('the steps in back-up-and-recover.md work as written', async () => {
   await foundAgain('nmi notified maker utility-2')
   await follow('back-up-and-recover.md')
 })
 
-it('keep-the-history.md', async () => {
+it('the steps in keep-the-history.md work as written', async () => {
   await terminal.run('rm -r backup')
   await follow('keep-the-history.md')
 })
 
 // The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
-it('upgrade.md', () => follow('upgrade.md'))
+it('the steps in upgrade.md work as written', () => follow('upgrade.md'))
 
-it('two processes with one key: all replicas report it, and neither process votes', async () => {
+it('if two processes use the same key, all replicas report it and neither process votes', async () => {
   // The second process looks for the first one at a wrong address, as behind a firewall. Otherwise it would not start.
   const config = readFileSync(join(folder, 'maker/config.json'), 'utf8')
   mkdirSync(join(folder, 'twin'))
@@ -65,7 +65,7 @@ it('two processes with one key: all replicas report it, and neither process vote
   await expectOutput(`etalon status ${first} --wait 3m`, /^2 +maker +running/m)
 })
 
-it('a network of one rotates its key', async () => {
+it('a single-replica network rotates its key', async () => {
   await terminal.run('stop nmi; stop notified-2; stop maker; stop utility')
   const run = async (command: string, expected: RegExp) =>
     expect(await terminal.run(withPorts(command))).toMatch(expected)

@@ -103,7 +103,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     expect(submitted.kind).toBe('final')
   })
 
-  it('the dashboard finds its files without signing in', async () => {
+  it("the dashboard's files load without signing in", async () => {
     const base = `https://127.0.0.1:${port}/etalon/`
     const page = await textOf(await send('/etalon/'))
     const files = [...page.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, it = '']) => new URL(it, base).pathname)
@@ -114,7 +114,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
   })
 
   it.each(['/v1/entries?prefix=identity%2F&limit=1', `/v1/state/${encodeURIComponent('pki//a/../ü %?')}?minHeight=0`])(
-    'a member reads %s by its signature',
+    'a member can read %s with a signed request',
     async (path) => {
       expect(await statusOf(`/etalon${path}`)).toBe(401)
       expect(await statusOf(`/etalon${path}`, { headers: await signed(path) })).toBe(200)
@@ -127,7 +127,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     expect(await textOf(await send('/etalon/v1/transactions/batch', options, body))).toContain('transaction/malformed')
   })
 
-  it('the largest raw data reaches the replica', async () => {
+  it('the largest allowed raw data upload reaches the replica', async () => {
     const path = `/v1/attestations/flat/1.0.0?replica=0&inputHash=${'0'.repeat(64)}`
     const headers = { ...(await signed(path)), 'content-type': 'application/octet-stream' }
     const body = ' '.repeat(SALT_BYTES + RAW_DATA_BYTES_MAX)

@@ -100,7 +100,7 @@ describe('etalon meter readings', () => {
     expect(stderr).toContain('5 NOT VALID')
   })
 
-  it('says that it lacks the records of batches, and never calls a list complete', async () => {
+  it('states that batched records are not listed, and never calls a list complete', async () => {
     const [some, none] = [await run('stolen'), await run('in-fleet')]
     expect(some.stderr).toMatch(
       /individually anchored records: 6, .*\nbatches: 1, with 718 records that are not listed/,
@@ -116,7 +116,7 @@ describe('etalon meter readings', () => {
     })
   })
 
-  it('shows the signed time, and what limits its meaning', async () => {
+  it('shows the signed time, with any caveats about the clock or time zone', async () => {
     const [, unset, unsigned, signed] = (await listed('stolen')).records
     expect([unset, unsigned, signed, ...(await listed('local-new')).records]).toMatchObject([
       { signedTime: '2026-02-22T10:00:00.000Z', signedLocalTime: null, clock: 'unknown' },
@@ -128,7 +128,7 @@ describe('etalon meter readings', () => {
     expect((await run('local-new')).stdout).toContain(' 2026-03-01T10:00:00.000 local time, zone not signed ')
   })
 
-  it('selects by the signed time with --signed-from and --signed-to, and by the anchoring with --from and --to', async () => {
+  it('filters by signed time with --signed-from and --signed-to, and by anchoring time with --from and --to', async () => {
     const february = ['--signed-from', '2026-02-11', '--signed-to', '2026-02-28']
     expect(await counters('stolen', ...february)).toEqual(['batch', 4, 2])
     expect(await counters('stolen', ...february, '--limit', '2')).toEqual(['batch', 4])
@@ -181,7 +181,7 @@ describe('SQL', () => {
   })
 })
 
-it('examples/inspector.mjs gives the same verdict for a record of each reason in a fleet batch', async () => {
+it('examples/inspector.mjs gives the same verdicts for records in a fleet batch, for every reason', async () => {
   const titles = { entitled: 'VALID', 'not-entitled': 'NOT VALID', undecided: 'NOT DECIDED' } as Record<string, string>
   for (const { verdict, reason, entry, inFleet } of new Map(readings.map((it) => [it.reason, it])).values()) {
     const state = await network.client(0).stateFile(instrumentStateKey(entry.instrument))
@@ -255,7 +255,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await page.getByRole('img', { name: /by anchoring time.*: 2, from 1060.5/ }).waitFor()
   })
 
-  it('does not claim that a meter with only batched records has none', async () => {
+  it('does not claim that a meter has no records if all of them are batched', async () => {
     await show('instrument/in-fleet')
     await page
       .getByText(
@@ -264,7 +264,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
       .waitFor()
   })
 
-  it('shows the signed time on the page of a receipt', async () => {
+  it("shows the signed time on a receipt's page", async () => {
     await show(`transaction/${readings.at(-1)?.transaction}`)
     const measured = page.locator('dt:text-is("Measured") + dd')
     expect(await measured.textContent()).toMatch(/^Mar 10, 2026, 10:00:00\sAMlocal time; time zone not signed$/)

@@ -62,7 +62,7 @@ describe('a running network with a module', () => {
     for (const { versions: _, ...other } of others) expect(first).toMatchObject(other)
   })
 
-  it('says where else to look for a contract that this release lacks', async () => {
+  it('suggests where else to look for a contract that this release lacks', async () => {
     const { exit, stderr } = await etalon('contracts', 'weights', '--config', configWith('none', { contracts: [] }))
     expect([exit, stderr]).toEqual([2, expect.stringContaining('no contract weights here, or its module is missing')])
   })
@@ -98,7 +98,7 @@ describe('a stopped replica with a module', () => {
     expect(lastJson(await verify('--config', restored))).toMatchObject({ holds: true, replayed: true })
   })
 
-  it('exports a snapshot that another one imports', async () => {
+  it('exports a snapshot that another replica imports', async () => {
     expectMissing(await etalon('snapshot', 'export', at('snapshot'), '--config', without))
     expect((await etalon('snapshot', 'export', at('snapshot'), '--config', CONFIG)).exit).toBe(0)
     const lacking = configWith('b', { data: 'imported', contracts: [] })

@@ -48,7 +48,7 @@ const append = (payload: string) =>
   client.submit('logbook', 'append', { category: 'test', subject: 'resources', payload })
 
 describe('a replica', () => {
-  it('keeps working while one address opens more connections than it has descriptors', async () => {
+  it('keeps working while one address opens more connections than the replica has file descriptors', async () => {
     await open(1_500, '')
     expect((await append('with idle connections')).status).toBe('done')
     await eventually(() => sockets.size < OPEN_FILES / 2, 'the others to be closed')
@@ -56,7 +56,7 @@ describe('a replica', () => {
     await closeAll()
   })
 
-  it('holds a bounded number of bytes of requests that do not end', async () => {
+  it('buffers a bounded number of bytes for requests that never end', async () => {
     const before = replica.memory()
     const body = Buffer.alloc(4 * MIB - 1, ' ')
     const head = `POST /v1/transactions/batch HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${4 * MIB}\r\n\r\n`
@@ -66,7 +66,7 @@ describe('a replica', () => {
     await closeAll()
   })
 
-  it('holds a bounded number of bytes for listeners that read nothing', async () => {
+  it('buffers a bounded number of bytes for listeners that never read', async () => {
     await open(230, 'GET /v1/events?from=1 HTTP/1.1\r\nhost: x\r\n\r\n')
     for (const socket of sockets) socket.pause()
     const before = replica.memory()

@@ -22,11 +22,11 @@ afterEach(async ({ task }) => {
   processes = undefined
 })
 
-describe('a replica on a machine with other cryptography', () => {
+describe('a replica on a machine with a nonstandard crypto library', () => {
   it.each([
     ['no-small-curves', 'secp192r1', 'secp192r1, secp192k1'],
     ['forbids-brainpool', 'brainpoolP256r1', 'brainpoolP256r1, brainpoolP384r1, brainpoolP512r1'],
-  ] as const)('verifies with noble what OpenSSL cannot: %s', async (behaviour, curve, lacking) => {
+  ] as const)('falls back to noble for curves that OpenSSL cannot verify: %s', async (behaviour, curve, lacking) => {
     onMachine(behaviour)
     processes = await Processes.start(1, { organizations: 3 })
     expect(processes.logTail()).toContain(`OpenSSL lacks ${lacking};`)

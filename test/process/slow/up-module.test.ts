@@ -58,17 +58,17 @@ async function follow(page: string, project: string): Promise<void> {
   await stop()
 }
 
-it('own-contract/README.md compiles, tests and runs the example as it says', async () => {
+it('the steps in own-contract/README.md compile, test and run the example as described', async () => {
   await follow(`${EXAMPLE}/README.md`, at('project'))
   expect(printed.match(/.* failed: .*/g)).toEqual([
     'weights register failed: the field kilogram cannot be stored: a number is not an integer',
   ])
 })
 
-it('deploy-code.md builds, deploys, replaces and retires the example as it says', () =>
+it('the steps in deploy-code.md build, deploy, replace and retire the example as described', () =>
   follow('docs/how-to/deploy-code.md', at('deploying')))
 
-it('`etalon up` deploys a higher version on a later start, and no other code under the same version', async () => {
+it('`etalon up` deploys a higher version on a later start, but never different code under the same version', async () => {
   const up = async (version: string, result: number): Promise<string> => {
     const contract = `{ name: 'tally', version: '${version}', methods: { count: { handler: () => ${result} } } }`
     writeFileSync(
@@ -91,7 +91,7 @@ it('`etalon up` deploys a higher version on a later start, and no other code und
   await eventually(async () => /"analysisMs":5000\b/.test((await settings()).stdout), 'the vote of the demo')
 })
 
-describe('`etalon up` on the folder of an earlier run', () => {
+describe('`etalon up` in the folder from an earlier run', () => {
   const MODULE = at('tally.mjs')
   const FIRST = `import { defineMethod, defineQuery, nextVersion, object } from 'etalon/contracts'
     const plain = { summary: 'A probe.', args: object({}), roles: 'any', events: [], refusals: [] }
@@ -110,7 +110,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
   }
   const genesis = () => readFileSync(at('up', 'genesis.json'), 'utf8')
 
-  it('names the contract in the genesis, and prints the fault of a query', async () => {
+  it("names the contract in the genesis, and prints a query's fault", async () => {
     writeFileSync(MODULE, FIRST)
     await start(at(), [...(await options()), '--module', 'tally.mjs'], (text) =>
       text.includes('contract   tally 1.0.0'),
@@ -121,7 +121,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
     expect(printed).toContain('tally mean failed: Error: no mean yet\n')
   })
 
-  it('loads the same module without the option, and repeats no earlier fault', async () => {
+  it('loads the same module without the option, and does not print earlier faults again', async () => {
     const { exit, stderr } = await up(FIRST)
     expect([exit, stderr]).toEqual([0, expect.stringContaining('contract   tally 1.0.0\n')])
     expect(stderr).not.toContain('failed')
@@ -137,7 +137,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
     ['another version', edited('1.0.0', '1.0.1')],
     ['a further contract', edited('[tally]', "[tally, { ...tally, name: 'other' }]")],
     ['another first state', edited('reads: []', "reads: [], genesis: () => [{ key: 'a', value: 1 }]")],
-  ])('refuses %s, and says how to continue', async (_, text) => {
+  ])('refuses %s, and explains how to continue', async (_, text) => {
     const { exit, stderr } = await up(text, '--module', MODULE)
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/^error cluster\/other-contracts: .*\n.*--fresh/)])
   })
@@ -169,7 +169,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
 
 // Too slow for CI, so only the campaigns run it.
 if (isLong)
-  it('`etalon up` names a method that reads the clock, one that is async, and one that does not return', async () => {
+  it('`etalon up` reports a method that reads the clock, one that is async, and one that never returns', async () => {
     const module = `import { defineContract } from 'etalon/contracts'
     const forever = () => { for (;;); }
     const probe = defineContract({ name: 'probe', methods: { stamp: { handler: () => Date.now() }, spin: { handler: forever } } })

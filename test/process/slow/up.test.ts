@@ -108,7 +108,7 @@ test('Ctrl-C to the whole process group stops `etalon up` gracefully, and it res
   expect(new LightClient(genesis, nativeSuite).readReceipt(receipt)).toHaveProperty('proven')
 })
 
-test('the example of the README runs next to `etalon up` as written', async () => {
+test("the README's example runs as written against `etalon up`", async () => {
   const root = fileURLToPath(new URL('../../..', import.meta.url))
   let example: ReturnType<typeof spawnSync> | undefined
   await up('200s', (text, pid) => {
@@ -141,7 +141,7 @@ test("`etalon up` runs a gateway, and saves a household's week, which is complet
   }
 })
 
-test('the commands in the README and the tour print what they show, in the folder of `etalon up`', async () => {
+test('the commands in the README and the tour print the documented output in the `etalon up` folder', async () => {
   const session = join(folder, 'session.json')
   rmSync(session, { force: true })
   let isSent = false
@@ -169,11 +169,11 @@ test('the commands in the README and the tour print what they show, in the folde
   })
 })
 
-test('`etalon up --for` ends by itself', async () => {
+test('`etalon up --for` exits on its own', async () => {
   expect(await up('1s')).toMatchObject({ code: 0, result: { replicas: 4, divergent: 0 } })
 })
 
-test('`etalon up` reports a replica that dies, but not those that it stops', async () => {
+test('`etalon up` reports a replica that dies, but not the replicas that it stops itself', async () => {
   let [before, output] = ['', '']
   const appears = (part: string): boolean => output.includes(part) && !before.includes(part)
   const onText = (text: string, pid: number): void => {

@@ -67,7 +67,7 @@ describe('a body that omits the batches its receiver already has', () => {
     expect(openBody(CONTEXT, partial)).toHaveProperty('problem')
   })
 
-  it('is complete if the reader holds none of them', () => {
+  it('is unchanged if the receiver has none of the batches', () => {
     expect(omitBatches(sha256, record, new Set([value.digest]))).toEqual(record)
   })
 
@@ -90,12 +90,12 @@ describe('a certificate', () => {
   })
 })
 
-describe('the signatures of a batch', () => {
+describe("a batch's signatures", () => {
   const members = membersOf({ id: 0, replicas: testGenesis(4).replicas })
   const statement = batchStatement(NETWORK_ID, 0, BATCH_DIGEST)
   const signature = createSigner(testSeed('replica 1')).sign(statement)
 
-  it('include that of its author, a member of the view', () => {
+  it('include the signature of its author, who is a member of the view', () => {
     expect(isSignedBy(nativeSuite, members, 1, statement, signature)).toBe(true)
     expect(isSignedBy(nativeSuite, members, 2, statement, signature)).toBe(false)
     expect(isSignedBy(nativeSuite, members, 9, statement, signature)).toBe(false)
@@ -108,14 +108,14 @@ describe('the signatures of a batch', () => {
     return transaction
   }
 
-  it.each(['ed25519', 'p256'] as const)('include those of clients with a key of type %s', (kind) => {
+  it.each(['ed25519', 'p256'] as const)('include those of clients with %s keys', (kind) => {
     const job = clientSignature(transactionOf(kind))
     if (job === undefined) throw new Error('expected a signature to verify')
     expect(isValidSignature(nativeSuite, job)).toBe(true)
     expect(isValidSignature(nativeSuite, { ...job, message: new Uint8Array(job.message.length) })).toBe(false)
   })
 
-  it('exclude those of clients for which the replica of their organization vouches', () => {
+  it("exclude those of clients that their organization's replica vouches for", () => {
     const vouched = transactionOf('vouched')
     const batch = { digest: BATCH_DIGEST, lane: 0, incarnation: 1, number: 1, transactions: [vouched], bytes: BATCH }
     expect(clientSignature(vouched)).toBeUndefined()

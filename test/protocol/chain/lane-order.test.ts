@@ -3,8 +3,8 @@ import { isBehind, NO_PLACE, takeInOrder } from '../../../src/protocol/chain/ind
 
 const batch = (lane: number, incarnation: number, number: number) => ({ lane, incarnation, number })
 
-describe('L1: the order of a lane', () => {
-  it('continues with the next number, or with the first one of a later incarnation', () => {
+describe('L1: the lane order', () => {
+  it('continues with the next number, or with the first number of a later incarnation', () => {
     const heads = new Map([[1, { incarnation: 2, number: 3 }]])
     const next = [batch(1, 2, 5), batch(1, 2, 4), batch(1, 1, 5), batch(1, 4, 2), batch(1, 4, 1), batch(1, 3, 1)]
     expect(takeInOrder(next, heads)).toEqual([batch(1, 2, 4), batch(1, 4, 1)])
@@ -18,7 +18,7 @@ describe('L1: the order of a lane', () => {
     expect(takeInOrder(all, heads, below)).toEqual(all.slice(0, 3))
   })
 
-  it('accepts any first batch where the head is unknown', () => {
+  it("accepts any first batch if the lane's head is unknown", () => {
     const heads = new Map<number, { incarnation: number; number: number }>()
     expect(takeInOrder([batch(1, 5, 40), batch(1, 5, 42)], heads, () => undefined)).toEqual([batch(1, 5, 40)])
   })

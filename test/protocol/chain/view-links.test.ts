@@ -35,7 +35,7 @@ const checks = (problem?: string): RecoveryChecks => ({
 })
 
 describe('V2: a link to the next view', () => {
-  it('is proven by the last header of the view before, which names it and is final', () => {
+  it("is proven by the previous view's last header, which is final and names the new view", () => {
     expect(linkProblem(LINK, NEXT_HASH, OLD, checks())).toBeUndefined()
   })
 

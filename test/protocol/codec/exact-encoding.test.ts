@@ -23,7 +23,7 @@ const codeOf = (changed: Uint8Array): string | undefined => {
 }
 
 describe('decodeTransaction', () => {
-  it('accepts the encoding of the client', () => {
+  it("accepts the client's encoding", () => {
     expect(codeOf(concatBytes(body, signature))).toBeUndefined()
   })
 
@@ -84,7 +84,7 @@ function readByProtobuf(candidate: Uint8Array) {
 }
 
 describe('ExactReader', () => {
-  it('accepts exactly the messages that encoding reproduces, and reads the same values', () => {
+  it('accepts exactly the messages that re-encode to the same bytes, and reads the same values', () => {
     const property = fc.property(bodies, mutations, (body, changes) => {
       let changed = body
       for (const { at, removed, inserted } of changes) {

@@ -22,7 +22,7 @@ function expectSame(text: Uint8Array, missing = 0): void {
   expect(reader.read(message) ? reader.text(1) : undefined).toBe(readByProtobuf(message))
 }
 
-describe('the strings of ExactReader', () => {
+describe("ExactReader's string decoding", () => {
   it('agrees with the plain reader on new, repeated and truncated strings', () => {
     const texts = fc
       .oneof(fc.string({ maxLength: 140, size: 'max' }), fc.string({ unit: 'binary' }), fc.constant('\ufeffname'))

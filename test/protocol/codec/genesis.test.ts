@@ -68,7 +68,7 @@ describe('parseGenesis', () => {
     expect(() => parseGenesis(text)).toThrow(problem)
   })
 
-  it('refuses a member that occurs twice', () => {
+  it('refuses a duplicate member', () => {
     const one = JSON.stringify(member)
     const again = JSON.stringify({ ...member, publicKey: edKey(3) })
     expect(() => parseGenesis(textOf().replace(one, `${one},${again}`))).toThrow(

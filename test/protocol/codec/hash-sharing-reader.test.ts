@@ -16,7 +16,7 @@ it('returns the same array view for a repeated hash', () => {
   expect(third).toBe(first)
 })
 
-it('tells hashes apart that differ in any one byte', () => {
+it('distinguishes hashes that differ in any single byte', () => {
   for (let i = 0; i < HASH.length; i++) {
     const path = [HASH, HASH.with(i, 0), HASH]
     expect(roundTrip(path), `byte ${i}`).toEqual(path)

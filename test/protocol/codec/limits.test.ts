@@ -103,7 +103,7 @@ describe('the limits of a transaction', () => {
     expect(outcome({ method: 'm'.repeat(LIMITS.nameLengthMax + 1) })).toBe('transaction/malformed')
   })
 
-  it('require keys and signatures of exact length, and none in vouched transactions', () => {
+  it('require keys and signatures to have the exact length, and to be absent from vouched transactions', () => {
     const { authentication } = TRANSACTION_FIELDS.ed25519
     expect(outcome({ authentication }, new Uint8Array(64))).toBe('taken')
     for (const length of [0, 63, 65]) {
@@ -219,7 +219,7 @@ describe('padding', () => {
     for (const bytes of kept) expect(bytes?.buffer.byteLength).toBeLessThan(1_000)
   })
 
-  it('N1: is refused around a batch, whose size must be the same for all voters', () => {
+  it("N1: is refused around a batch, because all voters must agree on the batch's size", () => {
     const body = encodeWire(wire.BatchBody, { number: 1, transactions: [encodedTransaction('vouched')] })
     const bytes = encodeWire(wire.Batch, { body, signature: new Uint8Array(64) })
     expect([bytes, ...padded(bytes)].filter((one) => 'batch' in decodeBatch(CONTEXT, one))).toEqual([bytes])
@@ -292,7 +292,7 @@ describe('the limits of consensus messages', () => {
     expect(decode(LIMITS.replicasMax + 1)).toBeUndefined()
   })
 
-  it('require a header in a certificate of ACCEPTs, none in one of WRITEs, and exclude other kinds', () => {
+  it('require a header in an ACCEPT certificate, forbid one in a WRITE certificate, and reject other kinds', () => {
     const decode = (fields: { kind: number; header?: Uint8Array }) =>
       certificateFromWire(
         decodeWire(
@@ -364,7 +364,7 @@ describe('the limits of consensus messages', () => {
     }
   })
 
-  it('require a regency in every vote, and a header in an ACCEPT only', () => {
+  it('require a regency in every vote, and a header only in an ACCEPT', () => {
     const digest = digestOf('value')
     const header = digestOf('header')
     const accept = signed(0, { kind: 'accept', height: 1, regency: 1, digest, header })

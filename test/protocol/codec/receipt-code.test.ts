@@ -80,7 +80,7 @@ describe("a receipt's QR code", () => {
   })
 })
 
-describe('other codes', () => {
+describe('parsing a QR code', () => {
   /** Returns the digits of any bytes. */
   const digitsOf = (bytes: Uint8Array): string => BigInt(`0x${Buffer.from(bytes).toString('hex')}`).toString()
   const packed = (message: Uint8Array): string => digitsOf(new Uint8Array([1, ...deflateRawSync(message)]))
@@ -102,15 +102,15 @@ describe('other codes', () => {
     ['a short network id', packed(message(headerAt(7), new Uint8Array(31)))],
     ['a time that no date can represent', packed(message(headerAt(7, Number.MAX_SAFE_INTEGER)))],
     ['a message that is too long', packed(message(headerAt(7), NETWORK_ID, long))],
-  ])('with %s hold no receipt', async (_, digits) => {
+  ])('finds no receipt in %s', async (_, digits) => {
     expect(await parseReceiptCode(sha256, digits)).toBeUndefined()
   })
 
-  it('hold a receipt if the message is complete', async () => {
+  it('finds a receipt if the message is complete', async () => {
     expect(await parseReceiptCode(sha256, packed(message(headerAt(7))))).toContain('etalon-receipt-1')
   })
 
-  it('never make the reader throw', async () => {
+  it('never throws', async () => {
     const digits = (await formatReceiptCode(NETWORK_ID, SIMPLE)) ?? ''
     for (let at = 0; at < digits.length; at += 31) {
       const changed = `${digits.slice(0, at)}${(Number(digits[at]) + 1) % 10}${digits.slice(at + 1)}`

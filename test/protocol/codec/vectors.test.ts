@@ -231,7 +231,7 @@ const ANSWER = {
   refusals: [{ ref: 8, code: 'replica/busy', detail: 'too many', retryAfterMs: 250 }],
 }
 
-describe('the wire format, byte for byte', () => {
+describe('the wire format is pinned byte for byte for', () => {
   it('transactions, batches and values', () => {
     const bodies = Object.entries(TRANSACTION_FIELDS).map(
       ([kind, fields]) => [`body of a transaction, ${kind}`, encodeTransactionBody(NETWORK_ID, fields)] as const,
@@ -267,7 +267,7 @@ describe('the wire format, byte for byte', () => {
     }
   })
 
-  it('certificates beside a STOPDATA, which its signature does not cover and a SYNC leaves out', () => {
+  it('the certificates that accompany a STOPDATA, which its signature does not cover and a SYNC omits', () => {
     const [bare, proven] = [signed(1, STOP_DATA), signed(1, STOP_DATA, PROOFS)]
     compare('proofs.json', hexOf({ 'stop-data with proofs': proven.bytes }))
     const carried = decodeEnvelope(CONTEXT, proven.bytes)
@@ -285,7 +285,7 @@ describe('the wire format, byte for byte', () => {
     for (const [name, bytes] of frames) expect(plain(decodeFrame(sha256, bytes)), name).toEqual(plain(FRAMES[name]))
   })
 
-  it('headers, receipts, certificates and bodies of blocks', () => {
+  it('block headers, receipts, certificates and bodies', () => {
     const body = encodeBlockBody(VALUE.bytes, [BATCH])
     compare(
       'blocks.json',
@@ -331,7 +331,7 @@ describe('the wire format, byte for byte', () => {
   })
 })
 
-describe('what is signed and hashed, byte for byte', () => {
+describe('signed and hashed data is pinned byte for byte for', () => {
   it('statements', () => {
     const bodies = Object.entries(TRANSACTION_FIELDS).map(([kind, fields]) => {
       const id = transactionId(sha256, NETWORK_ID, encodeTransactionBody(NETWORK_ID, fields))

@@ -15,7 +15,7 @@ it.each([
   ['a skipped view', to(3)],
   ['an unreadable signature', signedBy([{}])],
   ['too many signatures', signedBy(Array(200).fill({ replica: 0, signature: '' }))],
-])('the reader of view links stops at %s, and keeps the links before it', (_, bad) => {
+])('the view link reader stops at %s, and keeps the preceding links', (_, bad) => {
   const list = readViewLinks(sha256, [to(1), bad, to(2)])
   expect(list).toMatchObject({ links: [{ view: { id: 1 } }], problem: expect.any(String) })
 })

@@ -57,7 +57,7 @@ describe('saturated uplinks', () => {
     allOld = await runMixed(settings, [0, 1, 2, 3])
   })
 
-  it.each(MIXES)('finalize no less with 0.7.0 at $old than with 0.7.0 everywhere', async ({ old }) => {
+  it.each(MIXES)('finalize at least as much with 0.7.0 at $old as with 0.7.0 everywhere', async ({ old }) => {
     expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
   })
 })

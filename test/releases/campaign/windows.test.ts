@@ -64,7 +64,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
   })
 
-  it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
+  it('runs the demo, in which the gateway gives a driver a file that verifies', async () => {
     const up = await startUp('--replicas 1 --data demo')
     await up.until(() => existsSync(at('demo/session.json')))
     const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')
@@ -78,7 +78,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect(readFileSync(at('again/replicas.log'), 'utf8').match(/stopped in order/g)).toHaveLength(2)
   })
 
-  it('builds a contract with the hash that it has on Linux, and runs it on a network', async () => {
+  it('builds a contract with the same hash as on Linux, and runs it on a network', async () => {
     const source = 'examples/own-contract/contract.ts'
     const { hash } = await buildCode(source)
     expect(await etalon(`code build ${PACKAGE}/${source} --out weights.js`)).toContain(hash)

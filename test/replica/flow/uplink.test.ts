@@ -82,7 +82,7 @@ function expectFullWithShortQueue(line) {
   expect(queueMs).toBeLessThan(line.oneWayMs * 2 + 200)
 }
 
-describe('L9: the send window fills the line, and keeps its queue short', () => {
+describe('L9: the send window fills the link and keeps its queue short', () => {
   it.each([
     ['at 2 Mbit/s', { bytesPerMs: 250 }],
     ['at 10 Mbit/s', {}],
@@ -99,7 +99,7 @@ describe('L9: the send window fills the line, and keeps its queue short', () => 
     ['slows down', { bytesPerMs: 250 }],
     ['speeds up', { bytesPerMs: 5_000 }],
     ['takes a longer route', { oneWayMs: 120 }],
-  ])('after the line %s', (_, changes) => {
+  ])('after the link %s', (_, changes) => {
     const line = new Line()
     line.saturate(2_000)
     expectFullWithShortQueue(Object.assign(line, changes))
@@ -114,13 +114,13 @@ describe('L9: the send window fills the line, and keeps its queue short', () => 
 })
 
 describe('L9: acknowledgements', () => {
-  it('are not requested for a lone client', () => {
+  it('are not requested while only a single client is sending', () => {
     const line = new Line()
     for (let i = 0; i < 50; i++) line.uplink.finalized(line.publish(600).number)
     expect(line.frames.map(({ sequence }) => sequence)).toEqual(Array(150).fill(undefined))
   })
 
-  it('open the window only if they come from a quorum of members, for what was sent', () => {
+  it('open the window only if they come from a quorum of members and cover data that was sent', () => {
     const line = new Line()
     line.publish(100_000)
     const claims = [
@@ -157,7 +157,7 @@ describe('L9: a batch is sent again', () => {
     return line.frames.map(({ to }) => to)
   }
 
-  it('once a later batch or ping has reached the peer, or as a last resort', () => {
+  it('once a later batch or ping has reached the peer, or when the transit timeout expires', () => {
     const line = new Line({ nowMs: 10 })
     const batch = line.publish(100_000)
     line.publish(100_000)
@@ -171,7 +171,7 @@ describe('L9: a batch is sent again', () => {
     expect(resend(line, batch)).toEqual([3])
   })
 
-  it('at once if the transport refused it', () => {
+  it('immediately if the transport refused it', () => {
     const line = new Line({ isOpen: false })
     const batch = line.publish(100_000)
     line.isOpen = true
@@ -194,7 +194,7 @@ describe('the uplink', () => {
     expect([line.uplink.isLimited, line.uplink.burstBytes]).toEqual([false, Infinity])
   })
 
-  it('is not blamed if no quorum answers', () => {
+  it('is not reported as the bottleneck if no quorum responds', () => {
     const line = new Line({ report: () => undefined })
     line.saturate(5_001)
     expect([line.uplink.isLimited, line.warnings]).toEqual([false, []])

@@ -45,12 +45,12 @@ it.each<[string, number, number, Record<number, Status>, number[]]>([
   ['a replica that only one peer calls outdated', 0, 50, { 1: farAhead }, [0]],
   ['no replica that later voters are far ahead of', 9, 50, { 7: farAhead, 8: farAhead }, []],
   ['no newcomer that has heard nobody', 9, 0, {}, []],
-])('counts as holding the whole history: %s', (_, self, tip, statuses, holders) => {
+])('the reported holders of the whole history include %s', (_, self, tip, statuses, holders) => {
   const status = watchOf(self, tip, statuses).status()
   expect(status.holders.map(({ replica }) => replica)).toEqual(holders)
 })
 
-it('tells its peers at most 16 gaps, and never claims a block that it lacks', () => {
+it('reports at most 16 gaps to its peers, and never claims a block that it lacks', () => {
   const held = Array.from({ length: 20 }, (_, i) => heightsFrom(2 * i + 2, 2 * i + 2)).reduce(union, heightsFrom(42))
   const history = watchOf(0, 50, {}, held).claim()
   expect([history.gaps.length, history.gaps.at(-1)]).toEqual([16, { from: 31, to: 41 }])

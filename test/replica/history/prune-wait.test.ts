@@ -67,7 +67,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     ['above its tip', { written: 20 }, 21],
     ['in its gap', { gaps: [{ from: 7, to: 30 }] }, 7],
     ['whose operator pruned it', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
-  ])('%s', (_, history, below) => {
+  ])('by keeping exactly the blocks that it still needs (case: %s)', (_, history, below) => {
     const wait = started(history)
     expect(limit(wait)).toBe(below)
     expect(wait.status()?.replicas).toEqual(
@@ -76,7 +76,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect([errors, counters.get('history.pruned-in-spite')]).toEqual([[], 0])
   })
 
-  it('only with blocks that it still has', async () => {
+  it('but only for blocks that the pruning replica still has', async () => {
     await ledger.prune(31)
     expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
   })
@@ -91,13 +91,13 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('unless it has left the network while this one is still catching up', () => {
+  it('unless it has left the network while the pruning replica is still catching up', () => {
     const wait = started({ written: 20 })
     context.views.learn({ id: 5, replicas: genesis.replicas.slice(0, 3) })
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('of release 0.6.0, which counts as full while it has block 1', () => {
+  it('on release 0.6.0, which counts as full while it has block 1', () => {
     const wait = started({})
     peers.note(3, statusOf({ final: 20 }), 0)
     expect(limit(wait)).toBe(21)
@@ -105,7 +105,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('across a restart, which does not prolong the wait', async () => {
+  it('even across a restart, which does not extend the wait', async () => {
     const before = started({ written: 20 })
     limit(before)
     await before.save(true)
@@ -130,7 +130,7 @@ describe('rule H3: the wait ends with an alert', () => {
     expect(errors).toEqual([{ replica: 3, organization: 'org3', needs: 21, reason: 'pruneWaitMs has passed' }])
   })
 
-  it('although the peer claims from time to time that it has caught up', () => {
+  it('even if the peer claims from time to time that it has caught up', () => {
     const wait = started({ written: 0 })
     for (let passedMs = 0; passedMs < WAIT_MS; passedMs += 100) {
       claim(3, { written: 0 })
@@ -143,7 +143,7 @@ describe('rule H3: the wait ends with an alert', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('at once if pruneWaitMs is 0', () => {
+  it('immediately if pruneWaitMs is 0', () => {
     nowMs = 0
     expect(limit(started({ written: 20 }, 0))).toBe(DUE)
     expect(errors).toHaveLength(1)

@@ -71,8 +71,8 @@ async function auditProblems(id: number) {
   return report.problems
 }
 
-describe('N1: the bounds of a proposal', () => {
-  it('shrink and grow by votes under load, without losing a transaction', async () => {
+describe('N1: the proposal bounds', () => {
+  it('can be lowered and raised by vote under load, without losing a transaction', async () => {
     network = await InProcessNetwork.start(4)
     const load = (async () => {
       for (let i = 0; i < 6; i++) await burst(10)
@@ -91,7 +91,7 @@ describe('N1: the bounds of a proposal', () => {
     expect(Math.max(...sizes(large))).toBeGreaterThan(3)
   })
 
-  it('are those of the view after a restart, and for a replica that was absent', async () => {
+  it("match the current view's bounds after a restart, and on a replica that was offline", async () => {
     network = await InProcessNetwork.start(4)
     await network.stop(3)
     await setBounds({ costMax: 2 }, [0, 1, 2])
@@ -104,7 +104,7 @@ describe('N1: the bounds of a proposal', () => {
     await burst(5)
   })
 
-  it('replace a leader that exceeds them after a change: its proposal gets no votes', async () => {
+  it('are enforced after a change: a leader that exceeds them gets no votes and is replaced', async () => {
     // Only a rejected proposal replaces the leader.
     const never = 600_000
     const timings = { turnMs: never, finishMs: never, paceTurnMs: never, paceFinishMs: never, timeoutMsMax: never }
@@ -150,7 +150,7 @@ describe('N1: the bounds of a proposal', () => {
     await leader.leave()
   })
 
-  it('exclude a transaction that costs more than a block may, and its lane continues', async () => {
+  it('exclude a transaction that exceeds the block cost limit, without stalling its lane', async () => {
     network = await InProcessNetwork.start(4)
     const args = { cohort: 'cohort', sum: '1', randomness: '1'.repeat(MODULUS_DIGITS) }
     const costly = () => network.call(0, network.identity(0), 'privacy', 'openCohort', args)

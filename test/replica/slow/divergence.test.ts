@@ -73,7 +73,7 @@ describe('O4: a quorum that certifies a wrong state root', () => {
   })
   afterAll(() => network.close())
 
-  it('halts the observer, whose evidence proves it across a change of view', async () => {
+  it('halts the observer, whose evidence proves the fault across a view change', async () => {
     expect(status().problem).toMatch(/replica\/diverged.*divergence\.json/)
     expect(status().finalized).toBeLessThan(height)
     expect(saved.views).toHaveLength(1)
@@ -126,12 +126,12 @@ describe('an observer with faulty software', () => {
     expect([...findings]).toEqual(['the file lacks a part of the state that execution needs'])
   })
 
-  it('cannot frame it by calling a transaction a duplicate', async () => {
+  it('cannot frame the quorum by calling a transaction a duplicate', async () => {
     const verdict = await verify({ ...saved, duplicates: [transaction] })
     expect(verdict).toMatchObject({ valid: false, finding: 'undecided', reason: expect.stringContaining('duplicates') })
   })
 
-  it('cannot frame it by changing what was certified', async () => {
+  it('cannot frame the quorum by changing what was certified', async () => {
     const withRoot = (text) => {
       const { header } = decodeHeader(sha256, Buffer.from(text, 'base64'))
       return Buffer.from(sealHeader(sha256, { ...header, stateRoot: OTHER_HASH }).bytes).toString('base64')
@@ -153,7 +153,7 @@ describe('an observer with faulty software', () => {
   })
 })
 
-it('a verifier that lacks a contract of the network blames nobody', async () => {
+it("a verifier that lacks one of the network's contracts blames nobody", async () => {
   network = observableNetwork()
   onTestFinished(() => network.close())
   network.contracts = [
@@ -171,7 +171,7 @@ it('a verifier that lacks a contract of the network blames nobody', async () => 
   })
 })
 
-describe('a block that a voter sends', () => {
+describe('a faulty block from a voter', () => {
   afterEach(() => network.close())
 
   async function setUp(options = {}) {
@@ -210,7 +210,7 @@ describe('a block that a voter sends', () => {
   it.each([
     ['a wrong signature', badlySigned],
     ["another organization's client", () => call({ organization: 'org1', client: 'meter-reader' })],
-  ])('proves the forgery of a transaction with %s', async (_, forge) => {
+  ])('proves forgery if it contains a transaction with %s', async (_, forge) => {
     await setUp()
     const { bytes, id } = await forge()
     const height = send(bytes)
@@ -228,7 +228,7 @@ describe('a block that a voter sends', () => {
     expect(verdict.rivalSigners.length).toBeGreaterThanOrEqual(3)
   })
 
-  it('is undecided if it names other contracts, because a vote may have added a trusted module', async () => {
+  it('gets the finding "undecided" if it names different contracts, because a vote may have added a trusted module', async () => {
     await setUp()
     send((await call()).bytes, { contracts: OTHER_HASH })
     await halted()
@@ -238,7 +238,7 @@ describe('a block that a voter sends', () => {
     })
   })
 
-  it('is undecided if it executes a transaction again, because the file lacks the earlier block', async () => {
+  it('gets the finding "undecided" if it executes a transaction again, because the evidence file lacks the earlier block', async () => {
     await setUp()
     const transaction = await call()
     await network.submit(0, transaction)
@@ -249,7 +249,7 @@ describe('a block that a voter sends', () => {
     expect(await verify(saved)).toMatchObject({ finding: 'undecided', reason: expect.stringContaining('duplicates') })
   })
 
-  it('does not halt the observer without a quorum', async () => {
+  it('does not halt the observer unless a quorum has certified it', async () => {
     await setUp()
     const { bytes } = await badlySigned()
     send(bytes, {}, [0, 0, 0])

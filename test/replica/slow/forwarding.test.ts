@@ -3,7 +3,7 @@ import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/submissions.js'
 import { testReplica, until } from '../../support/in-process.js'
 import { addObserver, isLevel, observableNetwork, VOTERS } from '../../support/observed-network.js'
 
-it('forwards only while it is an observer, and holds a limited number of bytes', async () => {
+it('a replica forwards only while it is an observer, and buffers a limited number of bytes', async () => {
   const network = observableNetwork()
   onTestFinished(() => network.close())
   const forwarded = []

@@ -36,7 +36,7 @@ const loud = {
   queries: {},
 }
 
-describe('T6: a block that exceeds a frame', () => {
+describe('T6: a block that is larger than a frame', () => {
   const network = new InProcessNetwork(2, {}, { window: 2 }, 4)
   const context = contextOf(network.genesis, { id: 0, ...testReplica(0) }, nativeSuite)
   const modules = { counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
@@ -76,7 +76,7 @@ describe('T6: a block that exceeds a frame', () => {
     vi.restoreAllMocks()
   })
 
-  it('comes with the snapshot of a new replica', async () => {
+  it('is transferred to a new replica along with its snapshot', async () => {
     const { ledger } = await network.start(2)
     await network.changeView([{ kind: 'add', ...testReplica(2) }], [0, 1])
     await until(() => ledger.tip().header.height >= height, 'the new replica has the block')
@@ -111,7 +111,7 @@ describe('T6: a block that exceeds a frame', () => {
     expect(digestOf(ledger.whole(height))).toEqual(digestOf(block))
   })
 
-  it('discards any part that does not match its header', () => {
+  it('is assembled only from parts that match its header', () => {
     const assembler = new BlockAssembler(context, new Ingress(context, modules))
     const take = (bytes: Uint8Array) => assembler.take(bytes, () => block.record.sealed.hash)
     const part = (from: number, to?: number) => encodeBlockPart({ receipts: block.receipts.slice(from, to) })

@@ -111,7 +111,7 @@ describe('a lost disk', () => {
     expect(signers(at + 1, at + 2 * WINDOW)).toEqual(new Set([0, 1, 2, 3]))
   })
 
-  it('makes it abstain after restarts, and without answers from a quorum', async () => {
+  it('keeps the replica abstaining across restarts, and until a quorum has responded', async () => {
     await append(2)
     await network.stop(3)
     network.loseDisk(3)

@@ -41,7 +41,7 @@ beforeEach(async () => {
 })
 afterEach(() => network.close())
 
-it.each([0, 1])('T2: a seeded newcomer votes, after %i restarts', async (restarts) => {
+it.each([0, 1])('T2: a new replica with a seeded ledger votes after %i restarts', async (restarts) => {
   await seed(await foundersLedger())
   await network.start(NEW)
   if (restarts > 0) await network.stop(NEW).then(() => network.start(NEW))
@@ -64,7 +64,7 @@ describe('T2: a voter that is restored with its original key file abstains', () 
   })
 })
 
-it('V4: a newcomer whose key has started before says why it cannot join, and the network continues', async () => {
+it('V4: a new replica whose key has been used before reports why it cannot join, and the network continues', async () => {
   await seed(await foundersLedger())
   const warnings: string[] = []
   await network.start(NEW, { firstStart: false, warn: (_, text) => void warnings.push(text) })

@@ -31,7 +31,7 @@ async function outlastLagLimit(): Promise<void> {
   await until(() => skippingClock.monotonicMs() >= endMs, 'the lag limit has passed')
 }
 
-it('ignores a height that one voter claims, and believes one that f + 1 report', async () => {
+it('an observer ignores a height that only one voter claims, and trusts a height that f + 1 voters report', async () => {
   network = await observedNetwork()
   exaggerate(3)
   await outlastLagLimit()
@@ -42,7 +42,7 @@ it('ignores a height that one voter claims, and believes one that f + 1 report',
   expect(lagMs()).toBeGreaterThan(OBSERVER_LAG_MS_MAX)
 })
 
-it('does not claim to keep up on the word of one voter', async () => {
+it("an observer does not report that it is keeping up based on a single voter's status", async () => {
   network = await observedNetwork()
   await Promise.all([1, 2, 3].map((id) => network.stop(id)))
   await outlastLagLimit()

@@ -45,7 +45,7 @@ async function impersonate(id: number) {
 }
 
 describe('an observer', () => {
-  it('gets nothing before the vote, and then executes every block and is healthy', async () => {
+  it('receives nothing until it is admitted by vote, and then executes every block and is healthy', async () => {
     network = observableNetwork()
     await Promise.all(VOTERS.map((id) => network.start(id)))
     await network.start(4, { observer: {} })
@@ -101,7 +101,7 @@ describe('an observer', () => {
     await liar.transport.stop()
   })
 
-  it('O2: is told of a new block at once by the voter that it last fetched from', async () => {
+  it('O2: is notified of a new block immediately by the voter that it last fetched from', async () => {
     network = observableNetwork()
     await Promise.all(VOTERS.map((id) => network.start(id, { timings: { ...network.timings, statusMs: 1e6 } })))
     await network.changeView([addObserver(4)], VOTERS)
@@ -115,7 +115,7 @@ describe('an observer', () => {
     await peer.transport.stop()
   })
 
-  it('O3: pays for the blocks that it fetches, and a voter does not', async () => {
+  it('O3: is charged for the blocks that it fetches, unlike a voter', async () => {
     network = await observedNetwork()
     await network.stop(4)
     const paid = () => network.get(0).counters.get('non-voter-seconds')
@@ -166,7 +166,7 @@ describe('O1: a vote', () => {
   it.each([
     ['removes an observer', removeObserver(4), 'removed as an observer'],
     ['expels its organization', { kind: 'expel', organization: 'org4' }, 'org4 was expelled'],
-  ])('that %s disconnects it, and it learns why', async (_, change, reason) => {
+  ])('that %s disconnects the observer, which learns the reason', async (_, change, reason) => {
     network = await observedNetwork()
     await network.changeView([change], VOTERS)
     await network.written(VOTERS)
@@ -202,7 +202,7 @@ describe('O1: a vote', () => {
     expect(status(0).connected.toSorted()).toEqual([1, 2, 3])
   })
 
-  it('disconnects the voter of an expelled organization when its view ends', async () => {
+  it("disconnects an expelled organization's voter when its view ends", async () => {
     network = await observedNetwork()
     await network.changeView(
       [

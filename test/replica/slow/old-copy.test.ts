@@ -42,7 +42,7 @@ describe('a copy of the data folder made since the last start', () => {
   // Every requested regency would prolong the abstention.
   beforeEach(() => start(PATIENT))
 
-  it('of a replica that sent nothing after a graceful shutdown: its key does not vote again', async () => {
+  it('is detected if the replica had sent nothing since a graceful shutdown, and the replica abstains until no earlier vote can matter', async () => {
     await append(2)
     await network.stop(3)
     await network.start(3)
@@ -66,7 +66,7 @@ describe('a copy of the data folder made since the last start', () => {
     for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
   })
 
-  it('of a replica under load: its key does not vote again', async () => {
+  it('is detected if the replica was under load, and the replica abstains', async () => {
     await append(2)
     network.copyData(3, 'backup')
     await append(3)
@@ -76,7 +76,7 @@ describe('a copy of the data folder made since the last start', () => {
     await until(() => status().silent === 'lost', 'the others have told')
   })
 
-  it('is also detected by replicas that started meanwhile, from the certificates in their ledgers', async () => {
+  it('is also detected by replicas that started in the meantime, from the certificates in their ledgers', async () => {
     await append(1)
     await network.stop(3)
     await network.start(3)

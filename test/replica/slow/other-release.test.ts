@@ -26,8 +26,8 @@ async function restart(ids: readonly number[], how: 'stop' | 'crash', release?: 
 
 const allVote = () => until(() => [0, 1, 2, 3].every((id) => status(id).silent === undefined), 'all replicas vote')
 
-describe('one replica of four on another release', () => {
-  it('halts with both headers and the first differing key, and recovers on the right release', async () => {
+describe('one of four replicas that runs a different release', () => {
+  it('halts, reports both headers and the first differing key, and recovers on the correct release', async () => {
     await network.append(0, 'before')
     await until(() => status(3).finalized === 1, 'replica 3 is level')
     await restart([3], 'stop', otherRelease)
@@ -50,8 +50,8 @@ describe('one replica of four on another release', () => {
   })
 })
 
-describe('two replicas of four on another release', () => {
-  it('every replica names the height, both headers with their replicas, and the first differing key', async () => {
+describe('when two of four replicas run a different release', () => {
+  it('every replica reports the height, both headers with their replicas, and the first differing key', async () => {
     await restart([2, 3], 'stop', otherRelease)
     await allVote()
     void network.append(0, 'executed otherwise')
@@ -67,7 +67,7 @@ describe('two replicas of four on another release', () => {
   })
 
   it.each(['stop', 'crash'] as const)(
-    'the network continues by itself when both have the right release again: %s',
+    'the network resumes automatically once both are back on the correct release: %s',
     async (how) => {
       await restart([2, 3], 'stop', otherRelease)
       await allVote()
@@ -84,7 +84,7 @@ describe('two replicas of four on another release', () => {
     },
   )
 
-  it('the network continues when one has the right release again and the other one does not', async () => {
+  it('the network resumes once one is back on the correct release, even if the other is not', async () => {
     await restart([2, 3], 'stop', otherRelease)
     await allVote()
     const outcome = network.append(0, 'executed otherwise')
@@ -95,8 +95,8 @@ describe('two replicas of four on another release', () => {
   })
 })
 
-describe('three replicas of four on other releases', () => {
-  it('wait after reverting until their operators abandon the headers that they accepted', async () => {
+describe('three of four replicas that ran different releases', () => {
+  it('stay blocked after reverting, until their operators abandon the headers that they accepted', async () => {
     const changed = [1, 2, 3]
     for (const id of changed) await restart([id], 'stop', (runtime) => otherRelease(runtime, `release ${id}`))
     await allVote()

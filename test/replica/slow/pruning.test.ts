@@ -88,7 +88,7 @@ describe('pruning', () => {
     expect(await steps(pruning, 4)).toBe(90)
   })
 
-  it('is postponed while blocks wait, but not forever', async () => {
+  it('is postponed while blocks are waiting, but not indefinitely', async () => {
     const pruning = await pruningOf(1)
     expect(await steps(pruning, 19, true)).toBe(1)
     expect(await steps(pruning, 1, true)).toBe(33)

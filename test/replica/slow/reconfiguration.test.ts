@@ -88,7 +88,7 @@ describe('reconfiguration', () => {
     expect(network.get(4).replica.status().silent).toBe('following')
   })
 
-  it('continues in an idle network, and erases the keys of the view that ended', async () => {
+  it("completes in an idle network, and erases the previous view's keys", async () => {
     const old = network.keys(0).held()
     expect(old).toHaveLength(1)
     await network.start(4)
@@ -134,7 +134,7 @@ describe('reconfiguration', () => {
     sameBlocks()
   })
 
-  it('continues in its view after all stopped, and after a stop during the change', async () => {
+  it('reaches the new view even if all replicas stop during the change', async () => {
     await network.start(4)
     await change([add(4)], [0, 1, 2])
     const ids = running()
@@ -145,7 +145,7 @@ describe('reconfiguration', () => {
     sameBlocks()
   })
 
-  it('includes a replica that was absent during the whole change', async () => {
+  it('includes a replica that was offline during the whole change', async () => {
     await network.stop(3)
     await network.start(4)
     await change([add(4)], [0, 1, 2])

@@ -88,7 +88,7 @@ async function tell(from: number, to: number, link: RecoveryLink): Promise<() =>
 }
 
 describe('T3: a recovery by statement', () => {
-  it('begins a new view in which all vote at once, even with empty disks in an idle network', async () => {
+  it('begins a new view in which all replicas vote immediately, even with empty disks in an idle network', async () => {
     const base = await loseTwo()
     await until(() => network.get(0).replica.network().quorum === 'lost', 'the loss is seen')
     expect(network.get(0).replica.network().advice).toContain('etalon recovery')
@@ -105,7 +105,7 @@ describe('T3: a recovery by statement', () => {
     expect(status(0).finalized).toBeGreaterThan(base + 3)
   })
 
-  it('stores the content of the statement in the state and in the links', async () => {
+  it("stores the statement's content in the state and in the view links", async () => {
     const base = await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -123,7 +123,7 @@ describe('T3: a recovery by statement', () => {
     )
   })
 
-  it('keeps the current bounds of a proposal (N1)', async () => {
+  it('keeps the current proposal bounds (N1)', async () => {
     await network.changeView([{ kind: 'bounds', costMax: 5 }], [0, 1, 2])
     await voteIn(1)
     await loseTwo()
@@ -139,7 +139,7 @@ describe('T3: a recovery by statement', () => {
     expect(record).toMatchObject({ bounds: { costMax: 5 } })
   })
 
-  it('reaches absent members through their peers, and a follower that starts empty', async () => {
+  it('reaches an offline member, and a follower that starts empty, through their peers', async () => {
     const base = await loseTwo()
     const link = await agree()
     await network.stop(1)
@@ -213,7 +213,7 @@ describe('T3: a recovery by statement', () => {
     expect(status(3).finalized).toBeGreaterThan(base + window)
   })
 
-  it('may be followed by another one, even above the same base', async () => {
+  it('may be followed by another recovery, even from the same base', async () => {
     const base = await loseTwo()
     const first = await agree()
     await apply([0, 1], [first])
@@ -261,7 +261,7 @@ describe('T3: a recovery by statement', () => {
     network.loseDisk(3)
   })
 
-  it('makes a replica abstain that lost its disk again after it had voted in the new view', async () => {
+  it('makes a replica abstain if it loses its disk again after voting in the new view', async () => {
     await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -275,7 +275,7 @@ describe('T3: a recovery by statement', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('is not replaced by a second statement, which only increments a counter', async () => {
+  it('is not replaced by a second statement, which is only counted as a contradiction', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()
@@ -311,7 +311,7 @@ describe('T3: a recovery by statement', () => {
     await append(0, 1)
   })
 
-  it('comes with a snapshot to a replica without blocks', async () => {
+  it('is delivered along with a snapshot to a replica that has no blocks', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: 2 })
     network.snapshots = { everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 }
@@ -353,7 +353,7 @@ describe('T3: a recovery by statement', () => {
     expect(problems[0]?.detail).toMatch(/the recovery that begins view 1: the signature of org0 is wrong/)
   })
 
-  it('voids certificates of the old view above the base, whatever peer sends them', async () => {
+  it("voids the old view's certificates above the base, whichever peer sends them", async () => {
     await append(0, 2)
     await network.written(ALL)
     const link = await agree()

@@ -39,7 +39,7 @@ async function isLevel(): Promise<void> {
 }
 
 describe('a replica that shut down gracefully', () => {
-  it('continues to vote at once in the same regency', async () => {
+  it('resumes voting immediately in the same regency', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -50,7 +50,7 @@ describe('a replica that shut down gracefully', () => {
     expect(status(0).regency).toBe(1)
   })
 
-  it('may be told to stop again while it stops', async () => {
+  it('tolerates a second stop request while it is stopping', async () => {
     await append()
     const { replica } = network.get(1)
     await Promise.all([replica.stop(), network.stop(1), replica.stop()])
@@ -59,7 +59,7 @@ describe('a replica that shut down gracefully', () => {
     expect(status(1).silent).toBeUndefined()
   })
 
-  it('hands its regency over if it leads, so that nobody waits for a timeout', async () => {
+  it('hands over leadership if it is the leader, so that nobody waits for a timeout', async () => {
     await network.close()
     network = new InProcessNetwork(4, PATIENT, { window: WINDOW })
     network.logSyncDelayMs = 50
@@ -110,7 +110,7 @@ describe('a replica that lost power', () => {
     await append()
   })
 
-  it('votes in the next regency if the others are too few without it', async () => {
+  it('votes in the next regency if the others have no quorum without it', async () => {
     for (const id of [2, 3]) await letVote(id)
     await Promise.all([network.crash(2), network.crash(3)])
     const waits = network.append(0, 'needs one of them')
@@ -124,7 +124,7 @@ describe('a replica that lost power', () => {
     await isLevel()
   })
 
-  it('loses no final block, even if all lose power under load', async () => {
+  it('loses no final block, even if all replicas lose power under load', async () => {
     const acknowledged: { readonly id: string; readonly height: number }[] = []
     for (let round = 0; round < 3; round++) {
       const work = Array.from({ length: 12 }, (_, i) => network.append(i % 4, `round ${round}, entry ${i}`))
@@ -147,7 +147,7 @@ describe('a replica that lost power', () => {
 })
 
 describe("a replica that died after a view's last height, but before creating the next view's log", () => {
-  it('begins that log at its start, and votes in the new view from then on', async () => {
+  it('creates that log at startup, and votes in the new view from then on', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
@@ -195,7 +195,7 @@ describe('a replica whose ledger lost blocks', () => {
     expect(status(3).silent).not.toBe('lost')
   })
 
-  it('counts its votes as lost if the compacted log lacks those for the blocks', async () => {
+  it('treats its votes as lost if the compacted log no longer has the votes for those blocks', async () => {
     await restartWithoutLedger([
       { kind: 'view', view: 0, height: 1 },
       { kind: 'regency', regency: 1 },

@@ -244,8 +244,8 @@ function liar(at: number, flip: number, parts: readonly Part[] = ['manifest', 'c
   })
 }
 
-describe('the transfer of a snapshot', () => {
-  it('brings state and blocks from several peers at once', async () => {
+describe('a snapshot transfer', () => {
+  it('fetches state and blocks from several peers in parallel', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([honest, honest, honest], database)
     expect(await fetch.run()).toBe(true)
@@ -262,7 +262,7 @@ describe('the transfer of a snapshot', () => {
     expect(adopt).toHaveBeenCalledOnce()
   })
 
-  it('continues without peers that do not answer, have nothing, or lie', async () => {
+  it('continues without peers that do not respond, have no snapshot, or lie', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([silentPeer, without, liar(3, 1), honest], database)
     expect(await fetch.run(2_000)).toBe(true)
@@ -287,7 +287,7 @@ describe('the transfer of a snapshot', () => {
     }
   })
 
-  it('T6: does not wait for a single slow answer if another peer is free', async () => {
+  it('T6: does not wait for a single slow response if another peer is free', async () => {
     const quick = await fetching([honest, honest, honest])
     await quick.run()
     const network = await fetching([honest, honest, honest])
@@ -330,7 +330,7 @@ describe('the transfer of a snapshot', () => {
     expect(network.adopted?.height).toBe(30)
   })
 
-  it('never adopts a modified part, whatever byte was changed', async () => {
+  it('never adopts a modified part, whichever byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.nat(4_000),
@@ -373,7 +373,7 @@ describe('the transfer of a snapshot', () => {
     }
   })
 
-  it('continues after a restart with the fetched parts', async () => {
+  it('resumes after a restart, keeping the parts that it has already fetched', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([honest], database)
     let chunks = 0
@@ -409,7 +409,7 @@ describe('the transfer of a snapshot', () => {
     await expectSame(fetch, database)
   })
 
-  it('switches to a newer snapshot of its peers and fetches only the changes', async () => {
+  it('switches to a newer snapshot if peers offer one, and fetches only the changes', async () => {
     const database = memoryDatabase()
     const onlyChunks: Behaviour = (reply, { fromHeight }) => (fromHeight > 0 ? undefined : reply)
     const first = await fetching([onlyChunks, onlyChunks], database)

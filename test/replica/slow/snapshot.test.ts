@@ -120,7 +120,7 @@ describe('a replica that joins a later view after its peers pruned', () => {
   })
 })
 
-describe('a replica whose peers pruned what it lacks', () => {
+describe('a replica whose peers have pruned the blocks that it lacks', () => {
   it('adopts a snapshot, continues with blocks, and votes', async () => {
     await start([0, 1, 2])
     await workUntilPruned([0, 1, 2])
@@ -135,7 +135,7 @@ describe('a replica whose peers pruned what it lacks', () => {
     await expectVerified(0)
   })
 
-  it('knows executed transactions: a repeated one gets its first receipt', async () => {
+  it('recognizes executed transactions, and returns the first receipt for a repeated transaction', async () => {
     await start([0, 1, 2])
     await work(0, 20)
     passDedupWindow()
@@ -246,7 +246,7 @@ describe('the scrub of a running replica', () => {
     await network.database(id).put(key, Buffer.from(value.with(1, (value[1] ?? 0) ^ 1)))
   }
 
-  it('replaces a damaged block by that of a peer', async () => {
+  it("replaces a damaged block with a peer's copy", async () => {
     await start([0, 1, 2])
     await work(0, 4)
     await damage(0, heightKey('content', 2))
@@ -273,7 +273,7 @@ describe('the scrub of a running replica', () => {
     expect((await verifyLedger({ database: network.database(0) }, { suite: nativeSuite })).problems).toEqual([])
   })
 
-  it('halts on a damaged state before the next execution', async () => {
+  it('halts before the next execution if the state is damaged', async () => {
     await start([0, 1, 2])
     await work(0, 2)
     await damage(0, stateKey('identity/organizations/org1'))
@@ -303,14 +303,14 @@ describe('a ledger that is older than the votes', () => {
     expect(neededHeight(many, 8)).toBe(12)
   })
 
-  it('is noticed by votes of a later regency that begin above it', () => {
+  it('is detected from votes in a later regency that start above its tip', () => {
     expect(neededHeight([accept(1), accept(2), accept(3, 2), accept(4, 2)], 8)).toBe(2)
     expect(neededHeight([accept(1), accept(2), accept(3), accept(2, 2), accept(3, 2)], 8)).toBe(1)
     // A compacted log has only the newest vote for each height.
     expect(neededHeight([accept(5, 3), accept(6, 2)], 8)).toBe(4)
   })
 
-  it('is noticed by the first record of a log without votes', () => {
+  it("is detected from the log's first record if the log has no votes", () => {
     expect(
       neededHeight(
         [

@@ -50,7 +50,7 @@ describe('duplicate process detection', () => {
   })
 })
 
-describe('two processes with the key of one replica', () => {
+describe('two processes with the same replica key', () => {
   let network: RealNetwork
 
   beforeEach(async () => {
@@ -65,7 +65,7 @@ describe('two processes with the key of one replica', () => {
   const status = (id: number) => network.get(id).replica.status()
   const health = async (id: number) => await fetch(`${network.get(id).url}/v1/health`)
 
-  it('abstain and are reported by the others; one that starts alone votes again', async () => {
+  it('both abstain and are reported by the other replicas, and the key votes again once only one process is started', async () => {
     const before = await network.append(0, 'before')
     const twin = await network.startTwin(3)
     await until(() => status(3).silent === 'twin', 'the first one is silent')

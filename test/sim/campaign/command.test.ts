@@ -34,7 +34,7 @@ it('runs a sample of the Twins scenarios that depends only on the seed', () => {
   expect(result.acknowledged).toBeGreaterThan(0)
 })
 
-it('reports wrong usage with a separate exit status', async () => {
+it('reports a usage error with a distinct exit status', async () => {
   const stdout = vi.spyOn(process.stdout, 'write')
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   for (const args of [

@@ -57,7 +57,7 @@ describe('a triggered fault', () => {
     expect(cut.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(3)
   })
 
-  it('old-disk: is detected by the start counter for a copy from an earlier start, but not for one from the same start', async () => {
+  it('old-disk: the start counter detects a copy from an earlier start, but not a copy from the same start', async () => {
     const old = (running: 0 | 1): Fault => ({
       kind: 'old-disk',
       at: 3_000,

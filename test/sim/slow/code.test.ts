@@ -55,13 +55,13 @@ it('a ledger passes its audit after code was deployed, replaced and retired', as
   for (const replays of [false, true]) expect(audited(world, replays)).toEqual({ problems: [], lacksContracts: false })
 })
 
-it('the final check reveals a header whose contracts the state does not explain', async () => {
+it('the final check detects a header that names contracts that were not active', async () => {
   vi.spyOn(DeploymentHistory.prototype, 'at').mockImplementation(() => new Map())
   const { violations } = await run(1, 15_000, [])
   expect(violations[0]?.detail).toMatch(/^block \d+ names contracts that were not in force$/)
 })
 
-it('a query reveals a sandbox that keeps a variable between calls', async () => {
+it('a query exposes a sandbox that keeps a variable between calls', async () => {
   const { restore } = Memory.prototype
   const images = new Map<Memory, unknown>()
   vi.spyOn(Memory.prototype, 'restore').mockImplementation(function (this: Memory, image) {

@@ -62,7 +62,7 @@ it('a leader stops gracefully even if its disk becomes full while it resigns', a
   expect((await stoppedAfterFull(5_999).run(ENDS_MS / 2)).violations).toEqual([])
 })
 
-it('a replica that halts on a full disk leaves the outcome open for a transaction that it already sent', async () => {
+it('a replica that halts on a full disk reports an unknown outcome for a transaction that it has already sent', async () => {
   const random = new Random(1)
   const world = new World({ n: 4, random, link: GOOD_LINK, disksFill: true })
   const maker = new TransactionMaker(world.crypto, world.genesis, random)

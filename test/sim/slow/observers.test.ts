@@ -9,7 +9,7 @@ afterEach(() => vi.restoreAllMocks())
 
 const QUIET = { n: 1, observers: 1, link: GOOD_LINK, rounds: [{ lastsMs: 2_000, restMs: 0, faults: [] }] }
 
-it('observers reach the headers of the voters through crashes, a leader change and a view change', async () => {
+it('observers reach the same headers as the voters, despite crashes, a leader change and a view change', async () => {
   const faults: readonly Fault[] = [
     { kind: 'kill', at: 1_000, until: 12_000, targets: [1, 4], parameters: {} },
     { kind: 'power', at: 9_000, until: 28_000, targets: [5], parameters: {} },
@@ -46,7 +46,7 @@ it('reports an observer that sends a consensus message', async () => {
   expect(first).toMatchObject({ replica: 2, detail: expect.stringMatching(/^an observer sent/) })
 })
 
-it('plans faults for the observers, and leaves those of the voters as they are', () => {
+it("plans faults for the observers, and leaves the voters' faults unchanged", () => {
   const faultsOf = (options) => makePlan(3, 1, { voters: 7, ...options }).rounds.flatMap(({ faults }) => faults)
   const faults = faultsOf({ observers: 60 })
   const own = faults.filter(({ targets }) => targets.every((address) => address >= 7 && address < 67))

@@ -13,7 +13,7 @@ import { Trace } from '../../../src/sim/trace.js'
 const newProcess = (scheduler: Scheduler, onError: (error: unknown) => void = () => undefined) =>
   new SimProcess(scheduler, () => 0, onError)
 
-describe('time', () => {
+describe('simulated time', () => {
   it('runs events in order, and lets promises settle before the next one', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
@@ -91,14 +91,14 @@ describe('a slow event loop', () => {
   })
 })
 
-describe('crypto', () => {
+describe('simulated crypto', () => {
   const crypto = new SimCrypto()
   const key = crypto.ed25519('somebody')
   const point = crypto.p256('an instrument')
   const message = utf8('a statement')
   const { suite } = crypto
 
-  it('accepts the signature of the key over the message', () => {
+  it('accepts a signature that the key made over the message', () => {
     expect(suite.verifyEd25519(keyBytes(key.publicKey), message, key.sign(message))).toBe(true)
     const scheme = { curve: 'p256', hash: 'sha256', encoding: 'der' } as const
     expect(suite.verifyEcdsa(scheme, keyBytes(point.publicKey), message, point.sign(message))).toBe(true)
@@ -115,7 +115,7 @@ describe('crypto', () => {
   })
 })
 
-describe('disk', () => {
+describe('a simulated disk', () => {
   async function written(random: Random, sync: boolean) {
     const scheduler = new Scheduler()
     const process = newProcess(scheduler)
@@ -146,7 +146,7 @@ describe('disk', () => {
     }
   })
 
-  it('keeps any prefix of the data that was not synced, and everything before it', async () => {
+  it('keeps all synced data and an arbitrary prefix of the unsynced data after a power failure', async () => {
     const lengths = new Set<number>()
     let torn = 0
     for (let seed = 0; seed < 60; seed++) {
@@ -210,7 +210,7 @@ describe('disk', () => {
   })
 })
 
-describe('database', () => {
+describe('a simulated database', () => {
   const key = (text: string) => Buffer.from(text)
 
   function open(seed = 3) {
@@ -220,7 +220,7 @@ describe('database', () => {
     return { scheduler, store, database: store.mount(newProcess(scheduler)) }
   }
 
-  it('keeps synced batches, and of other writes a prefix or all but a damaged part', async () => {
+  it('keeps synced batches after a power failure, and keeps either a prefix of the other writes or all but a damaged part', async () => {
     const kept = new Map<string, number>()
     for (let round = 0; round < 120; round++) {
       const { scheduler, store, database } = open(round)
@@ -283,7 +283,7 @@ describe('database', () => {
   })
 })
 
-describe('network', () => {
+describe('a simulated network', () => {
   async function two(change: Partial<typeof GOOD_LINK>, frames: number) {
     const scheduler = new Scheduler()
     const network = new SimNetwork(scheduler, new Random(5), new Trace(), { ...GOOD_LINK, ...change })
@@ -319,7 +319,7 @@ describe('network', () => {
     expect([...mixed.came].sort((x, y) => x - y)).toEqual(Array.from({ length: 50 }, (_, i) => i))
   })
 
-  it('refuses oversized messages and reports it', async () => {
+  it('refuses and reports oversized messages', async () => {
     const { taken } = await two({ outboxBytesMax: 200 }, 10)
     expect(taken.filter(Boolean)).toHaveLength(3)
   })

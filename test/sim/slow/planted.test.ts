@@ -28,7 +28,7 @@ describe('planted bugs', () => {
     expect(MUTANTS.filter(({ test }) => test !== undefined && !existsSync(`test/${test}`))).toEqual([])
   })
 
-  it('make their test fail, which passes again without the bug', async () => {
+  it('make their test fail, while the test passes without the bug', async () => {
     const result = await runPlanted(['votes-across-regencies'], () => undefined)
     expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })
@@ -47,7 +47,7 @@ describe('the anchor of a planted bug', () => {
   const edit = { in: 'Votes.count', find: '$ALL.length >= $QUORUM', replace: '$ALL.length >= $QUORUM - 1' }
   const bug = { name: 'few', rule: 'N6', about: 'Too few.', ...edit }
 
-  it('survives new names, formatting, comments and neighbours', () => {
+  it('still matches after changes to names, formatting, comments and neighbouring code', () => {
     expect(variantsOf('class Votes { count(q) { return this.all.length >= q } }', edit)).toEqual([
       'class Votes { count(q) { return this.all.length >= q - 1 } }',
     ])
@@ -70,7 +70,7 @@ describe('the anchor of a planted bug', () => {
     ['function f(a) { return a }', 'function f(a) { return 0; { return a } }', 'return 0'],
     ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
     ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
-  ])("without a pattern, targets the start of a function or a constant's value: %s", (code, planted, replace) => {
+  ])("targets the start of a function or a constant's value if it has no pattern: %s", (code, planted, replace) => {
     expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
   })
 

@@ -25,7 +25,7 @@ async function run(changes = {}, seed = 1) {
   return (await runSeed(seed, 1, { n: 4, link, rounds, adversaries, embeds: true, gatheredMax: 4, ...changes })).result
 }
 
-it('L8, F2: calls keep their order and reads are fresh, beside a liar and through leader and view changes', async () => {
+it('L8, F2: calls keep their order and reads are fresh, despite a lying replica, leader changes and view changes', async () => {
   const { violations, counts } = await run({ organizations: 5, changePauseMs: 500 }, 3)
   expect(violations).toEqual([])
   for (const name of ['calls', 'withdrawn', 'reads', 'reads-behind', 'lies'])
@@ -33,14 +33,14 @@ it('L8, F2: calls keep their order and reads are fresh, beside a liar and throug
   for (const name of ['regency-changes', 'views-begun']) expect(counts.get(name), name).toBeGreaterThan(0)
 })
 
-it('reveals voters that report only their final height to a reader', async () => {
+it('the checker detects voters that report only their final height to a reader', async () => {
   vi.spyOn(ReplicaCore.prototype, 'readIndex').mockImplementation(function (this: ReplicaCore) {
     return this.status().finalized
   })
   expect((await run()).violations[0]?.kind).toBe('stale-read')
 })
 
-it("reveals a call that overtakes its caller's earlier ones", async () => {
+it('the checker detects a call that overtakes earlier calls from the same caller', async () => {
   const { enqueue } = OrderedCalls.prototype
   let count = 0
   vi.spyOn(OrderedCalls.prototype, 'enqueue').mockImplementation(function (this: OrderedCalls, call, onOutcome) {

@@ -3,15 +3,18 @@ import { History } from '../../../src/sim/history.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
 
 describe('T3: the loss of a quorum of disks', () => {
-  it.each([{ lost: [2, 3] }, { lost: [0, 1, 3] }])('ends by a recovery: $lost', async ({ lost }) => {
-    const round = { lastsMs: 10_000, restMs: 1_000, faults: [] }
-    const history = new History(5, { n: 4, link: GOOD_LINK, rounds: [{ ...round, lost }, round] })
-    const { violations, counts } = await history.run(60_000)
-    expect(violations).toEqual([])
-    expect(counts.get('recoveries')).toBe(1)
-    for (const { running } of history.world.machines) {
-      expect(running?.replica.status()).toMatchObject({ view: 1, health: 'running' })
-      expect(running?.replica.status().silent).toBeUndefined()
-    }
-  })
+  it.each([{ lost: [2, 3] }, { lost: [0, 1, 3] }])(
+    'is resolved by a recovery (lost disks: $lost)',
+    async ({ lost }) => {
+      const round = { lastsMs: 10_000, restMs: 1_000, faults: [] }
+      const history = new History(5, { n: 4, link: GOOD_LINK, rounds: [{ ...round, lost }, round] })
+      const { violations, counts } = await history.run(60_000)
+      expect(violations).toEqual([])
+      expect(counts.get('recoveries')).toBe(1)
+      for (const { running } of history.world.machines) {
+        expect(running?.replica.status()).toMatchObject({ view: 1, health: 'running' })
+        expect(running?.replica.status().silent).toBeUndefined()
+      }
+    },
+  )
 })

@@ -25,7 +25,7 @@ it('ordinary seeds include every scenario, and dense seeds those that exercise t
   }
 })
 
-it('R7: two successive leaders of seven that collude cannot replace a value that they decided in secret', async () => {
+it('R7: two successive colluding leaders among seven replicas cannot replace a value that they decided in secret', async () => {
   const adversaries = [1, 2].map((target) => ({ target, strategy: 'collude' as const }))
   const { violations, counts } = await run({ n: 7, adversaries })
   expect(violations).toEqual([])
@@ -51,7 +51,7 @@ describe('T3: a recovery that leaves final blocks behind', () => {
     expect(counts.get('halts.replica/left-behind')).toBe(1)
   })
 
-  it('reveals a client that still accepts their receipts', async () => {
+  it('exposes a client that still accepts receipts from those blocks', async () => {
     vi.spyOn(LightClient.prototype, 'headerProblem').mockReturnValue(undefined)
     const { violations } = await run({}, { leftBehind })
     expect(violations[0]).toMatchObject({ kind: 'client', detail: 'the SDK accepts a receipt that was left behind' })

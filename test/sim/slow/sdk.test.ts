@@ -9,14 +9,17 @@ const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? shortO
 describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
   const results: SdkResult[] = []
 
-  it.each(SEEDS)('executes each intent at most once, and denies no final transaction: seed %i', async (seed) => {
-    const result = await new SdkHistory(seed).run()
-    results.push(result)
-    expect(result.problems).toEqual([])
-  })
+  it.each(SEEDS)(
+    'executes each intent at most once, and never reports a final transaction as not executed: seed %i',
+    async (seed) => {
+      const result = await new SdkHistory(seed).run()
+      results.push(result)
+      expect(result.problems).toEqual([])
+    },
+  )
 
   if (isLong)
-    it('has encountered every fault and every outcome', () => {
+    it('is exposed to every fault and reaches every outcome across the seeds', () => {
       const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
       const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
       const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']
@@ -49,7 +52,7 @@ describe('the checker', () => {
   })
 
   if (isLong)
-    it('catches a client that believes the refusal of its first replica', async () => {
+    it('catches a client that trusts a refusal from the first replica that it asks', async () => {
       class Hasty extends EtalonClient {
         constructor(options: ConstructorParameters<typeof EtalonClient>[0]) {
           super({ ...options, urls: options.urls.slice(0, 1) })

@@ -56,7 +56,7 @@ describe('Twins', () => {
     expect(disjoint).toEqual(expect.arrayContaining([...sampleTwins(2, 20, 7, true)]))
   })
 
-  it('samples scenarios of more rounds than can be enumerated, determined by the seed', () => {
+  it('samples scenarios deterministically from the seed if there are too many rounds to enumerate', () => {
     expect(countTwins(3)).toBeGreaterThan(1_000_000)
     const seeds = sampleTwins(3, 50, 7)
     expect(new Set(seeds).size).toBe(50)
@@ -91,7 +91,7 @@ describe('Twins', () => {
     expect(result.violations.map(({ kind }) => kind)).toContain('agreement')
   })
 
-  it('ignores the answers of a twin', async () => {
+  it("ignores a twin's responses", async () => {
     // The only replica has a twin. Both order and answer, but clients do not count their answers.
     const rounds = [{ lastsMs: 4_000, restMs: 0, faults: [] }]
     const plan = { ...planOfTwins({ twins: [0], rounds: [] }), n: 1, rounds }

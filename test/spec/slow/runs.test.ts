@@ -193,7 +193,7 @@ describe('the specification', () => {
       expect(evaluate({ ...run.now, overrides: erased }, THEOREMS.durability), Object.keys(erased)[0]).toBe(false)
   })
 
-  it('uses the quorum sizes of the code', () => {
+  it('uses the same quorum sizes as the code', () => {
     for (let n = 1; n <= LIMITS.replicasMax; n++) {
       const sizes = Object.entries(sizesOf(n)).map(([name, size]) => [name, evaluate(SYSTEM, size)])
       expect({ n, ...Object.fromEntries(sizes) }).toEqual(quorumOf(n))

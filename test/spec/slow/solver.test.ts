@@ -28,7 +28,7 @@ async function refuted(action: Action, ...replaced: Assignment[]): Promise<strin
   return names
 }
 
-describe.each([loseDisk, prune])('the proof of durability for $name', (action) => {
+describe.each([loseDisk, prune])('the durability proof for $name', (action) => {
   const actor = parameterOf(action, 'n', Node)
   const isErased = (h) => and(s.holds(actor, h), not(next(action, s.holds(actor, h))))
   const eraseEverywhere = assign(s.holds, (n, h) => and(s.holds(n, h), not(isErased(h))))
@@ -45,10 +45,13 @@ describe.each([loseDisk, prune])('the proof of durability for $name', (action) =
 })
 
 describe('the removal of a guard', () => {
-  it.each<Answer>(['unknown', 'unsat'])('stays undecided after unknown, if small systems give %s', async (small) => {
-    const check = async (script: string) => (script.includes('declare-datatype') ? small : 'unknown')
-    expect((await judgeGuard({ ...solver, check }, sendStop, 'T2: the request is synced')).kind).toBe('undecided')
-  })
+  it.each<Answer>(['unknown', 'unsat'])(
+    'stays undecided if the solver returns unknown and small systems give %s',
+    async (small) => {
+      const check = async (script: string) => (script.includes('declare-datatype') ? small : 'unknown')
+      expect((await judgeGuard({ ...solver, check }, sendStop, 'T2: the request is synced')).kind).toBe('undecided')
+    },
+  )
 
   it('finds a small counterexample where Z3 gives up on the general question', async () => {
     const finding = await judgeGuard(solver, write, 'N2: the height is in the window')

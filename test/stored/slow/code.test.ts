@@ -22,7 +22,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
   const fileOf = (name: string): string => textOf(at(`code/${name}.js`))
   const runs = JSON.parse(textOf(at('printed/code-runs.json'))) as Runs
 
-  it.each(['weights-1.0.0', 'weights-1.1.0', 'taximeter'])('have the hash that it printed: %s', (name) => {
+  it.each(['weights-1.0.0', 'weights-1.1.0', 'taximeter'])('have the hash that the release printed: %s', (name) => {
     expect(sha256Of(fileOf(name))).toBe(jsonOf(at(`printed/code-${name}.json`)).hash)
   })
 
@@ -51,12 +51,12 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     expect(now[0]).toMatchObject({ amounts: [{ amount: '24.17' }], fuel: expect.any(Number) })
   })
 
-  it.each(['calibrated', 'registered', 'fare'])('left a receipt that verifies: %s', async (name) => {
+  it.each(['calibrated', 'registered', 'fare'])('produced a receipt that still verifies: %s', async (name) => {
     const { exit, json } = await etalon(at, `verify /code/${name}.json G`)
     expect([exit, json]).toMatchObject([0, { valid: true }])
   })
 
-  it('compute the fare of a receipt again without a network', async () => {
+  it("recompute a receipt's fare without a network", async () => {
     const files = '--code /code/taximeter.js --parameters /code/tariff.json --genesis /deployed/network/genesis.json'
     const { exit, json } = await etalon(at, `measure reevaluate /deployed/fare.json @${at('code/trip.json')} ${files}`)
     // The release read the approval from its network, which deployed.test.ts repeats.

@@ -51,7 +51,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(light.newestView).toBe(1)
   })
 
-  it.each(['logbook', 'pki'])('refuse the receipt of %s with any value changed', (contract) => {
+  it.each(['logbook', 'pki'])('fail to verify the receipt of %s if any value is changed', (contract) => {
     const text = textOf(at(`receipts/${contract}.json`))
     const starts = [...text.matchAll(/(?<=: "?|^ +")[0-9A-Za-z](?![^\n]*":)/gm)].map(({ index }) => index)
     expect(starts.length).toBeGreaterThan(30)
@@ -120,7 +120,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(admin?.signer.publicKey).toBe(genesis.organizations[0]?.members[0]?.publicKey)
   })
 
-  it('found a new network with the public file of a founder', async () => {
+  it("found a new network from a founder's public file", async () => {
     const { exit, json } = await etalon(at, 'init genesis --network next --out /next.json /files/lab/public.json')
     expect([exit, json]).toMatchObject([0, { organizations: [{ id: 'lab', replica: 9 }] }])
     expect(json).not.toHaveProperty('release')
@@ -143,7 +143,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     ['a byte order mark and CRLF', (text: string) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
     ['UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
     ['big-endian UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-  ])('open after an editor saved them with %s', async (_, encode) => {
+  ])('still open after an editor has saved them with %s', async (_, encode) => {
     const saved = copy(release)
     const from = Math.max(80, Number(jsonOf(at('printed/ledger-utility.json')).oldest))
     await etalon(saved, `export --config /network/utility/config.json --from ${from} --out /export.jsonl`)

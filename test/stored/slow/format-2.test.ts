@@ -32,8 +32,8 @@ const linesOf = (at: Place): Line[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Line)
 
-describe('ledger verify on a ledger of the format-2 release', () => {
-  it('says that --replay executes nothing', async () => {
+describe('`ledger verify` on a ledger from the format-2 release', () => {
+  it('reports that --replay executes nothing', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
     expect(stderr).toContain('skipping the replay, because this release does not include')
@@ -100,7 +100,7 @@ describe('ledger verify on a ledger of the format-2 release', () => {
   })
 })
 
-describe('export from a ledger of the format-2 release', () => {
+describe('an export of a ledger from the format-2 release', () => {
   it.each([
     ['nmi', 1, 79],
     ['notified', 39, 48],
@@ -173,7 +173,7 @@ describe('export from a ledger of the format-2 release', () => {
     expect((await etalon(at, 'export verify /export.jsonl G')).json).toMatchObject({ valid: true, to, state: null })
   })
 
-  it('proves a block without a certificate by the next one, and omits a tip that is not final', async () => {
+  it('proves a block that has no certificate with the next block, and omits a tip that is not final', async () => {
     const at = copy('138621a')
     for (const height of [2, TIP]) await forgeRow(at(LEDGER), row('f', height), remove)
     expect((await etalon(at, VERIFY)).json).toMatchObject({ holds: true, blocks: TIP, finalized: TIP - 1 })
@@ -182,7 +182,7 @@ describe('export from a ledger of the format-2 release', () => {
     expect(json).toMatchObject({ valid: true, from: 1, to: TIP - 1, state: null })
   })
 
-  it('writes what was not final to a file of its own, which never counts as valid', async () => {
+  it('writes non-final data to a separate file, which never counts as valid', async () => {
     const at = copy('138621a')
     await forgeRow(at(LEDGER), row('f', TIP), remove)
     await etalon(at, 'export --data /network/nmi/data --out /final.jsonl --unproven /export.jsonl G')
@@ -203,7 +203,7 @@ describe('export from a ledger of the format-2 release', () => {
   })
 })
 
-describe('a network of the format-2 release', () => {
+describe('a network from the format-2 release', () => {
   const refusal = {
     code: 'release/old-protocol',
     message: expect.stringContaining('release 138621a, whose blocks were signed under another protocol'),
@@ -257,7 +257,7 @@ describe('the rules of the format-2 release', () => {
   const laterGenesis = jsonOf(later('network/genesis.json'))
   const lightOf = (genesis: unknown): LightClient => new LightClient(parseGenesis(JSON.stringify(genesis)))
 
-  it('do not apply to a later receipt that was given the old shape', () => {
+  it('do not apply to a later receipt that was rewritten in the old format', () => {
     const text = textOf(later('receipts/logbook.json')).replace(/"regency": \d+,/, '')
     expect(lightOf(laterGenesis).readReceipt(text)).toEqual({ problem: 'instances and regencies count from 1' })
     const stripped = lightOf({ ...laterGenesis, parameters: oldGenesis.parameters })
@@ -267,12 +267,12 @@ describe('the rules of the format-2 release', () => {
     })
   })
 
-  it('accept no regency in an old receipt', () => {
+  it('reject an old receipt that contains a regency', () => {
     const text = textOf(old('receipts/logbook.json')).replace('"view": 0,', '"view": 0, "regency": 1,')
     expect(lightOf(oldGenesis).readReceipt(text)).toHaveProperty('problem')
   })
 
-  it('do not apply to a later genesis that lost only some bounds', () => {
+  it('do not apply to a later genesis from which only some bounds were removed', () => {
     const { proposalCostMax: _, ...parameters } = DEFAULT_PARAMETERS
     expect(() => lightOf({ ...laterGenesis, parameters })).toThrow('genesis/parameters/proposalCostMax must be')
   })
@@ -286,7 +286,7 @@ describe('the rules of the format-2 release', () => {
     expect(lightOf({ ...oldGenesis, parameters, replicas }).genesis.replicas).toEqual(replicas)
   })
 
-  it('verify a receipt of the streaming channel, which has no links, once its view is known', () => {
+  it('verify a streaming-channel receipt, which has no view links, once its view is known', () => {
     const text = textOf(old('receipts/pki.json'))
     const { proof, ...rest } = JSON.parse(text) as { readonly proof: object }
     const bare = JSON.stringify({ ...rest, proof: { ...proof, views: undefined } })

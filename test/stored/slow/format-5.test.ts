@@ -79,7 +79,7 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
     expect(pendingTransaction(String(id))).toMatchObject({ id })
   })
 
-  it('includes an encrypted key of a member', async () => {
+  it("includes a member's encrypted key", async () => {
     const at = copy(release)
     vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
     const { json } = await etalon(at, 'keys show /files/anna.key.json', (...args) => spawned(args))
@@ -119,7 +119,7 @@ async function expectReplay(at: Place, folder: string, height: number): Promise<
 }
 
 describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, crashed }) => {
-  it('resumes after a graceful shutdown, with one replica from its backup', async () => {
+  it('resumes after a graceful shutdown, with one replica restored from its backup', async () => {
     const at = copy(release)
     rmSync(at('network/notified/data'), { recursive: true })
     const restored = await etalon(at, 'restore /backup --config /network/notified/config.json')
@@ -150,7 +150,7 @@ describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, cr
     expect(textOf(at('offline.jsonl'))).toBe(textOf(at('online.jsonl')))
   })
 
-  it('resumes after a crash of all replicas, with the final block that only the logs hold', async () => {
+  it('resumes after all replicas crash, including a final block that only the logs contain', async () => {
     const [at, spare] = [copy(release), copy(release)]
     const last = jsonOf(at('receipts/before-crash.json'))
     for (const name of ORGANIZATIONS) {

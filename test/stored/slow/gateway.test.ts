@@ -45,7 +45,7 @@ const RELEASES = releasesSince('33160e8').filter(
 )
 
 describe.each(RELEASES)('the gateways of %s', (release) => {
-  it('wrote a proof of a fleet batch, which verifies as it did and not with another value', async () => {
+  it('produced a fleet batch proof that still verifies as before, and fails if a value is changed', async () => {
     const at = copy(release)
     const { exit, json } = await etalon(at, 'verify /files/fleet-record.json G')
     expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/fleet-record.json')), valid: true, count: 2 }])
@@ -60,7 +60,7 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
   if (isLong || release === RELEASES.at(-1)) cases.push(['batch', 'PostgreSQL'])
 
   it.for(cases)(
-    'continue in the mode %s in %s, and anchor every record once',
+    'resume in %s mode with %s storage, and anchor every record exactly once',
     async ([mode, store], { skip, onTestFinished }) => {
       const at = copy(release)
       let data = at(`gateway/${mode}/data`)

@@ -49,7 +49,7 @@ describe.each(OPENED)('the files of %s', (release) => {
   })
 
   it.each(['receipts/pki.json', 'files/meter.proof.json'])(
-    'do not hide a change behind sorted keys: %s',
+    'fail to verify if they are changed, even with sorted keys: %s',
     async (path) => {
       const text = sorted(path)
       const changes = [
@@ -84,12 +84,12 @@ describe.each(OPENED)('the files of %s', (release) => {
       ['a batch of meter-77, not of meter-78', whole, '--instrument meter-78'],
       ['the receipt does not belong to a batch', whole, '--receipt /receipts/pki.json'],
       ['does not contain the keys of meter-77', whole, '--proof /files/absent.proof.json'],
-    ])('writes nothing and says: %s', async (problem, records, options) => {
+    ])('writes nothing and reports: %s', async (problem, records, options) => {
       expect(await extract(records, options)).toMatchObject({ exit: 1, stderr: expect.stringContaining(problem) })
       expect(existsSync(at('out.json'))).toBe(false)
     })
 
-    it('takes the anchored batch with other line ends', async () => {
+    it('accepts the anchored batch with different line endings', async () => {
       expect((await extract(lines.join('\r\n'))).exit).toBe(0)
       expect((await etalon(at, 'meter check-record /out.json G')).json).toMatchObject({ valid: true, index: 1 })
     })

@@ -77,7 +77,7 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-describe('a file of a newer release', () => {
+describe('a file from a newer release', () => {
   it.each(KINDS)('is reported as newer: %s', async (kind, name, line) => {
     const path = kind === 'contexts' ? `home/${name}` : name
     if (kind === 'contexts') vi.stubEnv('XDG_CONFIG_HOME', at('home'))
@@ -93,7 +93,7 @@ describe('a file of a newer release', () => {
     expect(() => pendingTransaction('1')).toThrow(NEWER)
   })
 
-  it('is recognized forevery format that the source names', () => {
+  it('is recognized for every format that the source names', () => {
     const sources = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
     const text = sources.map((file) => textOf(join('src', file))).join('\n')
     const names = [...text.matchAll(/'etalon-([a-z-]+)-([0-9]+)'/g)]
@@ -131,7 +131,7 @@ describe('a file of a newer release', () => {
   it.each([
     ['network/genesis.json', 'genesis/invalid'],
     ['network/nmi/config.json', 'config/invalid'],
-  ])('may be the cause of an unknown field in %s', async (path, code) => {
+  ])('is suggested as a possible cause of an unknown field in %s', async (path, code) => {
     const changed = copy('1e5742b')
     changeJson(changed(path), { futureField: 1 })
     expect((await etalon(changed, 'start /network/nmi/config.json')).json).toMatchObject({
@@ -144,7 +144,7 @@ describe('a file of a newer release', () => {
   })
 })
 
-describe('a data folder of a newer release', () => {
+describe('a data folder from a newer release', () => {
   const CONFIG = '--config /network/nmi/config.json'
 
   it('has its ledger reported as newer', async () => {

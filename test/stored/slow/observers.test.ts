@@ -25,7 +25,7 @@ function startObserver(at: Place, folder: string) {
 const OPENED = releasesSince('5a07349').filter((release) => isLong || release !== '5a07349')
 
 describe.each(OPENED)('the observers of %s', (release) => {
-  it('left ledgers that verify as they did, and a receipt of a forwarded transaction', async () => {
+  it('left ledgers that still verify as before, and a receipt for a forwarded transaction', async () => {
     const at = copy(release)
     for (const name of ['observer', 'late']) {
       const { exit, json } = await etalon(at, `ledger verify --config /observed/network/${name}/config.json`)
@@ -34,7 +34,7 @@ describe.each(OPENED)('the observers of %s', (release) => {
     expect((await etalon(at, `verify /observed/forwarded.json ${GENESIS}`)).json).toMatchObject({ valid: true })
   })
 
-  it('follow their network again, forward, and remember which blocks they executed', async () => {
+  it('follow their network again, forward transactions, and remember which blocks they executed', async () => {
     const at = copy(release)
     await resume(at, 'observed/network', async (_, urls) => {
       for (const name of ['observer', 'late']) {

@@ -31,7 +31,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     ['suspect', { judged: { stationVerdict: 'suspect' } }],
     ['inspected', { judged: { stationVerdict: 'inconclusive', earlier: { finding: { stationVerdict: 'suspect' } } } }],
     ['dispenser', { dispenser: 's1-p1' }],
-  ])('wrote evidence, which verifies as it did and not with another value: %s', async (name, fuel) => {
+  ])('produced evidence that still verifies as before, and fails if a value is changed: %s', async (name, fuel) => {
     const at = copy(release)
     const path = `surveys/${name}.json`
     const { exit, json } = await etalon(at, `verify /${path} G`)
@@ -41,7 +41,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     expect(await etalon(at, `verify /${path} G`)).toMatchObject({ exit: 1, json: { valid: false } })
   })
 
-  it('wrote reports, which a repeated submission keeps with their salt', () => {
+  it('produced reports that keep their salt when they are submitted again', () => {
     const path = copy(release)('surveys/nmi/report.json')
     const stored = jsonOf(path)
     expect(keepReport(path, { ...readReportFile(path), salt: '' })).toEqual(stored)

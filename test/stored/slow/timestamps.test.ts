@@ -24,7 +24,7 @@ afterEach(() => {
 const OPENED = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(OPENED)('the time stamps of %s', (release) => {
-  it('prove the age as they did, even after the first certificate has expired', async () => {
+  it('still prove the same age, even after the first certificate has expired', async () => {
     const at = copy(release)
     const stamps = '--timestamps /timestamps/attached --tsa-trust /timestamps/root.pem'
     expect(verdictsOf(at)).toHaveLength(3)
@@ -36,25 +36,28 @@ describe.each(OPENED)('the time stamps of %s', (release) => {
     }
   })
 
-  it('are attached from their folder with the same bytes', async () => {
+  it('are attached from their folder with byte-identical results', async () => {
     const at = copy(release)
     for (const [file] of verdictsOf(at)) await attach(at, file)
     expect(filesIn(at('age'))).toEqual(filesIn(at('timestamps/attached')))
   })
 
-  it.skipIf(!hasFaketime)('continue with another authority, which stamps the old blocks and a new one', async () => {
-    const at = copy(release)
-    vi.setSystemTime('2025-02-01')
-    const authority = await LocalAuthority.start({ name: 'Next' })
-    onTestFinished(() => authority.close())
-    const stamps = new Stamps(at('timestamps/folder'), parseGenesis(textOf(at('network/genesis.json'))))
-    await stamps.stamp(authority, [textOf(at('receipts/before-crash.json'))])
-    for (const file of [...verdictsOf(at).map(([path]) => path), 'receipts/before-crash.json']) {
-      await attach(at, file)
-      const trusting = (path: string) => (path === '/root.pem' ? authority.rootPath : at(path))
-      const { json } = await etalon(trusting, `verify /${file} G --timestamps /age --tsa-trust /root.pem`)
-      expect(json, file).toMatchObject({ valid: true, existedBy: '2025-02-01T00:00:00.000Z' })
-    }
-    expect(filesIn(at('age'))).toEqual(expect.arrayContaining(filesIn(at('timestamps/attached'))))
-  })
+  it.skipIf(!hasFaketime)(
+    'can be continued with another authority, which stamps the old blocks and a new one',
+    async () => {
+      const at = copy(release)
+      vi.setSystemTime('2025-02-01')
+      const authority = await LocalAuthority.start({ name: 'Next' })
+      onTestFinished(() => authority.close())
+      const stamps = new Stamps(at('timestamps/folder'), parseGenesis(textOf(at('network/genesis.json'))))
+      await stamps.stamp(authority, [textOf(at('receipts/before-crash.json'))])
+      for (const file of [...verdictsOf(at).map(([path]) => path), 'receipts/before-crash.json']) {
+        await attach(at, file)
+        const trusting = (path: string) => (path === '/root.pem' ? authority.rootPath : at(path))
+        const { json } = await etalon(trusting, `verify /${file} G --timestamps /age --tsa-trust /root.pem`)
+        expect(json, file).toMatchObject({ valid: true, existedBy: '2025-02-01T00:00:00.000Z' })
+      }
+      expect(filesIn(at('age'))).toEqual(expect.arrayContaining(filesIn(at('timestamps/attached'))))
+    },
+  )
 })

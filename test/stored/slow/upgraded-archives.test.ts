@@ -76,7 +76,7 @@ describe.each([
     expect(await countersOf(archive, 'sound')).toEqual([])
   })
 
-  it('is indexed again despite kills, and stays indexed after a closing', async () => {
+  it('is reindexed even if the process is killed repeatedly, and stays indexed after a closing', async () => {
     const { store, archive } = await open()
     const instruments = ['unset', 'reset', 'sound']
     const stored = (): Promise<unknown> => store.read((rows) => instruments.map((it) => summariesOf(rows, it)))

@@ -53,7 +53,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
     expect(jsonOf(`${out}/tables.json`)).toMatchObject({ tables: counts })
   }
 
-  it('is filled once, without the pruned blocks, and no finished part changes', async () => {
+  it('is filled once, skipping the pruned blocks, and no finished part changes', async () => {
     const out = copy('upgrades/tables')(format)
     const parts = pathsIn(out).filter((path) => path.endsWith(`.${format}`))
     const contents = (): unknown => parts.map((path) => readFileSync(path, 'hex'))
@@ -64,7 +64,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
     expect(contents()).toEqual(before)
   })
 
-  it('is filled although each run is killed after one file', async () => {
+  it('is filled even if each run is killed after one file', async () => {
     const out = copy('upgrades/tables')(format)
     const { write } = Parts.prototype
     const spy = vi.spyOn(Parts.prototype, 'write')
@@ -116,7 +116,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     return tables
   }
 
-  it('is filled once, without the pruned blocks', async () => {
+  it('is filled once, skipping the pruned blocks', async () => {
     await restore('once')
     const log = await run('once', chainOf(BLOCKS, NEWEST))
     expect(log).toEqual(['started backfilling the new tables', 'finished backfilling the new tables'])

@@ -47,7 +47,7 @@ function pointOf({ curve, spki }: Pick<Vector, 'curve' | 'spki'>): Uint8Array {
 }
 
 describe('signatures made by OpenSSL', () => {
-  it('exist forevery curve and hash', () => {
+  it('exist for every curve and hash', () => {
     const seen = new Set(VECTORS.map(({ curve, hash }) => `${curve} ${hash}`))
     expect(seen.size).toBe(ECDSA_CURVES.length * 3)
   })

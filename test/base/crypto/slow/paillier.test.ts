@@ -68,7 +68,7 @@ describe('a modulus', () => {
     ['too long', n << 1n, 'N must have 2048 bits, got 2049'],
     ['zero', 0n, 'N must have 2048 bits, got 1'],
     ['even', n - 1n, 'N is even'],
-  ])('%s', (_, bad, problem) => {
+  ])('is rejected if it is %s', (_, bad, problem) => {
     expect(modulusProblem(bad)).toBe(problem)
   })
 
@@ -82,7 +82,7 @@ describe('a modulus', () => {
     expect(verifyModulus(sha256, small.p * small.q, proveModulus(sha256, small))).toBe(false)
   })
 
-  it('is proven only by its own n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
+  it('can be proven only with its own n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
     const roots = proveModulus(sha256, secret)
     expect(roots).toHaveLength(MODULUS_ROOTS)
     expect(verifyModulus(sha256, n, roots)).toBe(true)
@@ -92,7 +92,7 @@ describe('a modulus', () => {
     expect(verifyModulus(sha256, n, [(roots[0] ?? 0n) + n, ...roots.slice(1)])).toBe(false)
   })
 
-  it('that is a square, whose sums could be opened in several ways, cannot be proven', () => {
+  it('cannot be proven if it is a square, which would let sums be opened in several ways', () => {
     const { p } = secret
     const square = p * p
     // what an owner can do: φ(p²) = p (p - 1) is divisible by p, so most numbers have no p²-th root
@@ -106,7 +106,7 @@ describe('a modulus', () => {
     ).toBe(false)
   })
 
-  it('that is a prime is detected, although every number has a root', () => {
+  it('is detected if it is prime, even though every number then has a root', () => {
     const { p } = secret
     const exponent = modInverse(p, p - 1n)
     const root = modPow(5n, exponent, p)
@@ -121,7 +121,7 @@ describe('a modulus', () => {
     ).toBe(false)
   })
 
-  it('the small-factor bound matches the required soundness', () => {
+  it('is checked with a small-factor bound that matches the required soundness', () => {
     expect(2 ** (Math.log2(SMALL_FACTOR_MAX) * MODULUS_ROOTS)).toBe(2 ** 80)
   })
 })
@@ -137,7 +137,7 @@ describe('a ciphertext', () => {
     ['N²', n * n, 'out-of-range'],
     ['N', n, 'not-a-unit'],
     ['a multiple of a factor of N', fromDigits(first.p) * 7n, 'not-a-unit'],
-  ])('%s', (_, c, problem) => {
+  ])('is accepted only if it is in range and coprime to N: %s', (_, c, problem) => {
     expect(ciphertextProblem(n, c)).toBe(problem)
   })
 })
@@ -166,7 +166,7 @@ describe('arithmetic', () => {
     )
   })
 
-  it('digits have a fixed length', () => {
+  it('toDigits produces a fixed-length string that round-trips', () => {
     fc.assert(
       fc.property(big, (value) => fromDigits(toDigits(value, 66)) === value && toDigits(value, 66).length === 66),
     )

@@ -50,7 +50,7 @@ describe('L6: a transport that drops messages', () => {
     }
   })
 
-  it('also delays a regency change only for that time', () => {
+  it('delays a regency change only while its messages are being lost', () => {
     for (const kind of ['stop', 'stop-data', 'sync'] as const) {
       const cluster = new Cluster(4, 6)
       cluster.crash(1)
@@ -88,7 +88,7 @@ function voteSeen(networkId: Uint8Array, bytes: Uint8Array): Vote | undefined {
 }
 
 describe('P1: an invalid signature on an ACCEPT', () => {
-  it('never ends up in a certificate', async () => {
+  it('is never included in a certificate', async () => {
     const running = new InProcessNetwork(4)
     network = running
     // Forged votes must keep arriving. Other tests cover the ban of their sender.
@@ -128,7 +128,7 @@ describe('P1: an invalid signature on an ACCEPT', () => {
 })
 
 describe('executed transactions are known after a state transfer', () => {
-  it('a replica that took its blocks from others skips a transaction that a member batches again', async () => {
+  it('a replica that fetched its blocks from peers skips a transaction that a member batches again', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const args = { category: 'c', subject: 's', payload: 'once' }
@@ -169,7 +169,7 @@ describe('N2: a replica that was paused catches up, and its memory is bounded', 
     expect(replica.core.durableRecords().length).toBeLessThanOrEqual(3 + replica.options.window)
   })
 
-  it('after a disconnection under load, it catches up over many windows of blocks', () => {
+  it('it catches up over many windows of blocks after being disconnected under load', () => {
     const cluster = new Cluster(4, 9)
     const paused = 3
     const digests: string[] = []
@@ -222,7 +222,7 @@ describe('L6: two links that lose every WRITE', () => {
   const pairs = (all: readonly string[]): (readonly [string, string])[] =>
     all.flatMap((one, i) => all.slice(i + 1).map((other) => [one, other] as const))
 
-  it('stall no replica in the first regency, whichever links they are', () => {
+  it('do not stall any replica in the first regency, whichever links they are', () => {
     for (const [seed, pair] of pairs(links).entries()) {
       const cluster = new Cluster(4, seed)
       withoutWrites(cluster, pair)
@@ -233,7 +233,7 @@ describe('L6: two links that lose every WRITE', () => {
     }
   })
 
-  it('stall no replica even if a follower is down, because votes are forwarded without a leader change (L6)', () => {
+  it('do not stall any replica even if a follower is down, because votes are forwarded without a leader change (L6)', () => {
     let changed = 0
     for (const gone of [0, 2, 3]) {
       const left = ALL.filter((id) => id !== gone)
@@ -271,7 +271,7 @@ describe('L4: timeouts back off, and reads delay nothing', () => {
     expect(Math.floor(replica.waitFor('stop', 60_000) / 1_000)).toBeLessThanOrEqual(30)
   })
 
-  it('hundreds of reads at a replica delay no transaction and involve no other replica', async () => {
+  it('hundreds of reads at one replica neither delay transactions nor involve other replicas', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const url = await running.serve(0)

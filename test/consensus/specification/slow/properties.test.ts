@@ -43,7 +43,7 @@ describe('quorums', () => {
     }
   })
 
-  it('of STOPs make every replica join: they contain enough correct ones, for n from 1 to 100', () => {
+  it('of STOPs contain enough correct replicas to make every replica join, for n from 1 to 100', () => {
     for (const { f, votes, join } of everyN) expect(votes - f).toBeGreaterThanOrEqual(join)
   })
 
@@ -113,7 +113,7 @@ function highest(reports: readonly StopData[], height: number) {
   return locks.filter((one) => one.regency === regency)
 }
 
-describe('the values chosen in a regency change', () => {
+describe('the choice of values in a regency change', () => {
   it('R4: uses well-formed statements with proofs', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
@@ -125,7 +125,7 @@ describe('the values chosen in a regency change', () => {
     )
   })
 
-  it('R7: starts at the highest base, and binds exactly the cids from there up to the first gap', () => {
+  it('R7: starts at the highest base, and binds exactly the heights from there up to the first gap', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const { base, top, bindings } = choose(reports)
@@ -139,7 +139,7 @@ describe('the values chosen in a regency change', () => {
     )
   })
 
-  it('R7: binds each height to a lock of the highest regency', () => {
+  it('R7: binds each height to a lock from the highest regency', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         for (const [height, digest] of choose(reports).bindings) {
@@ -160,7 +160,7 @@ describe('the values chosen in a regency change', () => {
     )
   })
 
-  it('R6: has the same result with one proof per statement, and none without a needed proof', () => {
+  it('R6: gives the same result with one proof per statement, and no result if a needed proof is missing', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const needed = neededProofs(reports, reports.flatMap(proofsOf), 1)
@@ -174,7 +174,7 @@ describe('the values chosen in a regency change', () => {
     )
   })
 
-  it('R6: ignores a false statement without a proof if the true one of the same regency is proven', () => {
+  it('R6: ignores an unproven false statement if the true statement for the same regency is proven', () => {
     fc.assert(
       fc.property(worlds, fc.nat(WINDOW - 1), ({ reports }, at) => {
         const choice = choose(reports)
@@ -192,7 +192,7 @@ describe('the values chosen in a regency change', () => {
     )
   })
 
-  it('R7: proposes a decided value again whenever its deciders report', () => {
+  it('R7: re-proposes a decided value whenever the replicas that decided it report', () => {
     // A decision in a regency, with all heights below. Every replica that accepted it has a lock for each height below,
     // and nothing else is prepared later.
     const decided = worlds.chain((world) =>
@@ -265,7 +265,7 @@ function counting(votes: readonly Cast[]): readonly Cast[] {
   )
 }
 
-describe('a table of votes', () => {
+describe('a vote table', () => {
   it("counts each replica's first vote in a regency, ignores duplicates, and reports conflicts", () => {
     fc.assert(
       fc.property(casts, (votes) => {
@@ -305,7 +305,7 @@ describe('a table of votes', () => {
     expect(made).toBeGreaterThan(100)
   })
 
-  it('has one encoding of a certificate: repeated, unordered, too few or foreign signers are invalid', () => {
+  it('allows only one encoding of a certificate: repeated, unordered, too few or foreign signers are invalid', () => {
     const good = prepared(1, 1)
     const indexes = fc.array(fc.nat(N + 1), { maxLength: N + 2 })
     fc.assert(
@@ -329,7 +329,7 @@ describe('a table of votes', () => {
     expect(table.count({ regency: 50, digest: digestOf('0') })).toBe(1)
   })
 
-  it('counts ACCEPTs by header, and reports a replica that names two in one regency', () => {
+  it('counts ACCEPTs by header, and reports a replica that accepts two headers in one regency', () => {
     const accept = (sender: number, header: string, regency = 1): Signed<Accept> =>
       signedBy(sender, { kind: 'accept', height: 1, regency, digest: digestOf('v'), header: digestOf(header) })
     const table = new VoteTable<Accept>()

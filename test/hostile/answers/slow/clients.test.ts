@@ -130,14 +130,14 @@ describe.each(Object.entries(CALLS))('%s gives the correct result even if one vo
   })
 })
 
-describe('a liar that poses as the sole founder', () => {
-  it('does not fool a client that has known the network since then', async () => {
+describe('a lying voter that poses as the sole founder', () => {
+  it('does not fool a client that has known the network since its first view', async () => {
     expect(veteran.light.newestView).toBe(0)
     veteranAddresses.splice(0, 4, founder, far(0), far(1), far(2))
     await CALLS['a fresh query'](veteran)
   })
 
-  it('cannot confirm a query to a client with one other address', async () => {
+  it('cannot confirm a query for a client that has only one other address', async () => {
     const client = stand.clientOf(network, [founder, far(0)])
     await expect(client.confirmedQuery(...QUERY)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
@@ -148,7 +148,7 @@ describe('a liar that poses as the sole founder', () => {
     expect(client.clockAheadMs).toBeGreaterThanOrEqual(0)
   })
 
-  it('cannot deny a transaction of the first view', async () => {
+  it('cannot deny a transaction from the first view', async () => {
     const [first, second] = await Promise.all([1, 2].map((height) => network.client(urls[0]).block(height)))
     const validUntilMs = Date.parse(second.time) - 1
     const status = () => Response.json({ view: 0, finalized: 2, timeMs: Date.now() })
@@ -158,7 +158,7 @@ describe('a liar that poses as the sole founder', () => {
     expect(await clientWith(liar).outcome(transaction)).toMatchObject({ height: 1 })
   })
 
-  it('cannot make the client treat a transaction as refused while keeping it', async () => {
+  it('cannot make the client treat a transaction as refused when it may still execute', async () => {
     const full = (otherwise: Address) => except(/transactions/, () => problem('replica/disk-full', 507), otherwise)
     const client = stand.clientOf(network, [founder, far(0), far(1), far(2)].map(full))
     await expect(client.submit('logbook', 'append', ENTRY)).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -228,7 +228,7 @@ describe('a gateway', () => {
     ['stalls', mute],
     ['sends empty links', () => Response.json({ view: 9, links: Array(shortOrLong(1_000, 1_300_000)).fill({}) })],
   ])('whose first voter %s', (_, faulty) => {
-    it('learns all views, and therefore every recovery', async () => {
+    it('learns of all views, and therefore of every recovery', async () => {
       const reached = await networkWith(faulty)
       await new Recoveries(reached, 0).learn()
       expect(reached.client.light.newestView).toBe(3)
@@ -251,12 +251,12 @@ describe('a block above the usual size limit', () => {
   const pruned = () => problem('block/pruned', 410)
   const behind = () => problem('read/behind', 503)
 
-  it('is read from the only replica that has it, although a liar denies it', () =>
+  it('is read from the only replica that has it, even if a lying replica denies that it exists', () =>
     CALLS.block(clientAt(behind, pruned, pruned, long)))
 
   it("still proves the chain's height", () => CALLS.height(clientAt(long, long)))
 
-  it('is not read from a liar if the others do not have it yet', async () => {
+  it('is not read from a lying replica if the others do not have it yet', async () => {
     const read = { bytes: 0 }
     const block = clientAt(() => endless(read), behind, behind, behind).block(1e6)
     await expect(block).rejects.toMatchObject({ code: 'read/behind' })

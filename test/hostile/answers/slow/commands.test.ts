@@ -36,7 +36,7 @@ const lie = (answer: (url: string) => Response | undefined) =>
 const lieInStatus = (text: string) => lie((url) => (url.endsWith('/status') ? new Response(text) : undefined))
 const etalon = (...args: readonly string[]) => inProcess(...args, '--url', urls.join(), '--json')
 
-it('status and why survive any field of one status being missing or of another type', async () => {
+it('`etalon status` and `etalon why` tolerate a status in which any field is missing or has the wrong type', async () => {
   const fields = shortOrLong(['peers', 'bounds', 'history', 'organization'], Object.keys(genuine))
   for (const field of fields) {
     for (const value of [undefined, null, {}, [null], 'text', -1e300]) {
@@ -48,7 +48,7 @@ it('status and why survive any field of one status being missing or of another t
   }
 })
 
-it('an endless status, or one with a huge list, counts as no answer', async () => {
+it('a status response that never ends or contains a huge list is treated as no response', async () => {
   const rejected = { url: urls[0], error: 'client/unexpected-answer' }
   for (const { name, text } of inflated(JSON.stringify(genuine), shortOrLong(2 ** 20, RESPONSE_BYTES_MAX))) {
     lieInStatus(text)
@@ -58,7 +58,7 @@ it('an endless status, or one with a huge list, counts as no answer', async () =
   expect(await statusOf(urls[0])).toEqual(rejected)
 })
 
-it('status survives a voter that claims the newest block, and lists malformed archives', async () => {
+it('`etalon status` tolerates a voter that claims the newest block and returns malformed archives', async () => {
   const contractVersions = [{ name: 'pki', version: '2.2.0', code: '', inForce: true }]
   const value = Array(1_000).fill({ archive: 1, opened: {} })
   lie((url) => Response.json(url.endsWith('/status') ? { ...genuine, contractVersions, finalized: 1e9 } : { value }))

@@ -45,7 +45,7 @@ it.each<[string, RequestListener | undefined]>([
   ['stalls', undefined],
   ['sends the costliest receipt', (_, response) => response.end(costliest)],
   ['sends the costliest refusal', (_, response) => response.writeHead(403).end(costliest)],
-])('V5: forwards a transaction although the first voter %s', async (payload, listener) => {
+])('V5: a transaction is forwarded even if the first voter %s', async (payload, listener) => {
   // Time passes only when the faulty voter stalls.
   const timers = new Set<() => void>()
   const after = (_: number, run: () => void) => {

@@ -78,7 +78,7 @@ describe('a voter that is up to date', () => {
     ['claims a lost disk and a slow line', claim({ abstention: 'lost', abstainsUntil: HUGE, roundTripMs: 2 ** 31 })],
     ['sends no status', withhold('status')],
     ['fills its status', claim({ twins: Array(2 * LIMITS.replicasMax).fill({ replica: VICTIM, instance: 1 }) })],
-  ])('votes although a peer %s', async (name, fault) => {
+  ])('votes even if a peer %s', async (name, fault) => {
     site.strike(fault)
     const { replica, counters } = await site.start()
     await until(() => replica.network().silent.every((it) => it.replica === FOUNDER), 'it votes')
@@ -91,7 +91,7 @@ describe('a voter that is up to date', () => {
     ['too low', on('read-index', (it) => ({ ...it, height: 0 }))],
     ['too high', on('read-index', (it) => ({ ...it, height: HUGE }))],
     ['withheld', withhold('read-index')],
-  ])('reads the latest write although one read index is %s', async (name, fault) => {
+  ])('reads the latest write even if one read index is %s', async (name, fault) => {
     const args = { category: 'test', subject: 's', payload: name }
     const { height } = await site.network.call(1, site.network.identity(1), 'logbook', 'append', args)
     site.strike(fault)
@@ -134,7 +134,7 @@ describe('a voter that is up to date', () => {
     expect(replica.status().view).toBe(3)
   })
 
-  it.each(BLOCK_FAULTS)('backfills although a peer %s', async (_, fault) => {
+  it.each(BLOCK_FAULTS)('backfills even if a peer %s', async (_, fault) => {
     const pruned = await site.network.openLedger(VICTIM)
     await pruned.prune(4)
     await pruned.close()
@@ -146,7 +146,7 @@ describe('a voter that is up to date', () => {
   })
 
   it.each(shortOrLong(BLOCK_FAULTS.slice(0, 1), BLOCK_FAULTS))(
-    'repairs a block although a peer %s',
+    'repairs a block even if a peer %s',
     async (_, fault) => {
       site.strike(fault)
       const { ledger, counters } = await site.start()
@@ -157,7 +157,7 @@ describe('a voter that is up to date', () => {
   )
 })
 
-it('N8: compares a block with the next peer if one sends another header, or nothing', () => {
+it('N8: a replica compares a block with the next peer if a peer sends a different header or nothing', () => {
   const { replica, ledger, counters } = site.network.get(1)
   const [own = expect.fail(), certified = expect.fail()] = [ledger.header(1), ledger.header(2)]
   const send = vi.fn((_to: number) => true)
@@ -188,7 +188,7 @@ describe("a replica whose ledger is still in the sole founder's view", () => {
     ['lies about blocks', withBody(junk(100))],
     ['withholds blocks', withhold('reply')],
     ['sends the costliest block', withBody(denseBlock)],
-  ])('V5: catches up although the founder %s', async (_, fault) => {
+  ])('V5: catches up even if the founder %s', async (_, fault) => {
     const strikes = site.strike(fault)
     const { replica } = await site.start({ abstains: true })
     await until(() => replica.status().view === 3 || strikes() > 30, 'it catches up, or asks only the founder')
@@ -196,7 +196,7 @@ describe("a replica whose ledger is still in the sole founder's view", () => {
     await expectCaughtUp()
   })
 
-  it("V5: believes neither the founder's clock nor its report of a second process", async () => {
+  it("V5: trusts neither the founder's clock nor its report of a second process", async () => {
     let instance = 0
     const inputs: string[] = []
     site.others = () => undefined
@@ -234,7 +234,7 @@ describe("a replica whose ledger is still in the sole founder's view", () => {
     ['repeats a chunk', onPart('chunks', ([chunk]) => Array(LIMITS.fetchItemsMax).fill(chunk))],
     ['sends the costliest chunk', withRows(Math.floor(BYTES / 50))],
     ...shortOrLong([], BLOCK_FAULTS),
-  ])('takes a snapshot although the founder %s', async (_, fault) => {
+  ])('installs a snapshot even if the founder %s', async (_, fault) => {
     const parsed = watchParsing()
     const strikes = site.strike(fault, claim({ oldest: 5 }))
     const { counters, ledger } = await site.start({ abstains: true })

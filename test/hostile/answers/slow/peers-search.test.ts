@@ -96,7 +96,7 @@ describe('V5: the search for voters', () => {
     expect([sim.hintsOf(1), sim.hintsOf(2)]).toEqual([[], [at(2)]])
   })
 
-  it('soon ignores a peer that flaps, and still reacts to the others at once', async () => {
+  it('soon ignores a flapping peer, and still reacts to the other peers immediately', async () => {
     sim.connect(1, truth)
     for (let second = 0; second < SECONDS; second++) {
       sim.connect(0, truth)
@@ -140,7 +140,7 @@ describe('V5: an address hint', () => {
     expect(sim.search.whereabouts().addresses).toContain(at(2))
   })
 
-  it('cannot be crowded out by a liar, even one that named it first', () => {
+  it('cannot be crowded out by a lying peer, even one that reported it first', () => {
     for (const id of [0, 1]) sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(id) })
     for (const address of many(10)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(0) })
     expect(sim.hintsOf(2)).toHaveLength(3)
@@ -148,7 +148,7 @@ describe('V5: an address hint', () => {
     expect([sim.hintsOf(2), sim.book.found.length]).toEqual([[at(2)], FOUND_MAX])
   })
 
-  it('of release 0.7.0 is read, stays readable for that release, and expires across restarts', () => {
+  it('written by release 0.7.0 is read, stays readable by that release, and expires across restarts', () => {
     const path = join(sim.data, 'addresses')
     writeFileSync(path, `${keyOf(2)} ${at(2)}\n`)
     const running = sim.openBook()

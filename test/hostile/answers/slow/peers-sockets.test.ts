@@ -58,7 +58,7 @@ describe('V5: a link', () => {
     expect([a.transport.routeTo(1), a.node.count('routes.hint')]).toEqual(['own', 0])
   })
 
-  it.each(['own', 'inbound'])('leaves a relay once the %s route works', async (route) => {
+  it.each(['own', 'inbound'])('stops using a relay once the %s route works', async (route) => {
     const { a, b, relay, dead } = await pair()
     const hints = [dead, relay.address]
     a.transport.setPeers([{ ...b.info, addresses: [dead], hints }])
@@ -75,7 +75,7 @@ describe('V5: a link', () => {
     expect(a.node.count('routes.improved')).toBe(1)
   })
 
-  it('gets to a good hint however many new ones a liar supplies', () => {
+  it('eventually tries a good hint, however many new hints a lying peer supplies', () => {
     const queue = new HintQueue()
     expect([1, 2].map((i) => queue.next([`relay ${i}`, `other relay ${i}`, 'good']))).toEqual(['relay 1', 'good'])
   })
@@ -95,7 +95,7 @@ describe('P4: a request for view links', () => {
     expect((await ask())?.length).toBe(1.5 * MIB + 1)
   })
 
-  it('is refused once the peer has used up its time, without a ban', async () => {
+  it('is refused, without a ban, once the peer has used up its time budget', async () => {
     let nowMs = 0
     const { b, ask } = await asking(() => {
       nowMs += 100

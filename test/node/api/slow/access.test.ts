@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => network.close())
 
 describe('the rate limit', () => {
-  it('counts by client, and by address without one', async () => {
+  it('is counted per client, or per address for unauthenticated requests', async () => {
     const url = await network.serve(0, { requestsPerSecond: 1 })
     const get = (headers: Record<string, string> = {}) => fetch(`${url}/v1/genesis`, { headers })
     const responses = await Promise.all(Array.from({ length: 200 }, () => get()))
@@ -31,7 +31,7 @@ describe('the rate limit', () => {
     expect((await get({ authorization: `bearer ${TEST_TOKEN}` })).status).toBe(200)
   })
 
-  it('locks nobody out after the clock was set back', async () => {
+  it('does not lock anyone out after the clock is set back', async () => {
     const url = await network.serve(0, { requestsPerSecond: 1 })
     const isServed = async () => (await fetch(`${url}/v1/genesis`)).ok
     const tomorrow = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 86_400_000)
@@ -54,7 +54,7 @@ describe('behind a reverse proxy', () => {
   })
 
   it.each([[[]], [['10.9.9.9', '::1/128']]])(
-    'the header counts only if the proxy is trusted: %j',
+    'the forwarded address is ignored unless the proxy is trusted: %j',
     async (trustedProxies) => {
       const url = await network.serve(0, { requestsPerSecond: 1, trustedProxies })
       expect(await refusals(`${url}/v1/genesis`, (i) => `10.0.0.${i}`)).toBeGreaterThan(0)
@@ -63,13 +63,13 @@ describe('behind a reverse proxy', () => {
   )
 
   it.each(['proxy.example', '10.0.0.256', '10.0.0.0/33', '0.0.0.0/0', ''])(
-    'rejects %j as a proxy address',
+    '%j is rejected as a proxy address',
     async (proxy) => {
       await expect(network.serve(0, { trustedProxies: [proxy] })).rejects.toMatchObject({ code: 'config/invalid' })
     },
   )
 
-  it('events are not buffered, and pages of listed sites may read them', async () => {
+  it('events are not buffered, and pages from listed sites may read them', async () => {
     const origin = 'https://a.example'
     const url = await network.serve(0, { origins: [origin] })
     const { headers, body } = await fetch(`${url}/v1/events`, { headers: { origin } })
@@ -98,7 +98,7 @@ describe('a request', () => {
     expect(answer).toContain('api/request-timeout')
   })
 
-  it('may offer HTTP/2, with or without a body, and gets its answer in HTTP/1.1', async () => {
+  it('may offer an HTTP/2 upgrade, with or without a body, and gets an HTTP/1.1 response', async () => {
     const socket = connectTo(await network.serve(0))
     const offer = 'host: a\r\nconnection: Upgrade, HTTP2-Settings\r\nupgrade: h2c\r\nhttp2-settings: AAMAAABk\r\n'
     const post = `POST /v1/query/pki/instruments HTTP/1.1\r\n${offer}content-type: application/json\r\ncontent-length: 2`
@@ -139,8 +139,8 @@ it("applies a client's individual quota if it has one", async () => {
   }
 })
 
-describe('web pages of other sites', () => {
-  it('may read answers only if the operator lists them', async () => {
+describe('web pages from other sites', () => {
+  it('may read responses only if the operator has listed their site', async () => {
     const allowed = async (url: string, origin: string) =>
       (await fetch(`${url}/v1/genesis`, { headers: { origin } })).headers.get('access-control-allow-origin')
     expect(await allowed(await network.serve(0), 'https://a.example')).toBeNull()
@@ -185,7 +185,7 @@ describe('HTTPS', () => {
       sent.once('error', reject).end()
     })
 
-  it('reports the certificate in use while the files are broken', async () => {
+  it('reports the certificate in use while the certificate files are invalid', async () => {
     const signer = await newSigner('kept')
     write(signer)
     const url = await network.serve(0, { tls: { certificate: at('tls.pem'), key: at('tls.key') } })
@@ -194,7 +194,7 @@ describe('HTTPS', () => {
     expect(await expiryOf(url, signer)).toBe(signer.certificate.notAfter.getTime() / 1_000)
   })
 
-  it('keeps its certificate after any broken renewal, and loads the corrected one', async () => {
+  it('keeps its certificate after an invalid renewal, and loads the corrected certificate', async () => {
     const [first, second] = [await newSigner('first'), await newSigner('second')]
     const folder = (name: string, { certificate }: Signer, { privateKey }: Signer): void => {
       mkdirSync(at(name))

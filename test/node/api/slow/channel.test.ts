@@ -85,7 +85,7 @@ describe('the channel', () => {
     channel.close()
   })
 
-  it('accepts vouched transactions of the client whose token opened it', async () => {
+  it('accepts vouched transactions from the client whose token opened it', async () => {
     const identity = { organization: 'org0', client: TEST_CLIENT }
     const { genesis } = network
     const vouching = new EtalonClient({
@@ -154,7 +154,7 @@ describe('the channel', () => {
   })
 })
 
-describe('a client of the channel', () => {
+describe('a channel client', () => {
   it.each<[string, string, (block: ChannelBlock) => Partial<ChannelBlock>]>([
     ['final', 'nothing', () => ({})],
     [
@@ -172,7 +172,7 @@ describe('a client of the channel', () => {
       'the receipt',
       ({ receipts }) => ({ receipts: receipts.map((it) => ({ ...it, receipt: it.receipt.with(-1, 0) })) }),
     ],
-  ])('reports %s if the replica changes %s', async (kind, what, change) => {
+  ])('reports the outcome "%s" if the replica changes %s', async (kind, what, change) => {
     const { sha256 } = nativeSuite
     const socket = new WebSocket(`${url.replace('http', 'ws')}/v1/channel`)
     const emit = socket.emit.bind(socket)

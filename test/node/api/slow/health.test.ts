@@ -28,7 +28,7 @@ function claim(leads: readonly number[], silentForMs = 0): void {
   vi.spyOn(replica, 'peers').mockReturnValue(peers)
 }
 
-it('is alive, but neither ready nor healthy, while f + 1 peers are more than a window ahead', async () => {
+it('a replica is alive, but neither ready nor healthy, while f + 1 peers are more than a window ahead', async () => {
   const behind = network.genesis.parameters.window + 1
   claim([behind, 0, 1_000])
   expect(await codes()).toEqual([200, 503, 503])
@@ -36,7 +36,7 @@ it('is alive, but neither ready nor healthy, while f + 1 peers are more than a w
   expect(await json('health')).toMatchObject({ healthy: false, health: 'running', quorum: 'present', behind })
 })
 
-it('stays ready within the window, despite one peer that lies, and despite old reports', async () => {
+it('a replica stays ready while it is within the window, despite one lying peer and outdated reports', async () => {
   const { window } = network.genesis.parameters
   claim([window, window, window])
   await expectSoon([200, 200, 200])
@@ -46,13 +46,13 @@ it('stays ready within the window, despite one peer that lies, and despite old r
   await expectSoon([200, 200, 200])
 })
 
-it('is not alive after it has halted', async () => {
+it('a replica is not alive after it has halted', async () => {
   vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), health: 'halted', problem: 'the disk failed' })
   expect(await codes()).toEqual([503, 503, 503])
   expect(await json('live')).toEqual({ live: false, reason: 'the disk failed' })
 })
 
-it('is alive, but not ready, without a quorum', async () => {
+it('a replica is alive, but not ready, without a quorum', async () => {
   await Promise.all([network.stop(2), network.stop(3)])
   await expectSoon([200, 503, 503])
   expect(await json('ready')).toMatchObject({ reason: expect.stringContaining('2 of 3 needed replicas') })

@@ -176,7 +176,7 @@ describe('the OpenAPI document', () => {
     await post(voter, `/v1/attestations/tank/1.0.0?replica=0&inputHash=${'0'.repeat(64)}`, 401, new Uint8Array(32))
   })
 
-  it('describes reads on a voter and on an observer, after a change of view', async () => {
+  it('describes reads on a voter and on an observer, after a view change', async () => {
     await command('nmi', 'org', 'propose', 'parameters', 'governance', '{"dailyBytesMax":100000000}')
     await command('nmi', 'org', 'vote', '1', '--approve')
     await command('nmi', 'org', 'propose', 'bounds', '--transactions-max', '600')
@@ -240,7 +240,7 @@ describe('the OpenAPI document', () => {
     for (const path of ['/v1/health', '/v1/ready']) await call(observer, path, 503)
   })
 
-  it('was compared with a successful response of every route that the server has', () => {
+  it('has been checked against a successful response from every route that the server has', () => {
     expect(served.size).toBeGreaterThan(20)
     expect([...served].filter((route) => !seen.has(`${route} 200`))).toEqual([])
   })

@@ -4,7 +4,7 @@ import { EtalonClient } from '../../../../src/client/index.js'
 import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 
-it('queues channels and requests under overload, says so, and answers 202 only for an accepted call', async () => {
+it('queues channel and HTTP submissions under overload, reports the queue, and returns 202 only for an accepted call', async () => {
   // Without a quorum, nothing that is accepted frees its place.
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())

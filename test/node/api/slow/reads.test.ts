@@ -108,7 +108,7 @@ describe('reads that wait for a height', () => {
 })
 
 describe('a quorum read', () => {
-  it('returns the newest response of a quorum without waiting for the others', async () => {
+  it('returns the newest response from a quorum without waiting for the other replicas', async () => {
     await enrol(clientOf(urls))
     const { height, value, replicas } = await clientOf(urls).quorumState(LATE)
     expect(value).toMatchObject({ name: 'late' })
@@ -131,7 +131,7 @@ describe('a quorum read', () => {
     expect(value).toMatchObject({ name: 'late' })
   })
 
-  it('counts each replica once, members only, and proven responses only', async () => {
+  it('counts only proven responses from members, and each replica only once', async () => {
     await enrol(clientOf(urls))
     const once = clientOf([urls[0] ?? '', urls[0] ?? '', urls[1] ?? ''])
     await expect(once.quorumState(LATE)).rejects.toMatchObject({ code: 'client/no-quorum' })
@@ -159,8 +159,8 @@ function stubbed(now: { height: number; executed: number; finalized: number }) {
   }
 }
 
-describe('waiting reads', () => {
-  it('for the final height wait until it is written, even if no further block becomes final', async () => {
+describe('reads that have to wait', () => {
+  it('for the final height are answered once it is written, even if no further block becomes final', async () => {
     const chain = stubbed({ height: 1, executed: 3, finalized: 2 })
     const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
     let done = false
@@ -174,7 +174,7 @@ describe('waiting reads', () => {
     gate.close()
   })
 
-  it('of a quorum wait until executed blocks are final or rolled back', async () => {
+  it('as part of a quorum read are answered once the executed blocks are final or rolled back', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
       const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
@@ -193,7 +193,7 @@ describe('waiting reads', () => {
     }
   })
 
-  it('are limited: further ones are refused, and waiting ones are answered at their height', async () => {
+  it('are limited in number: extra reads are refused, and waiting reads are answered at their height', async () => {
     const listeners = new Set<(block: FinalBlock) => void>()
     const onFinal = (listener: (block: FinalBlock) => void) => {
       listeners.add(listener)
@@ -214,7 +214,7 @@ describe('waiting reads', () => {
     expect(listeners.size).toBe(0)
   })
 
-  it('and slow readers do not delay ordered transactions', async () => {
+  it('do not delay ordered transactions, and neither do slow readers', async () => {
     await network.append(0, 'first')
     const controller = new AbortController()
     setMaxListeners(0, controller.signal)

@@ -46,7 +46,7 @@ function listen(url: string, address: string): Promise<IncomingMessage> {
 }
 
 describe('a channel', () => {
-  it('answers an empty request with an empty answer', async () => {
+  it('sends an empty response to an empty request', async () => {
     const socket = await channel(await network.serve(0), ONE)
     expect(await emptyRequest(socket)).toMatchObject({ blocks: [], refusals: [] })
   })
@@ -97,7 +97,7 @@ describe('an event stream', () => {
 })
 
 describe('a trusted proxy', () => {
-  it('may use all connections, and each of its clients half of them', async () => {
+  it('may use all connections, while each of its clients may use half', async () => {
     const url = await network.serve(0, { ...PROXY, connectionsMax: 8 })
     const streams = [...(await many(4, () => listen(url, ONE))), ...(await many(3, () => listen(url, OTHER)))]
     expect(streams.map(({ statusCode }) => statusCode)).toEqual(Array(7).fill(200))

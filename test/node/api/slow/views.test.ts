@@ -35,7 +35,7 @@ async function links(): Promise<readonly ViewLink[]> {
 }
 
 describe('a client that has only the genesis', () => {
-  it('verifies a receipt of a later view, and its receipt file offline', async () => {
+  it('verifies a receipt from a later view, and verifies its receipt file offline', async () => {
     const receipt = await newClient().submit('logbook', 'append', entry('later'))
     expect(receipt.proven.finality.certificate.view).toBe(2)
     const light = new LightClient(network.genesis, nativeSuite)
@@ -43,7 +43,7 @@ describe('a client that has only the genesis', () => {
     expect(light.newestView).toBe(2)
   })
 
-  it('follows the views up to that of a state proof, also on the channel', async () => {
+  it("follows the view links up to a state proof's view, including over the channel", async () => {
     const client = newClient()
     expect((await client.state('governance/register')).value).toMatchObject({ view: 2 })
     expect(client.light.newestView).toBe(2)
@@ -83,7 +83,7 @@ describe('a state file', () => {
   })
 
   it.each(['identity/organizations/org0', 'identity/organizations/nobody'])(
-    'is refused after any change of %s, except that it may lack signatures that are not needed',
+    'for %s is refused after any change, except the removal of surplus signatures',
     async (key) => {
       const text = await newClient().stateFile(key)
       const said = read(text)
@@ -102,12 +102,12 @@ describe('a state file', () => {
     },
   )
 
-  it('may be formatted in another way', async () => {
+  it('may be reformatted', async () => {
     const text = await newClient().stateFile('identity/organizations/org0')
     expect(read(JSON.stringify(JSON.parse(text), undefined, 4).replaceAll('\n', '\r\n'))).toEqual(read(text))
   })
 
-  it('is refused or unchanged in meaning after any bit was flipped', async () => {
+  it('is either refused or unchanged in meaning after any bit flip', async () => {
     const text = await newClient().stateFile('identity/organizations/org0')
     const said = JSON.stringify(read(text))
     let refused = 0

@@ -82,7 +82,7 @@ describe.each(Object.entries(TIERS))('%s programs', (_, flag) => {
   })
 })
 
-it('without a profile, cold and warm programs differ', () => {
+it('without a profile, a program gives different results in cold and warm runs', () => {
   expect(inNode(process.execPath, TIERS.cold)).not.toEqual(inNode(process.execPath, TIERS.warm))
 })
 

@@ -103,7 +103,7 @@ describe('the approval of a program', () => {
     ['R', 'measure/vector-differs'],
     ['!no', 'measuring/bad-input'],
     ['T', 'measure/program-failed'],
-  ])('is not proposed with the test vector %s', async (vector, code) => {
+  ])('cannot be proposed with the faulty test vector %s', async (vector, code) => {
     expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
   })
 
@@ -114,7 +114,7 @@ describe('the approval of a program', () => {
     expect(native).toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('wasm32-wasip1') })
   })
 
-  it('needs the same program and sources, and logs any attempt to measure before it', async () => {
+  it('requires the same program and sources as proposed, and an attempt to measure before approval is logged', async () => {
     await done('maker', ...proposal('1.0.0', at('heat.wasm'), '123'))
     await done('utility', 'measure', 'register', 'flat', 'heat')
     const early = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`)
@@ -142,7 +142,7 @@ describe('the approval of a program', () => {
 })
 
 describe('the SDK', () => {
-  it('shows up to 8 MiB of raw data to f + 1 replicas, and no more', async () => {
+  it('sends at most 8 MiB of raw data, to exactly f + 1 replicas', async () => {
     const { measure, saw } = clientOf()
     const rawData = Buffer.concat([RAW, randomBytes(8 * MIB - RAW.length)])
     const measured = await measure({ ...FLAT, rawData })
@@ -224,7 +224,7 @@ describe('the SDK', () => {
     expect(measured.failures).toMatchObject([{ url: urls[0], error: { code: 'client/unreachable' } }])
   })
 
-  it("reports a program's rejection after f + 1 replicas, and a failure only after trying all useful ones", async () => {
+  it("reports a program's rejection after asking f + 1 replicas, and a failure only after trying every useful replica", async () => {
     const rejected = clientOf()
     const rejection = rejected.measure({ ...FLAT, rawData: utf8(`!${SECRET}`) })
     await expect(rejection).rejects.toMatchObject({ code: 'measuring/bad-input', message: SECRET })
@@ -239,7 +239,7 @@ describe('the SDK', () => {
   })
 })
 
-describe('the service', () => {
+describe('the attestation service', () => {
   it("is open only to the system's operator", async () => {
     await expect(clientOf('maker').measure()).rejects.toMatchObject({ code: 'measuring/not-operator' })
   })
@@ -255,7 +255,7 @@ describe('the service', () => {
     })
   })
 
-  it('rejects a request that is unsigned, for another replica, or for other raw data', async () => {
+  it('rejects a request that is unsigned, or signed for a different replica or different raw data', async () => {
     const [first, second] = cluster.running().map(({ url }) => url)
     const codes: string[] = []
     const replaying: Interceptor = async (url, init) => {
@@ -294,7 +294,7 @@ describe('the service', () => {
     for (const id of [0, 1]) await cluster.startReplica(id)
   })
 
-  it('can be turned off, and then gets no raw data', async () => {
+  it('can be turned off, and then receives no raw data', async () => {
     // A client passes over the restarted replicas for as long as they say that they may be behind.
     for (const { url } of cluster.running()) {
       const status = async () => await (await fetch(`${url}/v1/status`)).json()
@@ -314,7 +314,7 @@ describe('a result', () => {
   const receipt = at('result.json')
   const genesis = ['--genesis', join(up, 'genesis.json')]
 
-  it('is saved with everything that a dispute needs, and says who attested it', async () => {
+  it('is saved with everything that a dispute needs, including who attested it', async () => {
     const measured = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`, '--out', receipt)
     const saved = (name: string) => readFileSync(`${receipt}.data/${name}`)
     expect([saved('raw-data'), saved('program.wasm')]).toEqual([readFileSync(at('raw')), readFileSync(at('heat.wasm'))])
@@ -324,7 +324,7 @@ describe('a result', () => {
     expect(stdout).toMatch(/^valid\n.*attested by +replica 1 of notified, replica 3 of utility; /s)
   })
 
-  it('can be forged by f + 1 voters, which recomputing it reveals', async () => {
+  it('can be forged by f + 1 voters, but recomputing it reveals the forgery', async () => {
     const { receipt: forged, salt } = await clientOf('utility', { 1: lying, 2: lying }).measure()
     const given = [fileWith('forged.json', forged.file), `@${at('raw')}`, '--salt', Buffer.from(salt).toString('hex')]
     const { exit, stdout, stderr } = await inProcess('measure', 'reevaluate', ...given, '--up', up)
@@ -340,7 +340,7 @@ describe('a result', () => {
     })
   })
 
-  it('logs an attempt without any voter seeing the raw data, so a token is enough', async () => {
+  it('that is refused is logged without any voter seeing the raw data, so a token is enough', async () => {
     const token = [
       '--token-file',
       join(up, 'utility', 'client.token'),
@@ -434,7 +434,7 @@ describe('a result', () => {
     rmSync(`${receipt}.data`, { recursive: true })
   })
 
-  it("leaves its raw data in no replica's folder and no log", () => {
+  it("does not leave its raw data in any replica's folder or log", () => {
     const paths = [at('log'), ...readdirSync(up, { recursive: true, encoding: 'utf8' }).map((name) => join(up, name))]
     const contents = paths
       .filter((path) => existsSync(path) && statSync(path).isFile())

@@ -76,7 +76,7 @@ describe('the features of profile 1', () => {
     expect(valuesIn(withProfile(commandPrinting(['(i64.const 6)'], fields, body)))).toEqual([6n])
   })
 
-  it('are checked on any bytes without an exception', () => {
+  it('can be checked on arbitrary bytes without throwing', () => {
     const file = floatProgram(1)
     const damage = fc.tuple(fc.nat(file.length - 1), fc.nat(255), fc.nat(file.length))
     const property = fc.property(damage, ([index, byte, length]) => {
@@ -127,19 +127,19 @@ describe('NaNs', () => {
       expect(valuesIn(withoutProfile(file))).not.toEqual(valuesIn(withProfile(file)))
     })
 
-    it('keep their bits, and go unnoticed, if only the sign changes', () => {
+    it('keep their bits and are not reported if only their sign changes', () => {
       const file = commandPrinting([bitsOf(`neg ${load(type)}`), bitsOf(`abs ${load(type)}`)], NANS)
       expect(withProfile(file)).toEqual(withoutProfile(file))
       expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
     })
 
-    it('are noticed without a profile', () => {
+    it('are detected without a profile', () => {
       const file = commandPrinting([bitsOf(`sqrt ${load(type)}`)], NANS)
       expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: true })
     })
   })
 
-  it('are canonical wherever their bits stay visible beside later arithmetic', () => {
+  it('are canonicalized wherever their bits can still be observed, even next to later arithmetic', () => {
     const nan = `(f64.sqrt ${load('f64')})`
     const one = '(f64.const 1)'
     const expressions = [
@@ -154,12 +154,12 @@ describe('NaNs', () => {
     expect(valuesIn(withProfile(file))).toEqual(expressions.map(() => CANONICAL_64))
   })
 
-  it('are not blamed for a trap of the program', () => {
+  it('are not blamed when the program traps', () => {
     const file = assemble(commandText(`(drop (f64.sqrt (f64.const 2))) (drop (i32.rem_u ${ZERO} ${ZERO}))`))
     expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
   })
 
-  it('give generated programs the results of wasmtime, cold and warm', () => {
+  it("are handled so that generated programs match wasmtime's results, in cold and warm runs", () => {
     for (const [i, digest] of WASMTIME_DIGESTS.entries()) {
       const run = loadProgram('wasi', floatProgram(i + 1), 1)
       // V8 optimizes a function after some thousand calls.
@@ -198,8 +198,8 @@ describe('poll_oneoff', () => {
   })
 })
 
-describe('the streams', () => {
-  it('stay closed only with a profile', () => {
+describe('the standard streams', () => {
+  it('stay closed after a program closes them only if it has a profile', () => {
     const file = commandPrinting([], '', '(drop (call $close (i32.const 1)))')
     expect(withoutProfile(file)).toHaveProperty('result')
     expect(withProfile(file)).toHaveProperty('failed')
@@ -251,13 +251,13 @@ describe('a failure', () => {
       ),
     )
 
-  it.each(['panic: ', 'fatal error: '])('includes the "%s" of Go, even after a long log', (text) => {
+  it.each(['panic: ', 'fatal error: '])('includes Go\'s "%s" message, even after a long log', (text) => {
     expect(withProfile(exiting(2, text))).toMatchObject({ failed: expect.stringContaining('it panicked') })
     for (const it of [withProfile(exiting(1, text)), withProfile(exiting(2, 'cold')), withoutProfile(exiting(2, text))])
       expect(it).toHaveProperty('rejected')
   })
 
-  it('has a backtrace or the malformed output only on request', () => {
+  it('includes a backtrace or the malformed output only on request', () => {
     const text = commandText('(call $inner)', '(func $inner unreachable)')
     const [named, stripped] = [assemble(text, { hasNames: true }), assemble(text)]
     const diagnose = true
@@ -270,7 +270,7 @@ describe('a failure', () => {
   })
 })
 
-describe('the process for programs', () => {
+describe('the program runner process', () => {
   it('caches a file separately for each profile, and detects NaNs only on request', async () => {
     const process = new ProgramProcess({ timeMsMax: 300_000, memoryBytesMax: 2 ** 30 })
     onTestFinished(() => process.stop())
@@ -290,7 +290,7 @@ describe('the stack', () => {
   const layout = (stackTop: number, dataAt: number) =>
     assemble(`(module (memory 32) (global (mut i32) (i32.const ${stackTop})) (data (i32.const ${dataAt}) "abc"))`)
 
-  it('gets a warning only if it lies above the data', () => {
+  it('triggers a warning only if it lies above the data', () => {
     expect(stackWarning(layout(66_576, 1_024))).toContain('--stack-first')
     // The layouts of Rust and Go, and a module without a stack.
     for (const it of [layout(1_048_576, 1_048_576), layout(0, 4_096), wasiProgram()])

@@ -35,10 +35,13 @@ describe('a WASI program', () => {
     expect(run(inputOf('F'))).toMatchObject({ result: resultWith(8) })
   })
 
-  it.each(['C', 'R'])('sees the same clock and random bytes in every run, but others when it is tested: %s', (text) => {
-    expect(run(inputOf(text))).toEqual(run(inputOf(text)))
-    expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
-  })
+  it.each(['C', 'R'])(
+    'sees the same clock and random bytes in every run, but different ones when it is being tested: %s',
+    (text) => {
+      expect(run(inputOf(text))).toEqual(run(inputOf(text)))
+      expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
+    },
+  )
 
   it.each([
     ['a trap', 'Tindex out of range', /unreachable; index out of range/],
@@ -47,7 +50,7 @@ describe('a WASI program', () => {
     ['a verdict of its own', `E${JSON.stringify({ ...resultWith(1), verdict: 'conforming' })}`, /malformed/],
     ['a value that is not a decimal', `E${JSON.stringify(resultWith(Number.NaN))}`, /malformed/],
     ['too much output', `E${JSON.stringify(resultWith(1))}${' '.repeat(MIB)}`, /printed more than 49152 bytes/],
-  ])('has no result after %s', (_, text, failed) => {
+  ])('produces no result after %s', (_, text, failed) => {
     expect(run(inputOf(text))).toMatchObject({ failed: expect.stringMatching(failed) })
   })
 
@@ -76,13 +79,13 @@ describe('a JavaScript algorithm as a program', () => {
     })
   })
 
-  it('has more fuel than in a block', () => {
+  it('gets more fuel than it would in a block', () => {
     const file = fileOf(`for (let n = 1e6; n > 0; n--); return '["problem","finished"]'`)
     expect(loadProgram('js', utf8(file))(inputOf('{}'))).toEqual({ rejected: 'finished' })
   })
 })
 
-describe('the process for programs', () => {
+describe('the program runner process', () => {
   const program = { hash: 'a', kind: 'wasi', file: wasiProgram } as const
 
   function started(limits: object): ProgramProcess {
@@ -153,7 +156,7 @@ describe('scheduling slots', () => {
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it("restart a process before it serves another organization, because it has seen the first one's raw data", async () => {
+  it("restart a process before it serves another organization, because it has seen the previous organization's raw data", async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
@@ -176,7 +179,7 @@ describe('scheduling slots', () => {
     expect([begun, await dropped]).toEqual([['a1', 'a3'], 'replica/stopping'])
   })
 
-  it('bound the open requests and the raw data of each organization', () => {
+  it("limit each organization's open requests and raw data", () => {
     const { turns } = turnsOf(1)
     const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
     expect(() => turns.admit('a', 1)).toThrow('too many measurements of a')

@@ -144,7 +144,7 @@ describe('rules H1 and H2: a full replica whose peers pruned past its tip', () =
   })
 })
 
-it('rule H3: pruning waits for a full replica that is off, even across a restart', async () => {
+it('rule H3: pruning waits for a full replica that is offline, even across a restart', async () => {
   const tip = await leaveBehind({ 0: PRUNING, 1: PRUNING, 2: PRUNING })
   const waits = () => ledger(0).oldest() === tip + 1 && history(0).pruneWait !== undefined
   await until(waits, 'it has pruned what the full replica has')

@@ -124,7 +124,7 @@ beforeAll(async () => {
 afterAll(() => network.close())
 
 describe('rule H4: an import above the tip', () => {
-  it('executes the blocks across a change of view and a recovery, and can be repeated', async () => {
+  it('executes the blocks across a view change and a recovery, and can be repeated', async () => {
     const ledger = await emptyLedger()
     await importInto(ledger, upTo(4))
     for (let i = 0; i < 2; i++) await importInto(ledger, source)
@@ -132,11 +132,16 @@ describe('rule H4: an import above the tip', () => {
     expect(await verified(network, TARGET)).toMatchObject({ blocks: tip, oldest: 1 })
   })
 
-  it.each(['a forged certificate', "a forged author's signature"] as const)('stops below %s', async (forgery) => {
-    const ledger = await emptyLedger()
-    await expect(importInto(ledger, withBlock(3, FORGERIES[forgery]))).rejects.toMatchObject({ code: 'backup/damaged' })
-    expect(heightOf(ledger)).toBe(2)
-  })
+  it.each(['a forged certificate', "a forged author's signature"] as const)(
+    'stops below a block with %s',
+    async (forgery) => {
+      const ledger = await emptyLedger()
+      await expect(importInto(ledger, withBlock(3, FORGERIES[forgery]))).rejects.toMatchObject({
+        code: 'backup/damaged',
+      })
+      expect(heightOf(ledger)).toBe(2)
+    },
+  )
 
   it('computes the receipts itself, and writes no block whose result differs', async () => {
     const ledger = await emptyLedger()
@@ -163,7 +168,7 @@ describe('rule H4: an import above the tip', () => {
     expect(ledger.tip().hash).toBe(link.sealed.hash)
   })
 
-  it('tells a ledger with abandoned blocks that it was left behind', async () => {
+  it('fails with `replica/left-behind` if the target ledger has abandoned blocks', async () => {
     await copy(1, TARGET)
     const ledger = await network.openLedger(TARGET)
     await expect(importInto(ledger, source)).rejects.toMatchObject({ code: 'replica/left-behind' })
@@ -196,7 +201,7 @@ it('rule H2: a source cannot skip a height while its block is arriving in parts'
 })
 
 describe('rule H4: an import below the tip', () => {
-  it('replaces damaged rows that nobody has noticed, but not with forged ones', async () => {
+  it('replaces damaged rows that have gone undetected, but never with forged rows', async () => {
     await importInto(await emptyLedger(), source)
     const ledger = await network.openLedger(TARGET)
     for (const [space, height] of [
@@ -238,7 +243,7 @@ describe('rule H4: an import below the tip', () => {
     throw corrupt('the checksum does not hold.')
   }
   it.each([...Object.entries(FORGERIES), ['damage', damage] as const])(
-    'leaves out only the block with %s',
+    'skips only the block with %s',
     async (_, change) => {
       const ledger = await fromSnapshot()
       await expect(importInto(ledger, withBlock(3, change))).rejects.toThrow('block 3 of the source is damaged')
@@ -247,7 +252,7 @@ describe('rule H4: an import below the tip', () => {
     },
   )
 
-  it('leaves out abandoned blocks', async () => {
+  it('skips abandoned blocks', async () => {
     const ledger = await fromSnapshot()
     await expect(importInto(ledger, abandoned)).rejects.toMatchObject({ code: 'replica/left-behind' })
     expect(ledger.held()[0]).toEqual({ from: 1, to: base })

@@ -38,7 +38,7 @@ function read(id, heights) {
   for (const height of heights) expect(() => network.get(id).ledger.whole(height)).toThrow(`height ${height}`)
 }
 
-it('H5: a pruning replica gets every block that is intact somewhere, despite a liar and a block that nobody has', async () => {
+it('H5: a pruning replica repairs every block that is intact somewhere, despite a lying peer and a block that nobody has', async () => {
   await start(4, 8, { retainBlocks: 100 })
   const { ledger: liar } = network.get(1)
   const whole = liar.whole.bind(liar)
@@ -95,7 +95,7 @@ it('H6: a replica executes nothing until a peer has repaired its dedup window', 
   expect(status(3).problem).toBeUndefined()
 })
 
-it('H6: a sole replica resumes once the transactions of its damaged block have expired', async () => {
+it('H6: a sole replica resumes once the transactions in its damaged block have expired', async () => {
   const [first] = await start(1, 2)
   await network.stop(0)
   await spoil(0, [1])
