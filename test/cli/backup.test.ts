@@ -39,7 +39,7 @@ describe('etalon backup', () => {
     renameSync(at('aside'), node.path('keys.json.used'))
   })
 
-  it('copies keys, marker and ledger, but not the write-ahead log', async () => {
+  it('copies the keys, the marker and the ledger, but not the write-ahead log', async () => {
     const done = await backup('copy')
     expect([done.exit, lastJson(done)]).toMatchObject([0, { replica: 0, height: 1 }])
     expect(readdirSync(at('copy')).sort()).toEqual(['keys.json', 'keys.json.used', 'ledger', 'manifest.json'])
@@ -96,7 +96,7 @@ describe('etalon restore', () => {
     expect(existsSync(node.path('data'))).toBe(false)
   })
 
-  it('restores a ledger whose replica knows that its votes are lost', async () => {
+  it("restores a ledger, and records that the replica's votes are lost", async () => {
     rmSync(node.path('keys.json'))
     rmSync(node.path('keys.json.used'))
     const done = await restore('copy')

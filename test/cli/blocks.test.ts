@@ -43,7 +43,7 @@ describe('etalon events', () => {
     expect((await inProcess('events', ...where, '--from', '0')).exit).toBe(2)
   })
 
-  it('follows new blocks, resumes after a lost connection, and ends with Ctrl-C', async () => {
+  it('follows new blocks, resumes after a lost connection, and exits on Ctrl-C', async () => {
     const others = process.listeners('SIGINT')
     const real = globalThis.fetch
     let lost = 0
@@ -73,7 +73,7 @@ describe('etalon events', () => {
 describe('etalon export', () => {
   const verify = (file: string) => inProcess('export', 'verify', at(file), '--genesis', at('genesis.json'), '--json')
 
-  it('writes blocks that verify offline, even across a change of the view', async () => {
+  it('writes blocks that verify offline, even across a view change', async () => {
     await network.start(1)
     await network.changeView([{ kind: 'add', ...testReplica(1) }], [0])
     await until(() => network.get(0).replica.status().view === 1, 'the view begins')

@@ -56,7 +56,7 @@ describe('a charge detail record', () => {
   it.each([
     ['a list', (all) => JSON.stringify(JSON.parse(`[${all}]`), null, 1)],
     ['a log', (all) => all.join('\n')],
-  ])('that is not valid JSON is undecided, although others in %s match', async (_, join) => {
+  ])('is undecided if it is not valid JSON, even if the other records in %s match', async (_, join) => {
     const later = [record(3, 'B', 12, 111_750), record(4, 'E', 13, 112_750)]
     const file = join([cdr('"NaN"', later, { id: 'C-2' }), cdr('11.75')]).replace('"NaN"', 'NaN')
     expect((await verdictOf(file)).chargeDetails).toMatchObject([
@@ -69,7 +69,7 @@ describe('a charge detail record', () => {
   it.each([
     ['plain', (text) => text],
     ['in base64', (text) => Buffer.from(text).toString('base64')],
-  ])('that is not valid JSON has a verdict of its own beside another broken one, %s', async (_, encoded) => {
+  ])('gets its own verdict if it is not valid JSON, even next to another broken record (%s)', async (_, encoded) => {
     const broken = (page: number) => {
       const values = [record(page, 'B', 10 + page, 200_000), record(page + 1, 'E', 11 + page, 201_000)]
       return JSON.stringify(JSON.parse(cdr('"NaN"', values)), null, 1).replace('"NaN"', 'NaN')
@@ -94,7 +94,7 @@ describe('a charge detail record', () => {
     ['6, 5.99', 'undecided'],
     ['30, -18.25', 'undecided'],
     ['"30,0"', 'undecided'],
-  ])('with ENERGY periods of %s kWh: %s', async (volumes, verdict) => {
+  ])('with ENERGY periods of %s kWh gets the verdict "%s"', async (volumes, verdict) => {
     const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
     const periods = `[${volumes.split(', ').map(dimensions)}]`
     const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
@@ -115,7 +115,7 @@ describe('a charge detail record', () => {
     ['11.80', 1],
     ['11.6', 1],
     ['-11.75', 1],
-  ])('is rounded to the places that it states: %s', async (energy, exit) => {
+  ])('is compared at the number of decimal places that it states: %s', async (energy, exit) => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
@@ -156,7 +156,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
   })
 
-  it('with a relative clock is not decided on another day, and differs if it is longer', async () => {
+  it('from a meter with a relative clock is undecided if it is dated another day, and differs if its duration is longer', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -171,7 +171,7 @@ describe('a charge detail record', () => {
     [START_MS, 'matches'],
     [Date.UTC(2019, 5), 'undecided'],
     [Date.UTC(2000, 0), 'matches'],
-  ])('with an unknown clock that shows %i is %s', async (dayMs, verdict) => {
+  ])('from a meter whose unsynchronized clock shows %i gets the verdict "%s"', async (dayMs, verdict) => {
     const values = ['B', 'E'].map((TX, i) =>
       record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
     )
@@ -185,23 +185,30 @@ describe('a charge detail record', () => {
     [START_MS, { end_date_time: 'in ten days' }, 'undecided'],
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
-  ])('with an unknown clock that shows %i, and the longer times %j, is %s', async (dayMs, times, verdict) => {
-    const values = ['B', 'E'].map((TX, i) =>
-      record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
-    )
-    expect((await verdictOf(cdr('11.75', values, times))).chargeDetails[0].verdict).toBe(verdict)
-  })
+  ])(
+    'from a meter whose unsynchronized clock shows %i, with the longer times %j, gets the verdict "%s"',
+    async (dayMs, times, verdict) => {
+      const values = ['B', 'E'].map((TX, i) =>
+        record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
+      )
+      expect((await verdictOf(cdr('11.75', values, times))).chargeDetails[0].verdict).toBe(verdict)
+    },
+  )
 
   it.each([
     ['6.5', undefined, 'undecided', /it is 6\.50 kWh/],
     ['6.5', 'XYZ', 'matches', /^null$/],
     ['6.7', undefined, 'differs', /^null$/],
     ['7', 'XYZ', 'undecided', /adds more than 1 %/],
-  ])('billing %s kWh for a signed 6.512, listed under operator %s, is %s', async (energy, party_id, verdict, why) => {
-    const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
-    const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`)).chargeDetails
-    expect([found.verdict, `${found.energy.problem}`]).toEqual([verdict, expect.stringMatching(why)])
-  })
+  ])(
+    'that bills %s kWh for a signed 6.512 kWh, listed under operator %s, gets the verdict "%s"',
+    async (energy, party_id, verdict, why) => {
+      const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
+      const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`))
+        .chargeDetails
+      expect([found.verdict, `${found.energy.problem}`]).toEqual([verdict, expect.stringMatching(why)])
+    },
+  )
 
   it.each([
     ['11.75', {}, 0],
@@ -211,7 +218,7 @@ describe('a charge detail record', () => {
     ['11.75', { credit_reference_id: 'C-9' }, 1],
     ['11.75', { party_id: 'XYZ' }, 1],
     ['11.75', { credit: false }, 1],
-  ])('of %s kWh is cancelled only by its own full credit: %j', async (energy, change, exit) => {
+  ])('for %s kWh is cancelled only by a full credit that refers to it: %j', async (energy, change, exit) => {
     const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
     const list = [
       cdr(energy, undefined, { total_cost: { excl_vat: 5 } }),
@@ -221,7 +228,7 @@ describe('a charge detail record', () => {
     expect((await verify(`[${list}]`, '--strict')).exit).toBe(exit)
   })
 
-  it('is compared with its own values, also in a list, in a log, and in base64', async () => {
+  it('is compared with its own signed values, even in a list, in a log, or in base64', async () => {
     const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))
     const list = `{"data":[${cdr('11.75')},${cdr('11.75', other)}]}`
     for (const file of [list, `10:00 received ${list}\n`, btoa(list)]) {
@@ -239,7 +246,7 @@ describe('a charge detail record', () => {
     [/different records with the same counter/, cdr('31.75', [BEGIN, END, record(2, 'E', 11, 131_750)])],
     [/not valid JSON/, `received ${cdr('NaN')}`],
     [/total_energy is not a number/, cdr('"31,75"')],
-  ])('says why it is not decided: %s', async (cause, file) => {
+  ])('comes with the reason if it is undecided: %s', async (cause, file) => {
     const { exit, title, stdout } = await verify(file)
     expect([exit, title, stdout]).toEqual([0, expect.stringContaining('NOT DECIDED'), expect.stringMatching(cause)])
   })
@@ -249,7 +256,7 @@ describe('a charge detail record', () => {
     ['alfen', [alfenRecord(weak, { value: 100_000 }), alfenRecord(weak, { later: 30 })], '2.3456', false],
     ['pcdf', [pcdfRecord(meterKey(1))], '12.345', true],
     ['mennekes', [mennekesXml(weak)], '0.25', true],
-  ])('may have records of %s', async (_, values, signedKWh, wholeTransactions) => {
+  ])('may contain records in the %s format', async (_, values, signedKWh, wholeTransactions) => {
     const { chargeDetails } = await verdictOf(cdr('31.75', values), {})
     expect(chargeDetails).toMatchObject([{ energy: { verdict: 'differs', signedKWh }, wholeTransactions }])
   })
@@ -279,7 +286,7 @@ describe('--billed with signed records', () => {
     expect([exit, title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
   })
 
-  it('takes the imported energy of several registers', async () => {
+  it('accepts either imported energy register if there are several, but not the export register', async () => {
     const readings = (RI: string, wh: number) =>
       ['B', 'E'].map((TX, i) => ({ timeMs: START_MS + i * HOUR_MS, wh: i * wh, more: { TX, RI } }))
     const all = [
@@ -299,7 +306,7 @@ describe('--billed with signed records', () => {
   it.each([
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
-  ])('bounds the energy of an Alfen charge %s its signed commands', async (_, verdict, [begin, end]) => {
+  ])('checks an Alfen charge %s signed start and stop commands', async (_, verdict, [begin, end]) => {
     const weak = testKey('secp192r1', 3_790)
     const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]
     const { bill } = await verdictOf(file.join('\n'), { billed: '99 kWh' })

@@ -98,7 +98,7 @@ it('org vote refuses to approve a failing genesis that another tool proposed, an
 it.each([
   ['50', /^$/],
   ['0.5', /^warning: fees cannot start on a sample network: its genesis failed: .*not an integer/],
-])('code build runs a genesis function that stores %s, and writes the file', async (share, stderr) => {
+])('code build runs a genesis function that stores %s, and writes the code file', async (share, stderr) => {
   const source = `import { defineContract } from 'etalon/contracts'
 export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', value: ${share} }], methods: {} })`
   writeFileSync(at('fees.js'), source)

@@ -37,7 +37,7 @@ describe('compare', () => {
     })
   })
 
-  it('counts replicas that have a different block', async () => {
+  it('counts the replicas that have a different block', async () => {
     const others = [replica(3, { 3: 'a' }), replica(3, { 3: 'a' })]
     expect(await settled(...others, replica(3, { 3: 'b' }))).toMatchObject({ divergent: 1 })
   })

@@ -19,7 +19,7 @@ beforeAll(async () => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-it('shows every setting with its value and origin, but no secret', async () => {
+it('the config command shows every setting with its value and origin, but no secrets', async () => {
   vi.stubEnv('ETALON_PASSPHRASE_FILE', at('passphrase'))
   const shown = await inProcess('config', 'show', '--config', path, '--json')
   expect(shown.exit).toBe(0)
@@ -39,13 +39,13 @@ it('shows every setting with its value and origin, but no secret', async () => {
   expect(shown.stdout).not.toContain('tokenHash')
 })
 
-it('shows origins on request', async () => {
+it('the config command shows origins on request', async () => {
   const text = async (...more: string[]) => (await inProcess('config', 'show', '--config', path, ...more)).stdout
   expect(await text()).toMatch(/^logLevel +warn$/m)
   expect(await text('--origin')).toMatch(/^logLevel +file +warn$/m)
 })
 
-it('finds the config of an `etalon up` network, and otherwise says which option to pass', async () => {
+it('the config command finds the config of an `etalon up` network, and otherwise says which option to pass', async () => {
   const before = process.cwd()
   try {
     process.chdir(at())

@@ -15,7 +15,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-it('sets the default network, which options can override', async () => {
+it('a context sets the default network, which options can override', async () => {
   const key = at('network', 'nmi', 'admin.key.json')
   const add = ['context', 'add', 'trial', '--url', `${URL}/`, '--genesis', genesis, '--key', key]
   expect((await inProcess(...add)).exit).toBe(0)
@@ -33,14 +33,14 @@ it('sets the default network, which options can override', async () => {
   expect(endpointsOf({})).toEqual([{ url: 'http://192.0.2.3:1' }])
 })
 
-it('lists and removes contexts', async () => {
+it('contexts can be listed and removed', async () => {
   expect((await inProcess('context', 'list')).stdout).toMatch(/^\* {2}trial {2}http:\/\/192\.0\.2\.1:8001 {2}/)
   expect((await inProcess('context', 'use', 'other')).exit).toBe(2)
   expect((await inProcess('context', 'remove', 'trial')).exit).toBe(0)
   expect(lastJson(await inProcess('context', 'list', '--json'))).toEqual({ current: null, contexts: {} })
 })
 
-it('refuses a context that cannot work', async () => {
+it('an unusable context is refused', async () => {
   const add = (...options: string[]) => inProcess('context', 'add', ...options)
   expect((await add('Trial', '--url', URL, '--genesis', genesis)).exit).toBe(2)
   expect((await add('trial', '--url', 'nowhere', '--genesis', genesis)).exit).toBe(2)

@@ -69,7 +69,7 @@ describe('a signature', () => {
     }
   })
 
-  it('is not judged if another signature could hide a change from the filter', () => {
+  it('gets no verdict if another signature could hide a change from the filter', () => {
     const filtered = signedDcc(laboratory, { filter: '/descendant::ds:Signature' })
     const hidden = '<Signature xmlns="http://www.w3.org/2000/09/xmldsig#">9</Signature>'
     expect(stateOf(filtered.replace('20.05', `20.05${hidden}`))).toBe('unsupported')
@@ -88,7 +88,7 @@ describe('trust in the signer', () => {
     )
   const trustOf = (report: SignatureReport) => (report.state === 'valid' ? report.trust : undefined)
 
-  it('is not checked without trust anchors, and says so', () => {
+  it('is not checked without trust anchors, and the report says so', () => {
     expect(trustOf(reportSignature(read(signedDcc(laboratory)).signature, undefined, NOW_MS))).toMatchObject({
       state: 'not-checked',
       revocation: 'not-checked',
@@ -126,7 +126,7 @@ describe('trust in the signer', () => {
     expect(trustOf(reported(signed, NOW_MS, [foreign]))).toMatchObject({ state: 'trusted', revocation: 'not-checked' })
   })
 
-  it('rejects files without certificates or lists', () => {
+  it('cannot be based on files that contain no certificates or revocation lists', () => {
     for (const readFile of [readCertificates, readRevocationLists]) {
       for (const text of [
         '',
@@ -177,8 +177,8 @@ describe('a signed container (.p7m)', () => {
   })
 })
 
-describe('real-world file sizes', () => {
-  it('reads sets of instruments and long identifiers', () => {
+describe('a certificate of real-world size', () => {
+  it('is read with sets of instruments and long identifiers', () => {
     const { certificate } = read(unsignedDcc('I'.repeat(200), 300))
     expect([certificate.identifier.length, certificate.items.length]).toEqual([200, 300])
   })

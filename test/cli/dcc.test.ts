@@ -50,7 +50,7 @@ describe('readCertificate', () => {
     } satisfies Certificate)
   })
 
-  it('reads which certificate it replaces', () => {
+  it('reads the reference to the certificate being replaced', () => {
     expect(readCertificate(file('dcc-3.3.0-substitute')).replaces).toBe('CLN-2026-330')
   })
 
@@ -88,7 +88,7 @@ describe('readCertificate', () => {
 })
 
 /** Untrusted XML. The cases follow OWASP's list of attacks on parsers. */
-describe('reading malicious or malformed XML', () => {
+describe('the certificate XML parser', () => {
   const bomb = `<!DOCTYPE a [<!ENTITY b "${'x'.repeat(100)}">${Array.from({ length: 9 }, (_, i) => `<!ENTITY b${i} "&b;&b;&b;&b;&b;&b;&b;&b;&b;&b;">`).join('')}]><a>&b8;</a>`
 
   it.each<[string, string, string]>([
@@ -111,7 +111,7 @@ describe('reading malicious or malformed XML', () => {
     ['nothing', '', 'dcc/not-xml'],
     ['text', 'hello', 'dcc/not-xml'],
     ['another encoding', '<?xml version="1.0" encoding="UTF-16"?><a/>', 'dcc/not-utf8'],
-  ])('%s', (_, xml, code) => {
+  ])('rejects %s', (_, xml, code) => {
     expect(problem(xml)).toBe(code)
   })
 
@@ -126,7 +126,7 @@ describe('reading malicious or malformed XML', () => {
     expect(problem('<'.repeat(XML_BYTES_MAX))).toBe('dcc/not-xml')
   })
 
-  it('accepts text that looks like a document type', () => {
+  it('accepts text that looks like a document type declaration', () => {
     const text = '<a b=">"><![CDATA[<!DOCTYPE x>]]><!-- <!ENTITY y> --></a>'
     expect(codeOf(() => parseXml(Buffer.from(text)))).toBe('')
   })
@@ -140,7 +140,7 @@ describe('checkSignature', () => {
     ['signed-p384-inclusive', 'ecdsa-sha384'],
     ['signed-brainpool', 'ecdsa-sha256'],
     ['signed-xades', 'rsa-sha256'],
-  ])('%s is valid', (name, algorithm) => {
+  ])('reports %s as valid', (name, algorithm) => {
     const report = checkSignature(file(name))
     expect(report.state === 'valid' && report.signer.subject).toContain('O=Calibration Laboratory of the North\nCN=DCC')
     expect(report.state === 'valid' && report.algorithm).toContain(algorithm)
@@ -155,11 +155,11 @@ describe('checkSignature', () => {
     ['a changed identifier', changed('signed-p256', 'CLN-2026-S-p256', 'CLN-2026-S-p257')],
     ['an added element', changed('signed-rsa', '<dcc:measurementResults>', '<dcc:comment/><dcc:measurementResults>')],
     ['a digest of other data', changed('signed-p256', /(DigestValue>)./, '$1B')],
-  ])('is invalid with %s', (_, bytes) => {
+  ])('reports an invalid signature for %s', (_, bytes) => {
     expect(checkSignature(bytes).state).toBe('invalid')
   })
 
-  it('is invalid if it covers a certificate hidden in the file instead of the file', () => {
+  it('reports an invalid signature if it covers a certificate hidden in the file rather than the file itself', () => {
     const text = file('signed-rsa').toString('utf8')
     const signature = /<ds:Signature[\s\S]*<\/ds:Signature>/.exec(text)?.[0] ?? ''
     const original = text.replace(signature, '').replace(/^<\?xml.*\?>\n/, '')

@@ -32,12 +32,12 @@ afterAll(async () => {
   await files?.close()
 })
 
-it('reports the height up to which two replicas agree', async () => {
+it('etalon diff reports the height up to which two replicas agree', async () => {
   const equal = await inProcess('diff', node.url, copy.url, '--json')
   expect([equal.exit, lastJson(equal)]).toMatchObject([0, { equal: true, upTo: 3, finalized: [3, 3] }])
 })
 
-it('finds the first block that differs, and the fields of its header', async () => {
+it('etalon diff finds the first block that differs, and the header fields that differ', async () => {
   for (const payload of ['four', 'five', 'six']) {
     await files.append(node, payload)
     await files.append(copy, `another ${payload}`)
@@ -49,7 +49,7 @@ it('finds the first block that differs, and the fields of its header', async () 
   expect(text.stdout).toMatch(/^the ledgers diverge at height 4\n {2}meaning +the replicas ordered different/)
 })
 
-it('rejects anything but two addresses', async () => {
+it('etalon diff requires exactly two addresses', async () => {
   expect((await inProcess('diff', node.url, 'nowhere')).exit).toBe(2)
   expect((await inProcess('diff', node.url)).exit).toBe(2)
 })

@@ -9,7 +9,7 @@ import { stateOf } from './states.js'
 const lost: AbstainingMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }
 const away: AbstainingMember = { replica: 2, organization: 'maker', why: 'away' }
 
-it('describes a healthy network', () => {
+it('the status explanation describes a healthy network', () => {
   expect(explain([0, 1, 2, 3].map((id) => stateOf(id)))).toEqual({
     isWell: true,
     sentences: [
@@ -19,12 +19,12 @@ it('describes a healthy network', () => {
   })
 })
 
-it('counts queued transactions as pending', () => {
+it('the status explanation counts queued transactions as pending', () => {
   const { sentences } = explain([stateOf(0, { waiting: 1_024, queued: 6 })])
   expect(sentences[0]).toContain('Pending transactions: 1030, including 6 queued because of overload.')
 })
 
-it('explains which replicas are not voting, and when they will resume', () => {
+it('the status explanation says which replicas are not voting, and when they will resume', () => {
   const { isWell, sentences } = explain([stateOf(0, { voting: 3, silentMembers: [lost], waiting: 2 })])
   expect(isWell).toBe(true)
   expect(sentences.slice(0, 2)).toEqual([
@@ -33,7 +33,7 @@ it('explains which replicas are not voting, and when they will resume', () => {
   ])
 })
 
-it('reports how long a network has been stalled, with unresponsive addresses and halted replicas', () => {
+it('the status explanation reports how long a network has been stalled, with unresponsive addresses and halted replicas', () => {
   const standing = { voting: 2, silentMembers: [lost, away], quorum: 'forming', noQuorumSinceMs: 0 } as const
   const halted = stateOf(3, { ...standing, health: 'halted', problem: 'replica/disk-full: The disk is full.' })
   const rows: readonly Row[] = [stateOf(0, standing), halted, { url: 'http://maker', error: 'client/unreachable' }]
@@ -46,20 +46,20 @@ it('reports how long a network has been stalled, with unresponsive addresses and
   expect(sentences).toContain('http://maker is not responding (client/unreachable).')
 })
 
-describe('does not repeat itself', () => {
+describe('the status explanation', () => {
   const also: AbstainingMember = { replica: 3, organization: 'utility', why: 'away' }
   const unanswered = (id: number): Row => ({ url: `http://127.0.0.1:800${id}`, error: 'client/unreachable' })
   const silence = ({ replica, organization }: AbstainingMember) =>
     `Replica ${replica} of ${organization} is not voting: its peers are not hearing from it; start it and check that they can reach it.`
   const leads = 'Replica 1 of notified is the leader (regency 5).'
 
-  it('if one replica is offline and its address does not respond', () => {
+  it('does not repeat itself if one replica is offline and its address does not respond', () => {
     const seen = { voting: 3, silentMembers: [away] }
     const { isWell, sentences } = explain([stateOf(0, seen), stateOf(1, seen), unanswered(2), stateOf(3, seen)])
     expect([isWell, ...sentences.slice(1)]).toEqual([false, silence(away), leads])
   })
 
-  it('if too many replicas are offline to finalize blocks', () => {
+  it('does not repeat itself if too many replicas are offline to finalize blocks', () => {
     const view = { replicas: [0, 1, 2, 3].map((id) => ({ id, organization: `${id}` })) } as unknown as View
     const own = { id: 0, silentUntil: 0 }
     const { advice = '' } = networkView(view, own, { statuses: new Map() }, 0)
@@ -69,19 +69,19 @@ describe('does not repeat itself', () => {
     expect(sentences.slice(1)).toEqual([silence(away), silence(also), leads])
   })
 
-  it('if too many disks are lost, but still says what to do', () => {
+  it('does not repeat itself if too many disks are lost, but still says what to do', () => {
     const advice = '2 of 3 needed replicas may vote; abstaining: notified (lost). Begin a new view.'
     const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost', advice })])
     expect(sentences.at(-1)).toBe('Begin a new view.')
   })
 
-  it('but names an address that does not answer although its replica votes', () => {
+  it('names an address that does not respond even though its replica is voting', () => {
     const { sentences } = explain([stateOf(0), stateOf(1), stateOf(2), unanswered(3)])
     expect(sentences).toContain('http://127.0.0.1:8003 is not responding (client/unreachable).')
   })
 })
 
-it('concludes nothing from a replica that has just started or only follows', () => {
+it('the status explanation draws no conclusions from a replica that has just started or only follows', () => {
   const early = { voting: 1, silentMembers: [lost, away], quorum: 'forming' } as const
   const uncertain = (why: string) =>
     `Replica 0 of nmi ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
@@ -97,7 +97,7 @@ describe('a replica that only follows', () => {
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
-  it('reports its own reason, so that no other is guessed', () => {
+  it('is explained by the reason that it reports, rather than by a guess', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
       'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
@@ -110,14 +110,14 @@ describe('a replica that only follows', () => {
     ])
   })
 
-  it('has two possible reasons if only the others answer', () => {
+  it('is given two possible explanations if only the other replicas respond', () => {
     expect(explain([stateOf(0, seen)]).sentences).toContain(
       'Replica 3 of utility is not voting: it is catching up, or its key file has no key for this view; its own status shows which.',
     )
   })
 })
 
-it('reports two processes with one key if any replica has noticed, and ignores their statuses', () => {
+it('the status explanation reports two processes sharing a key if any replica has noticed them, and ignores their statuses', () => {
   const misled = { voting: 1, quorum: 'forming', advice: 'Start the missing replicas.' } as const
   const { sentences } = explain([stateOf(0), stateOf(1, { twins: [2] }), stateOf(2, misled), stateOf(3)])
   expect(sentences).toEqual([
@@ -127,12 +127,12 @@ it('reports two processes with one key if any replica has noticed, and ignores t
   ])
 })
 
-it('does not promise that voting will resume if too many disks are lost', () => {
+it('the status explanation does not promise that voting will resume if too many disks are lost', () => {
   const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost' })])
   expect(sentences).toContain('Replica 1 of notified is not voting: its disk was lost or replaced.')
 })
 
-it('says so if no replica answers', () => {
+it('the status explanation reports that no replica responds', () => {
   const { isWell, sentences } = explain([{ url: 'http://maker', error: 'client/unreachable' }])
   expect([isWell, sentences[0]]).toEqual([false, 'No replica is responding.'])
 })

@@ -14,13 +14,18 @@ const KEY = ['--public-key', at('key')]
 writeFileSync(at('key'), testKey('p256', 933).key)
 
 describe('a file on the command line', () => {
-  it.each([0, 1, 65_535, 65_536, 1_200_000])('is read whole at a limit of %i bytes, and refused above it', (size) => {
-    const bytes = randomBytes(size)
-    writeFileSync(at('sized'), bytes)
-    expect(readBinaryFile(at('sized'), size).equals(bytes)).toBe(true)
-    writeFileSync(at('sized'), 'x', { flag: 'a' })
-    expect(() => readBinaryFile(at('sized'), size)).toThrow(`it has ${size + 1} bytes, more than the limit of ${size}`)
-  })
+  it.each([0, 1, 65_535, 65_536, 1_200_000])(
+    'is read in full at a limit of %i bytes, and refused above that limit',
+    (size) => {
+      const bytes = randomBytes(size)
+      writeFileSync(at('sized'), bytes)
+      expect(readBinaryFile(at('sized'), size).equals(bytes)).toBe(true)
+      writeFileSync(at('sized'), 'x', { flag: 'a' })
+      expect(() => readBinaryFile(at('sized'), size)).toThrow(
+        `it has ${size + 1} bytes, more than the limit of ${size}`,
+      )
+    },
+  )
 
   it('may be a pipe that is longer than one chunk', () => {
     writeFileSync(at('source'), `<values>${' '.repeat(200_000)}</values>`)
@@ -29,7 +34,7 @@ describe('a file on the command line', () => {
     expect(stdout).toBe('the container has no records\n')
   })
 
-  it('is refused if it is standard input that never ends', () => {
+  it('is refused if it is an endless standard input stream', () => {
     const line = '"$0" "$1" query logbook subjects - < /dev/zero'
     const { stderr } = spawnSync('sh', ['-c', line, process.execPath, BUILT], { encoding: 'utf8' })
     expect(stderr).toContain('cannot read standard input: it is longer than the limit')
@@ -82,14 +87,14 @@ describe('etalon meter verify', () => {
     expect((await inProcess('meter', 'verify', at('pointer'), ...KEY)).stdout).toMatch(/^signature malformed/)
   })
 
-  it('says that a file is in no known format', async () => {
+  it('reports a file in an unknown format', async () => {
     writeFileSync(at('letter'), 'Dear customer')
     expect((await inProcess('meter', 'verify', at('letter'))).stderr).toContain(
       'letter is not in a known signed record format',
     )
   })
 
-  it('says that a container has no records', async () => {
+  it('reports a container without records', async () => {
     writeFileSync(at('empty.xml'), '<values></values>')
     const outcome = await inProcess('meter', 'verify', at('empty.xml'))
     expect(outcome).toMatchObject({ exit: 1, stdout: 'the container has no records\n' })

@@ -66,7 +66,7 @@ const all = (verdict: string) => [verdict, verdict, verdict]
 const WRONG = all('genesis/wrong-admin-key')
 
 describe('the admin key in a genesis', () => {
-  it('is confirmed, even after a rotation and without the files of the administrator', async () => {
+  it("is confirmed, even after a rotation and without the administrator's files", async () => {
     await found('right')
     const shown = await inProcess('genesis', at('right', 'genesis.json'), '--json')
     expect(lastJson(shown).adminKey).toMatchObject({ organization: 'right', verdict: 'same' })
@@ -91,7 +91,7 @@ describe('the admin key in a genesis', () => {
     expect(await verdicts('added')).toEqual(all('ok'))
   })
 
-  it('causes only a warning in a folder of an earlier release', async () => {
+  it('causes only a warning in a folder created by an earlier release', async () => {
     await found('old', () => [stranger])
     edit<object>(at('old', 'config.json'), (config) => ({ ...config, foundingAdminKey: undefined }))
     expect(await verdicts('old')).toEqual(all('warning'))
@@ -116,7 +116,7 @@ describe('the admin key in a genesis', () => {
   })
 })
 
-describe('the addresses on which a founder listens', () => {
+describe("a founder's listen addresses", () => {
   it.each([
     ['/ip4/192.0.2.1/tcp/1', '/ip4/0.0.0.0/tcp/1'],
     ['/ip4/127.0.0.2/tcp/1', '/ip4/127.0.0.2/tcp/1'],
@@ -131,7 +131,7 @@ describe('the addresses on which a founder listens', () => {
     expect(listenAddresses(addresses.split(' ')).join(' ')).toBe(listen)
   })
 
-  it('are written to the config, with the settings of the API', async () => {
+  it('are written to the config, along with the API settings', async () => {
     const api = ['--api-host', '[::1]', '--api-reads', 'members']
     await init('six', '--replica-id', '0', '--address', '/ip6/2001:db8::1/tcp/4001', ...api)
     expect(JSON.parse(readFileSync(at('six', 'config.json'), 'utf8'))).toMatchObject({
@@ -146,7 +146,7 @@ describe('the addresses on which a founder listens', () => {
     ['--address', '/ip4/a.example/tcp/1'],
     ['--api-port', '0'],
     ['--api-reads', 'all'],
-  ])('leave no files behind with %s %s', async (...wrong) => {
+  ])('are validated before any file is written, as are the API options: %s %s', async (...wrong) => {
     const refused = await init('wrong', '--replica-id', '0', '--address', '/ip6/::1/tcp/1', ...wrong)
     expect([refused.exit, existsSync(at('wrong'))]).toEqual([2, false])
   })

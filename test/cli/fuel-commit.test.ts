@@ -36,7 +36,7 @@ it.each([
   [['few-samples'], { samples: 19 }],
   [['sensor-full'], { after: 95 }],
   [['not-stationary', 'small-volume'], { after: 31, flags: ['--moving'] }],
-])('etalon fuel commit commits, and warns of %j', async (reasons, changes) => {
+])('etalon fuel commit succeeds with the warnings %j', async (reasons, changes) => {
   const { endMs, samples, after, flags } = { ...GOOD, ...changes }
   const rowOf = (i: number) =>
     `${new Date(endMs - (2 * samples - i) * 6_000).toISOString()},${i < samples ? 20 : after}`

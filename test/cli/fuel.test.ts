@@ -40,7 +40,7 @@ describe('etalon fuel', () => {
     expect(existsSync(at('opening.json'))).toBe(false)
   })
 
-  it('reads levels in per cent, and from two ranges of rows of a table', () => {
+  it('reads levels as percentages, and from two row ranges in a table', () => {
     const lists = secret('percent.json', '{"before":[10.196078],"after":[80.392157,80]}')
     expect(readLevels(lists, readFileSync(lists, 'utf8'), { percent: true })).toMatchObject({
       before: [101_961],
@@ -55,7 +55,7 @@ describe('etalon fuel', () => {
     expect(() => readLevels(table, readFileSync(table, 'utf8'), { rows: 'all' })).toThrow('invalid --rows "all"')
   })
 
-  it('refuses a refuel across which the level sensor was stuck', () => {
+  it('refuses a refuel during which the level sensor was stuck', () => {
     const levelsOf = (name: string, rows: readonly string[], distance?: string) => {
       const table = secret('stuck.csv', [`TIME (s),${name},FUEL (%)`, ...rows].join('\n'))
       return () => readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '2-3,4-5', distance })

@@ -31,7 +31,7 @@ const filling: HistoryStatus = {
   warning: 'Only one.',
 }
 
-it("lists who holds the history according to the best-informed replica, and each replica's gaps", () => {
+it("the status lists the history holders according to the best-informed replica, and each replica's gaps", () => {
   expect(historyLines([{ ...nmi, history: pruning }, { ...lab, history: filling }, nmi])).toEqual([
     'whole history claimed by: maker',
     'replica 0 of nmi lacks blocks 1 to 40; it prunes old blocks',
@@ -42,7 +42,7 @@ it("lists who holds the history according to the best-informed replica, and each
   expect(historyLines([nmi])).toEqual([])
 })
 
-it('exports the same information as metrics', async () => {
+it('the history holders and gaps are also exported as metrics', async () => {
   const registry = new Registry()
   const history = { ...filling, pruneWait: pruning.pruneWait }
   historyGauges(registry, { replica: { status: () => ({ history }) } } as unknown as ApiModules)
@@ -62,6 +62,6 @@ it.each([
   ['a voter and its observer', [nmi, { ...nmi, replica: 9 }], 1, 2, undefined],
   ['two copies in one of four organizations', [nmi, { ...nmi, replica: 9 }], 2, 5, /only by nmi, but at least 2/],
   ['f + 1 organizations', [nmi, lab], 2, 4, undefined],
-])('assesses the number of history copies for %s', (_, holders, needed, replicas, warning) => {
+])('the status assesses the number of history copies for %s', (_, holders, needed, replicas, warning) => {
   expect(historyWarning(holders, needed, replicas)).toEqual(warning && expect.stringMatching(warning))
 })

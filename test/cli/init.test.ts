@@ -32,7 +32,7 @@ interface Founder {
   replica: { id: number; consensusKey: string; peerId: string; addresses: string[] }
 }
 
-it('founds a network whose organization has no metrology role', async () => {
+it('etalon init can found a network whose organization has no metrology role', async () => {
   const replica = ['--replica-id', '0', '--address', '/dns4/plain.example/tcp/4001']
   await inProcess('init', 'organization', '--id', 'plain', '--name', 'Plain', ...replica, '--out', at('plain'))
   expect((await genesis('plain.json', publicFile('plain'))).exit).toBe(0)
@@ -154,7 +154,7 @@ describe('etalon init genesis', () => {
     })
   })
 
-  it('rejects an existing output, a missing file, and a time without a time zone', async () => {
+  it('rejects an existing output file, a missing file, and a time without a time zone', async () => {
     expect((await genesis('one.json', publicFile('ptb'))).stderr).toContain('error cli/exists')
     expect((await genesis('x.json', at('nowhere.json'))).stderr).toContain('error cli/unreadable')
     const local = await genesis('x.json', '--created', '2026-07-01T12:00:00', publicFile('ptb'))

@@ -112,7 +112,7 @@ describe('LedgerAudit', () => {
     }
   })
 
-  it('reports a body that is malformed, lacks a batch, or has another one', () => {
+  it('reports a block body that is malformed, lacks a batch, or contains a different batch', () => {
     const { record, receipts } = first
     const body = decodeBlockBody(record.body)
     if (body === undefined) throw new Error('block 1 has no body')
@@ -124,7 +124,7 @@ describe('LedgerAudit', () => {
     expect(judge(encodeBlockBody(body.value, other))).toBe('batch 0 is not the one that was decided')
   })
 
-  it('reports missing signatures of clients and replicas', async () => {
+  it('reports missing client and replica signatures', async () => {
     const signed = await network.encode(network.identity(0), 'logbook', 'append', ARGS)
     const vouched = await network.encode({ organization: 'org1', client: 'reader' }, 'logbook', 'append', ARGS)
     const spoiled = signed.bytes.map((byte, i) => (i === signed.bytes.length - 1 ? byte ^ 1 : byte))

@@ -32,7 +32,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([files?.close(), other?.close()]))
 
-it('fills a new ledger from a backup and a data folder, and takes nothing else from them', async () => {
+it('a ledger import fills a new ledger from a backup and a data folder, and copies nothing else from them', async () => {
   rmSync(files.path('data'), { recursive: true })
   const before = contentsOf(files.path('copy'))
   const first = lastJson(await importFrom(files.path('older'), '--json')) as { newest: number }
@@ -51,7 +51,7 @@ it('fills a new ledger from a backup and a data folder, and takes nothing else f
   expect(lastJson(verified)).toMatchObject({ holds: true, replayed: true, blocks: newest })
 })
 
-it('takes the intact blocks from a ledger that is too damaged to start', async () => {
+it('a ledger import recovers the intact blocks from a ledger that is too damaged to start', async () => {
   cpSync(files.path('copy'), files.path('damaged'), { recursive: true })
   const [main, contents] = [
     rawDatabase(files.path('damaged/ledger')),
@@ -65,7 +65,7 @@ it('takes the intact blocks from a ledger that is too damaged to start', async (
   expect(stderr).toContain(`backup/damaged: block ${newest} of the source`)
 })
 
-it('reports why a source is unusable', async () => {
+it('a ledger import reports why a source is unusable', async () => {
   const errorOf = async (source: string) => lastJson(await importFrom(source, '--json'))
   mkdirSync(files.path('empty'))
   expect(await errorOf(files.path('empty'))).toMatchObject({ error: { code: 'cli/no-ledger' } })

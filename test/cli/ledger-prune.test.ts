@@ -19,14 +19,14 @@ afterAll(() => files?.close())
 const command = (...args: readonly string[]) =>
   inProcess('ledger', 'prune', '--config', files.path('config.json'), ...args)
 
-it('keeps the blocks of the dedup window, which other replicas may need', async () => {
+it('pruning keeps the blocks in the dedup window, which other replicas may need', async () => {
   const kept = await command('--keep', '2', '--json')
   expect([kept.exit, lastJson(kept)]).toMatchObject([0, { removed: 0, oldest: 1 }])
   expect((await command('--keep', '2')).stdout).toBe('no blocks can be removed\n')
   expect((await command('--keep', '0')).exit).toBe(2)
 })
 
-it('removes all older blocks, and leaves a valid ledger', async () => {
+it('pruning removes all older blocks, and leaves a valid ledger', async () => {
   const config = readConfig(files.path('config.json'))
   const { genesisDocument: genesis } = config
   const parameters = { ...genesis.parameters, dedupWindowMs: 0, window: 1 }

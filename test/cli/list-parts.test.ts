@@ -72,7 +72,7 @@ it('a report cell cannot start a formula, and round-trips unchanged', () => {
   )
 })
 
-it.each(ECDSA_CURVES)('parses a compressed %s key the same way as the contract', (curve) => {
+it.each(ECDSA_CURVES)('a compressed %s key is parsed the same way as in the contract', (curve) => {
   const { compressed } = testKey(curve, 5)
   const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
   const did = multikeyOf({ curve, compressed })
@@ -127,7 +127,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('after the responses %j and a stop, reports the call as %s', async (answer, kind) => {
+  ])('when stopped after the response %j, reports the call as %s', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer
@@ -159,7 +159,7 @@ describe.concurrent('the sender', () => {
     },
   )
 
-  it('keeps many calls in flight, and fewer at a replica that is busy', async () => {
+  it('keeps many calls in flight, but fewer if the replica is busy', async () => {
     async function sendTo(capacity: number) {
       const counts = { inFlight: 0, most: 0, busy: 0 }
       const { sender } = scripted(async () => {
@@ -193,7 +193,7 @@ describe('the look-up', () => {
   const stop = new AbortController()
   const registry = new Registry({ query } as unknown as EtalonClient, 0, stop.signal)
 
-  it('asks again for the records that did not fit into one answer', async () => {
+  it('requests the remaining records if they did not fit into one response', async () => {
     for (const [i, instrument] of ids.slice(1).entries()) {
       const key = { publicKey: testKey('ed25519', 1).key.replace(/^../, (i + 16).toString(16)), curve: 'ed25519' }
       const seals = Array.from('abcdefgh', (it) => it.repeat(32))
@@ -227,7 +227,7 @@ describe('the look-up', () => {
   })
 })
 
-it('shows a progress bar only on a terminal', () => {
+it('a progress bar is shown only on a terminal', () => {
   const tally = Object.assign(new ShownTally('registered', false), { rows: 4_000, done: 999, refused: 1 })
   expect(tally.progress(10_000, false)).toBe('1,000 of 4,000 rows, 1 refused, 30 s left')
   expect(tally.progress(60_000, true)).toBe('[#####---------------] 1,000 of 4,000 rows, 1 refused, 3 min left')

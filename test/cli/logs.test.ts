@@ -14,7 +14,7 @@ const READABLE = '2026-03-01T12:00:00.000Z info  replica 2: a block is final · 
 
 afterEach(() => vi.restoreAllMocks())
 
-it('prints time, level, message and fields, and other lines as they are', async () => {
+it('etalon logs prints the time, level, message and fields, and passes other lines through unchanged', async () => {
   writeFileSync(at('log'), LINES.join('\n'))
   const shown = await inProcess('logs', at('log'))
   expect(shown.stdout.split('\n')).toEqual([
@@ -26,19 +26,19 @@ it('prints time, level, message and fields, and other lines as they are', async 
   expect(lineText(LINES[3] ?? '')).toContain('debug details')
 })
 
-it('selects lines by their level, and prints them unchanged as JSON', async () => {
+it('etalon logs filters lines by level, and prints them unchanged in JSON mode', async () => {
   writeFileSync(at('log'), LINES.join('\n'))
   expect((await inProcess('logs', at('log'), '--level', 'warn', '--json')).stdout).toBe(`${LINES[2]}\n`)
   expect(await inProcess('logs', at('log'), '--level', 'loud')).toMatchObject({ exit: 2 })
   expect((await inProcess('logs', at('none'))).stderr).toContain('error cli/unreadable')
 })
 
-it('reads standard input', async () => {
+it('etalon logs reads standard input', async () => {
   const shown = await spawned(['logs'], { input: LINES[0] ?? '' })
   expect(shown.stdout).toBe(`${READABLE}\n`)
 })
 
-it('follows a file', async () => {
+it('etalon logs follows a file', async () => {
   writeFileSync(at('growing'), `${LINES[0]}\n`)
   const written: string[] = []
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
@@ -53,7 +53,7 @@ it('follows a file', async () => {
   expect(written).toHaveLength(2)
 })
 
-it('prints one line for each entry, whatever its text contains', async () => {
+it('etalon logs prints one line for each entry, whatever its text contains', async () => {
   const entry = JSON.stringify({ level: 30, time: 0, msg: 'a\n1970 error forged\u202e' })
   writeFileSync(at('log'), `${entry}\r\nforeign \u001b[2J line\r\n`)
   expect((await inProcess('logs', at('log'))).stdout.split('\n')).toEqual([
@@ -66,7 +66,7 @@ it('prints one line for each entry, whatever its text contains', async () => {
   expect(JSON.parse(stdout)).toEqual(JSON.parse(entry))
 })
 
-it('prints an overlong line in chunks, and reports a path that is a folder', async () => {
+it('etalon logs prints an overlong line in chunks, and reports a path that is a folder', async () => {
   writeFileSync(at('log'), 'x'.repeat(1_500_000))
   const parts = (await inProcess('logs', at('log'))).stdout.trimEnd().split('\n')
   expect([parts.length, parts.join('').length]).toEqual([2, 1_500_000])

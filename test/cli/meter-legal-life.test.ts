@@ -72,7 +72,7 @@ afterAll(async () => {
 
 const anchor = (record: string, meter = 1) => by('utility', 'meter', 'anchor', `m-${meter}`, record)
 
-it('admits the earlier readings of a fleet that was endorsed without a start time', async () => {
+it('etalon meter admits earlier readings from a fleet that was endorsed without a start time', async () => {
   const attested = await by('notified', 'meter', 'import', list, '--curve', 'p256', '--attest', 'register')
   expect(attested.stderr).toContain('without --since, records from before this endorsement are not valid')
   expect((await anchor(reading(1, 1))).stderr).toContain('pki/not-endorsed')
@@ -81,13 +81,13 @@ it('admits the earlier readings of a fleet that was endorsed without a start tim
   expect(await anchor(reading(1, 1))).toMatchObject({ exit: 0, stderr: '' })
 })
 
-it('warns before a user id is written to the ledger, without printing the id', async () => {
+it('etalon meter warns before a user id is written to the ledger, without printing the id', async () => {
   const { exit, stderr } = await anchor(reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' }))
   expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has a user id/)])
   expect(stderr).not.toContain('1F2D3A4F')
 })
 
-it('reports a reading after the period of verification, anchored alone or in a batch', async () => {
+it('etalon meter reports a reading taken after the verification period, whether anchored alone or in a batch', async () => {
   const verify = await inFleet('utility', 2, { format: 'ocmf', message: reading(2, 100) })
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
@@ -105,7 +105,7 @@ it('reports a reading after the period of verification, anchored alone or in a b
   ])
 })
 
-it('exchanges a meter, and corrects a serial number', async () => {
+it('etalon meter exchanges a meter, and corrects a serial number', async () => {
   await twice('utility', 1, 'exchange', '--list', file('meter,successor,at', `m-1,m-3,${iso(200)}`))
   expect((await anchor(reading(1, 200))).exit).toBe(0)
   expect((await anchor(reading(1, 201))).stderr).toContain('pki/retired')
@@ -119,7 +119,7 @@ it('exchanges a meter, and corrects a serial number', async () => {
   expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
-it('keeps the unsigned counters of the old operator valid, but only from before a transfer', async () => {
+it("etalon meter keeps the former operator's unsigned counters valid, but only those from before the transfer", async () => {
   const record = { format: 'fabpki', message: '42', signature: keyOf(2).sign('42') } as const
   const before = await inFleet('utility', 2, { ...record, counter: 1 })
   await twice('utility', 1, 'transfer', '--list', file('m-2'), '--to', 'nmi')
@@ -131,7 +131,7 @@ it('keeps the unsigned counters of the old operator valid, but only from before 
   expect(await json('maker', 'meter', 'import', list, ...IMPORT)).toMatchObject({ already: 3, refused: 0 })
 })
 
-it('accepts a single instrument instead of a list', async () => {
+it('etalon meter accepts a single instrument instead of a list', async () => {
   for (const [organization, args, result] of [
     ['nmi', ['set-verification', 'm-2', '--until', '2099-01-01T00:00:00Z'], { untilMs: Date.UTC(2099, 0) }],
     ['nmi', ['correct-serial', 'm-2', '--serial', 'S-02', '--reason', 'zero lost'], { previousSerial: 'S-2' }],
@@ -143,7 +143,7 @@ it('accepts a single instrument instead of a list', async () => {
   }
 })
 
-it('shows the archives in the status, and warns of one that has had no closing for 48 hours', async () => {
+it('the status shows the archives, and warns about an archive that has had no closing for 48 hours', async () => {
   const status = (...args: string[]) => inProcess('status', ...args)
   expect((await status()).stdout).not.toContain('archive')
   const submit = (method: string, args: object) => json('utility', 'tx', 'submit', 'pki', method, JSON.stringify(args))

@@ -33,7 +33,7 @@ beforeEach(() => {
 const submit = (...args: readonly string[]) => inProcess('tx', 'submit', ...args)
 
 describe('before the first transaction', () => {
-  it('shows the initial state, verified against the genesis file', async () => {
+  it('the CLI shows the initial state, verified against the genesis file', async () => {
     const early = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--json')
     expect(early.exit).toBe(0)
     expect(lastJson(early)).toMatchObject({ present: true, height: 0, value: { id: 'nmi' } })
@@ -119,7 +119,7 @@ describe('etalon tx submit', () => {
     expect(lastJson(refused)).toMatchObject({ error: { code } })
   })
 
-  it('rejects keys that are not enrolled, readable by others, or keys of a replica', async () => {
+  it('rejects keys that are not enrolled, are readable by others, or belong to a replica', async () => {
     await inProcess('keys', 'member', '--organization', 'nmi', '--name', 'eve', '--out', at('eve.json'))
     const unknown = await submit('logbook', 'append', ENTRY, '--up', up, '--key', at('eve.json'))
     expect([unknown.exit, unknown.stderr]).toEqual([1, expect.stringContaining('error identity/unknown-key')])
@@ -149,7 +149,7 @@ describe('etalon tx submit', () => {
     expect(JSON.parse(listed.stdout)).toMatchObject([{ name: 'first', counter: 1 }])
   })
 
-  it('rejects a genesis of another network, and reports that no replica answers', async () => {
+  it("rejects another network's genesis, and reports when no replica responds", async () => {
     await inProcess('init', '--dev', '--replicas', '1', '--out', at('other'))
     const args = ['logbook', 'append', ENTRY, '--key', key]
     const other = await submit(...args, '--url', url, '--genesis', at('other', 'genesis.json'))
@@ -164,7 +164,7 @@ describe('etalon tx submit', () => {
 })
 
 describe('etalon query', () => {
-  it('prints the answer and the replica that gave it', async () => {
+  it('prints the result and the replica that returned it', async () => {
     const answer = await inProcess(
       'query',
       'identity',
@@ -205,7 +205,7 @@ describe('etalon state', () => {
     expect(absent.stderr).toContain('proven by the signatures of a quorum')
   })
 
-  it('returns the newest answer of a quorum, and waits for a height', async () => {
+  it('returns the newest response from a quorum, and can wait for a given height', async () => {
     const quorum = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--quorum', '--json')
     expect(quorum.exit).toBe(0)
     const { height, replicas } = lastJson(quorum) as { height: number; replicas: number[] }
@@ -231,7 +231,7 @@ describe('etalon state', () => {
 })
 
 describe('etalon status', () => {
-  it('succeeds if all replicas run', async () => {
+  it('succeeds if all replicas are running', async () => {
     const fine = await inProcess('status', '--up', up)
     expect(fine.exit).toBe(0)
     expect(fine.stdout).toMatch(/^replica {2}organization {2}health {3}final/)

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
 import { sayError } from '../../src/cli/output.js'
 
-it('prints the times in an error as dates', () => {
+it('timestamps in an error are printed as dates', () => {
   const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   sayError(new EtalonError('client/bad-arguments', 'no key at 1772362800000', { remedy: 'Ask for another time.' }))
   const text = written.mock.calls.join('')

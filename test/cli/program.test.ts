@@ -89,7 +89,7 @@ describe('etalon', () => {
     ['--replicas', '32'],
     ['--port', '0'],
     ['--for', 'ever'],
-  ])('rejects up %s %s', async (option, value) => {
+  ])('rejects `up %s %s`', async (option, value) => {
     const refused = await inProcess('up', '--data', at('up'), option, value)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('error cli/usage')])
   })

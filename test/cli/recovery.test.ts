@@ -89,7 +89,7 @@ async function refused(outcome: Promise<Outcome>, code: string): Promise<void> {
 const draft = (...paths: readonly string[]) => withGenesis('draft', ...paths, '--reason', 'a test', '--out', out())
 
 describe('etalon recovery draft', () => {
-  it('uses the highest proven block, and the members of its view with their new keys', async () => {
+  it("uses the highest proven block, and the members of that block's view with their new keys", async () => {
     const path = out()
     const outcome = await withGenesis('draft', ...candidates(), '--reason', 'a test', '--out', path)
     expect(lastJson(outcome)).toMatchObject({
@@ -117,7 +117,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(candidate(0, { base: forged }), ...candidates().slice(1)), 'recovery/not-proven')
   })
 
-  it('rejects two certified blocks of one height', async () => {
+  it('rejects two certified blocks at the same height', async () => {
     const other = sealHeader(sha256, { ...base.header, value: makeValue(sha256, 1, []).digest })
     const statement = { view: 0, kind: 'accept', regency: 1, height: base.header.height } as const
     const bytes = statementBytes(networkId, { ...statement, digest: other.header.value, header: other.hash })
@@ -140,7 +140,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(file('genesis.json')), 'recovery/bad-file')
   })
 
-  it('needs a new key forevery replica', async () => {
+  it('needs a new key for every replica', async () => {
     const old = candidate(1, { consensusKey: genesis.replicas[1]?.consensusKey })
     const [first, , third, fourth] = candidates() as [string, string, string, string]
     await refused(draft(first, old, third, fourth), 'recovery/not-proven')

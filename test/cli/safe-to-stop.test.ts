@@ -30,41 +30,41 @@ function outcomes(...steps: (readonly [atMs: number, row: Row])[]): string {
   return steps.map(([atMs, row]) => check.judge([row], atMs).outcome).join(' ')
 }
 
-describe('the safe-to-stop check waits for statuses recent enough to reveal a failure', () => {
+describe('the safe-to-stop check', () => {
   const healthy = rowOf(4)
 
-  it('of a link', () => {
+  it('waits for statuses recent enough to reveal a failed link', () => {
     expect(outcomes([0, healthy], [6_600, healthy], [7_000, healthy])).toBe('pending pending safe')
   })
 
-  it('of a peer whose connection stays open', () => {
+  it('waits long enough to detect a silent peer whose connection stays open', () => {
     const silent = (silentForMs: number) => rowOf(4, { 3: { silentForMs } })
     expect(outcomes([0, healthy], [8_000, silent(4_000)], [9_500, silent(5_500)])).toBe('pending pending unsafe')
   })
 
-  it('which takes longer if a 0.7.0 peer is needed', () => {
+  it('waits longer if it depends on a 0.7.0 peer', () => {
     const [needed, spare] = [4, 7].map((n) => rowOf(n, { 3: { unheard: undefined } }))
     expect(outcomes([0, needed], [30_000, needed], [31_000, needed])).toBe('pending pending safe')
     expect(outcomes([0, spare], [7_000, spare])).toBe('pending safe')
   })
 
-  it('of a peer that has just started, and has measured nothing yet', () => {
+  it('reports unsafe if a peer has just started and has no measurements yet', () => {
     const started = rowOf(4, { 3: { roundTrips: [] } })
     expect(outcomes([0, started], [7_000, started])).toBe('pending unsafe')
   })
 
-  it('and starts over after a problem', () => {
+  it('starts over after a problem', () => {
     const down = rowOf(4, { 3: { connected: false } })
     expect(outcomes([0, healthy], [1_000, down], [8_000, healthy], [15_000, healthy])).toBe(
       'pending unsafe pending safe',
     )
   })
 
-  it('and requires them all from the same replica', () => {
+  it('requires all statuses to come from the same replica', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { replica: 1 })])).toBe('pending unsafe')
   })
 
-  it('even if they lag slightly behind a busy network', () => {
+  it('accepts statuses that lag slightly behind a busy network', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { finalized: 90 })])).toBe('pending safe')
   })
 })
@@ -89,18 +89,18 @@ it.each<[string, Row]>([
   ['needs 5 to replace a leader', rowOf(6, { 3: { connected: false } })],
   ['inconsistent status', rowOf(4, {}, { voting: 0 })],
   ['is not responding', { url: 'http://127.0.0.1:1', error: 'client/unreachable' }],
-])('refuses: %s', (reason, row) => {
+])('stopping is unsafe, with the reason "%s"', (reason, row) => {
   const { outcome, reasons } = judged(row)
   expect([outcome, reasons.join(' ')]).toEqual(['unsafe', expect.stringContaining(reason)])
 })
 
-it('checks several replicas together, by what each of them sees', () => {
+it('the safe-to-stop check evaluates several replicas together, based on what each one sees', () => {
   const both = (n: number, changes = {}) => judged(rowOf(n), rowOf(n, changes, { replica: 1 })).outcome
   expect([both(4), both(7), both(7, { 3: { connected: false } })]).toEqual(['unsafe', 'safe', 'unsafe'])
   expect(judged(rowOf(4), rowOf(4)).outcome).toBe('safe')
 })
 
-it('lets an observer stop immediately, but not together with a voter', () => {
+it('the safe-to-stop check lets an observer stop immediately, but not together with a voter', () => {
   const down = { 3: { connected: false } }
   const observer = rowOf(4, down, { replica: 99, observer: {} })
   expect(outcomes([0, observer])).toBe('safe')
@@ -114,12 +114,12 @@ it.each([{ unheard: ids(7) }, { finalized: 1e9 }, { regency: 1e9 }, { view: 9 }]
   },
 )
 
-it('tolerates eight disjoint missing links among 28 voters, but not nine', () => {
+it('the safe-to-stop check tolerates eight disjoint missing links among 28 voters, but not nine', () => {
   const cut = (count: number) => Object.fromEntries(ids(count).map((i) => [2 * i + 1, { unheard: [2 * i + 2] }]))
   expect([8, 9].map((count) => judged(rowOf(28, cut(count))).outcome)).toEqual(['safe', 'unsafe'])
 })
 
-it('finds a fully connected group whenever a brute-force search does', () => {
+it('the safe-to-stop check finds a fully connected group whenever a brute-force search does', () => {
   const pairs = ids(8).flatMap((a) => ids(a).map((b): Pair => [a, b]))
   const groups = ids(2 ** 8).map((bits) => ids(8).filter((id) => (bits >> id) & 1))
   const agrees = fc.property(fc.subarray(pairs), (missing) => {

@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => files?.close())
 
-it('lists the snapshots of running replicas', async () => {
+it('etalon snapshot lists the snapshots of running replicas', async () => {
   const { url } = await files.start()
   const outcome = await inProcess('snapshot', 'list', '--url', url, '--json')
   const snapshot = { height: 1, header: expect.stringMatching(/^[0-9a-f]{64}$/), bytes: expect.any(Number) }
@@ -29,7 +29,7 @@ it('lists the snapshots of running replicas', async () => {
   await files.stop()
 })
 
-it("copies a stopped replica's state to an empty data folder", async () => {
+it("etalon snapshot copies a stopped replica's state to an empty data folder", async () => {
   const exported = await inProcess('snapshot', 'export', at('snapshot'), '--config', config, '--json')
   expect(exported.exit).toBe(0)
   const { height, header } = lastJson(exported)

@@ -21,14 +21,14 @@ async function serve(replica: number, changes: Partial<ReplicaState> = {}): Prom
 
 const status = (urls: readonly string[]) => inProcess('status', ...urls.flatMap((url) => ['--url', url]))
 
-it('reports two processes with one key if any replica has noticed', async () => {
+it('etalon status reports two processes sharing a key if any replica has noticed them', async () => {
   const urls = await Promise.all([serve(0), serve(1, { twins: [2] }), serve(2), serve(3)])
   const { exit, stdout } = await status(urls)
   expect(exit).toBe(1)
   expect(stdout).toContain('two processes are using the key of replica 2 of maker: stop both')
 })
 
-it('counts queued transactions as waiting', async () => {
+it('etalon status counts queued transactions as waiting', async () => {
   const url = await serve(0, { waiting: 1_024, queued: 6 })
   expect((await status([url])).stdout).toMatch(new RegExp(` 1030 +${url}`))
 })
@@ -50,7 +50,7 @@ it.each(['status', 'why'])(
   },
 )
 
-it('names the replicas that do not answer', async () => {
+it('etalon status names the replicas that do not respond', async () => {
   const urls = await Promise.all([serve(0), serve(1), serve(3)])
   const { stdout } = await status([...urls, 'http://127.0.0.1:1'])
   expect(stdout).toMatch(/^2 +maker +client\/unreachable/m)
@@ -58,7 +58,7 @@ it('names the replicas that do not answer', async () => {
   expect(two.stdout).toMatch(/^2 or 3 +maker or utility +client\/unreachable/m)
 })
 
-it('says what it waits for, once for each reason', async () => {
+it('etalon status --wait prints what it is waiting for, once per reason', async () => {
   const forming = { quorum: 'forming', voting: 2 } as const
   const urls = await Promise.all([serve(0, forming), serve(1, { silent: 'barred' }), serve(2, { health: 'halted' })])
   const { exit, stderr } = await inProcess('status', '--wait', '600ms', ...urls.flatMap((url) => ['--url', url]))
@@ -68,7 +68,7 @@ it('says what it waits for, once for each reason', async () => {
   ])
 })
 
-it('does not report the network as down if one replica sees it working, and attributes the advice', async () => {
+it('etalon status does not report the network as down if one replica sees it working, and names the source of the advice', async () => {
   const late = { quorum: 'forming', voting: 1, noQuorumSinceMs: 0, advice: 'This replica catches up.' } as const
   const { stdout } = await status(await Promise.all([serve(0), serve(1), serve(3, late)]))
   expect(stdout).not.toContain('been stalled')

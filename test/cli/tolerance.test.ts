@@ -22,7 +22,7 @@ it.each([
     [expect.stringContaining('tolerate')],
   ],
   ['the last one goes, which the contract refuses', 1, [remove(0)], [], []],
-])('gives the right fault tolerance warning if %s', (_, n, changes, silent, expected) => {
+])('the fault tolerance warning is correct if %s', (_, n, changes, silent, expected) => {
   const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
   expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)
 })

@@ -43,7 +43,7 @@ describe.each(CODES)('a string containing U+%s', (code) => {
   })
 })
 
-it('keeps the letters of all scripts', () => {
+it('escaping preserves the letters of all scripts', () => {
   expect(columns([['Zähler °C 電表 عداد 🔌']])).toBe('Zähler °C 電表 عداد 🔌')
 })
 
@@ -69,13 +69,13 @@ describe('a serial number with a line break', () => {
   })
 })
 
-it('prints an error in two lines, whatever it quotes', async () => {
+it('an error is printed on two lines, even if it quotes a line break', async () => {
   const { stderr } = await inProcess('meter', 'verify', `@${at('absent\nvalid')}`)
   expect(stderr).toMatch(/^error cli\/unreadable: .*absent\\u000avalid.*\n {2}what to do: .*\n$/)
 })
 
 it.each(['good', 'bad', 'malformed', 'not-checked'])(
-  'describes a signature as good in a finding only if it is valid: %s',
+  'a finding describes a signature as good only if it is valid: %s',
   (verdict) => {
     const quality = { findings: ['signature-not-der'] }
     const text = columns(verdictRows({ key: 1, cryptographic: { verdict }, legal: null, knownAtHeight: null, quality }))

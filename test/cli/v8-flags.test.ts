@@ -4,12 +4,12 @@ import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 const node = (...args) => execFileSync(process.execPath, args, { encoding: 'utf8' })
 
-it('sets only flags that this Node version supports', () => {
+it('etalon sets only V8 flags that this Node version supports', () => {
   const known = node('--v8-options')
   for (const flag of V8_FLAGS) expect(known).toContain(`  ${flag.replace(/^--no-/, '--').replace(/=.*/, '')} (`)
 })
 
-it('caps the young generation at 32 MiB, unless the operator has set its size', () => {
+it('etalon caps the young generation at 32 MiB, unless the operator has set its size', () => {
   const script = `import { getHeapSpaceStatistics } from 'node:v8'
     import { limitYoungGeneration } from './dist/src/cli/young-generation.js'
     if (process.argv[1] === 'hidden') process.execArgv = []

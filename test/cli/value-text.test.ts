@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { fieldsText, valueRows, valueText } from '../../src/cli/text/value-text.js'
 
-it('shows each field on its own line, with nested fields below their parent', () => {
+it('a formatted value shows each field on its own line, with nested fields below their parent', () => {
   const value = { counter: 4, range: { min: 1, max: 2 }, keys: [1, 2], changes: [{ kind: 'admit' }], sinceMs: 1.7e12 }
   expect(valueText(value).split('\n')).toEqual([
     'counter   4',
@@ -16,13 +16,13 @@ it('shows each field on its own line, with nested fields below their parent', ()
   ])
 })
 
-it('leaves out empty fields', () => {
+it('a formatted value omits empty fields', () => {
   expect(valueText({ seals: [], quality: {}, approval: null, note: '', counter: 0, valid: false })).toBe(
     'counter  0\nvalid    false',
   )
 })
 
-it('returns card rows, with the label only in the first', () => {
+it('valueRows returns card rows, with the label only in the first row', () => {
   expect(valueRows('result', { a: 1, b: 2 })).toEqual([
     ['result', 'a  1'],
     ['', 'b  2'],
@@ -30,6 +30,6 @@ it('returns card rows, with the label only in the first', () => {
   expect(valueRows('result', 'done')).toEqual([['result', 'done']])
 })
 
-it('shows fields in one line', () => {
+it('fieldsText shows all fields on one line', () => {
   expect(fieldsText({ counter: 4, place: 'Hall 2', key: 'a' })).toBe('counter=4 place="Hall 2" key=a')
 })

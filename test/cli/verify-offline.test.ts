@@ -26,7 +26,7 @@ const base64 = (text: string) => Buffer.from(text).toString('base64')
 const verify = (text: string, ...more: readonly string[]) =>
   inProcess('meter', 'verify', text, '--public-key', at('key'), '--curve', 'p256', '--format', 'ocmf', ...more)
 
-describe('verification by a public key alone', () => {
+describe('verification with only a public key', () => {
   it('reads a record from the command line or from a file, and shows its readings', async () => {
     const good = await verify(at('record.ocmf'))
     expect([good.exit, good.stdout]).toEqual([0, expect.stringMatching(/^signature good: by the p256 key/)])
@@ -75,7 +75,7 @@ describe('containers', () => {
       `<?xml version="1.0"?><values>${value('OCMF')}${value('OCMF')}</values>`,
       2,
     ],
-  ])('of %s are read', async (_, text, count) => {
+  ])('from %s are read', async (_, text, count) => {
     writeFileSync(at('container'), text)
     const { exit, stdout } = await verify(at('container'), '--json')
     const { records } = JSON.parse(stdout) as { records: readonly unknown[] }
@@ -83,7 +83,7 @@ describe('containers', () => {
     expect(records[0]).toMatchObject({ cryptographic: { verdict: 'good' }, counter: 1 })
   })
 
-  it('fail if one record is in an unsupported format, and say when they state another key', async () => {
+  it('fail if one record is in an unsupported format, and produce a note if they state a different key', async () => {
     const unknown = '<value><signedData format="NEW">?</signedData></value>'
     const mixed = await verify(`<values>${value('OCMF')}${unknown}</values>`)
     expect([mixed.exit, mixed.stdout]).toEqual([
@@ -96,7 +96,7 @@ describe('containers', () => {
   })
 })
 
-describe('records of other formats', () => {
+describe('records in other formats', () => {
   const weak = testKey('secp192r1', 923)
   const offline = (text: string, ...more: readonly string[]) => inProcess('meter', 'verify', text, ...more)
 
@@ -119,7 +119,7 @@ describe('records of other formats', () => {
     expect(stdout).toMatch(/reading +2026-03-01T10:30:00.000 local time {2}E/)
   })
 
-  it('are verified with the key that they state, and the output says that it proves little', async () => {
+  it('are verified with the key that they state, and the output warns that this proves little', async () => {
     const { exit, stdout } = await offline(pcdfRecord(key))
     const first = /^signature matches the key in the file\n {2}not proven +whose key it is: .* --public-key, or use/
     expect([exit, stdout]).toEqual([0, expect.stringMatching(first)])
@@ -135,7 +135,7 @@ describe('records of other formats', () => {
     expect([other.exit, other.stdout]).toEqual([1, expect.stringContaining('states another public key')])
   })
 
-  it('are read but never called good if no signature was checked', async () => {
+  it('are read but never reported as good if no signature was checked', async () => {
     writeFileSync(at('file.sml'), Buffer.from(householdSml(), 'hex'))
     const unsigned = await offline(at('file.sml'), '--public-key', at('weak'))
     expect([unsigned.exit, unsigned.stdout]).toEqual([1, expect.stringMatching(/^signature not checked\n/)])
@@ -176,7 +176,7 @@ describe('detached signatures', () => {
     expect([changed.exit, changed.stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
   })
 
-  it('of RSA keys are verified, in files and in a JWS', async () => {
+  it('made with RSA keys are verified, both in files and in a JWS', async () => {
     const pair = generateKeyPairSync('rsa', { modulusLength: 2_048 })
     writeFileSync(at('rsa.pem'), pair.publicKey.export({ type: 'spki', format: 'pem' }))
     writeFileSync(at('text'), 'text')
@@ -191,7 +191,7 @@ describe('detached signatures', () => {
     expect((await inProcess('meter', 'verify', jws('other'), '--public-key', at('rsa.pem'))).exit).toBe(1)
   })
 
-  it('accept the key of a certificate', async () => {
+  it("can be verified with a certificate's key", async () => {
     const { certificate, privateKey } = await newSigner('charger')
     writeFileSync(at('certificate.pem'), certificate.toString('pem'))
     writeFileSync(at('text'), 'text')

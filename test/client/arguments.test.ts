@@ -11,13 +11,13 @@ it.each([
   [{ by: 'subject' }],
   ['meter-18'],
   [undefined],
-])('refuses to list the log by %j', async (chain) => {
+])('the client refuses to list the log by %j', async (chain) => {
   const entries = listLog({} as EtalonClient, chain as unknown as LogChain)
   const remedy = expect.stringContaining("{ by: 'subject', name: 'scale-1' }")
   await expect(entries.next()).rejects.toMatchObject({ code: BAD, remedy })
 })
 
-it.each(['{"format":"etalon-genesis-1"}', undefined, null, {}])('refuses %j as a genesis', (text) => {
+it.each(['{"format":"etalon-genesis-1"}', undefined, null, {}])('the client refuses %j as a genesis', (text) => {
   const genesis = text as unknown as Genesis
   const error = expect.objectContaining({ code: BAD, remedy: 'Pass the result of parseGenesis(text).' })
   expect(() => new LightClient(genesis)).toThrow(error)

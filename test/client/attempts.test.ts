@@ -21,19 +21,19 @@ describe('a failed submission', () => {
     ['a proxy without its replica', attempt('client/unexpected-answer'), true],
     ['another server', attempt('client/unexpected-answer', { elsewhere: false }), false],
     ['a refusal', attempt('transaction/expired', { elsewhere: false }), false],
-  ])('may have reached a replica: %s', (_, failed, expected) => {
+  ])('is classified by whether it may have reached a replica: %s', (_, failed, expected) => {
     expect(mayHaveArrived(failed)).toBe(expected)
   })
 })
 
-describe('the error of several attempts', () => {
+describe('the error after several attempts', () => {
   const silent = attempt('client/unreachable')
 
   it("is a replica's own error, if any replica responded", () => {
     expect(errorOf([silent, attempt('replica/busy'), silent]).code).toBe('replica/busy')
   })
 
-  it('names all addresses, if none answers', () => {
+  it('lists all addresses if no replica responds', () => {
     const text = errorOf([silent, { ...silent, url: 'http://b' }]).message
     expect(text).toBe('none of these replicas answered: http://a, http://b')
     expect(errorOf([silent]).message).toBe('http://a does not answer')

@@ -77,7 +77,7 @@ describe('waiting for attestations', () => {
     expect(await collect([500], [0])).toMatchObject({ signed: [0], seconds: 500 })
   })
 
-  it('asks one more voter to distinguish a slow program from an unresponsive voter when f is 0', async () => {
+  it('involves one more voter to distinguish a slow program from an unresponsive voter when f is 0', async () => {
     expect(await collect([200, 200, 200], [2])).toMatchObject({ signed: [2], saw: [0, 2], seconds: 200 })
   })
 

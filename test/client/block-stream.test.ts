@@ -70,7 +70,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(...replicas).blocks({ from: 1, to: 3 }))).toEqual(expected)
   })
 
-  it('waits on request for the replica that has the blocks, and reports this once', async () => {
+  it('with `wait`, waits for the replica that has the blocks, and reports the outage once', async () => {
     const outages: unknown[] = []
     const client = clientOf(pruned, pruned, pruned, atFirst(9, away))
     const blocks = client.blocks({ from: 1, to: 2, wait: true, onOutage: (error) => outages.push(error?.message) })
@@ -90,7 +90,7 @@ describe('client.blocks', () => {
     expect([await above(2), await above(1)]).toEqual([[3], ['block/left-behind']])
   })
 
-  it('aborts its requests with the signal', async () => {
+  it('aborts its requests when the signal fires', async () => {
     const stop = new AbortController()
     const silent: Replica = (_, { signal }) =>
       new Promise((_, reject) => {

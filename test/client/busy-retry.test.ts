@@ -20,16 +20,16 @@ async function pausesOf(limits: RetryLimits, ...askedMs: readonly number[]): Pro
   return pauses
 }
 
-it('pauses for as long as a replica asks, within the bounds', async () => {
+it('a busy retry pauses for as long as the replica asks, within fixed bounds', async () => {
   expect(await pausesOf({}, 0, -5, 700, 60_000)).toEqual([50, 50, 700, 60_000])
   expect(await pausesOf({ pauseMsMin: 250, pauseMsMax: 5_000 }, 0, 700, 60_000)).toEqual([250, 700, 5_000])
 })
 
-it('starts no pause that would end at or after the deadline', async () => {
+it('a busy retry does not start a pause that would end at or after the deadline', async () => {
   expect(await pausesOf({ endMs: 300 }, 100, 100, 100, 100)).toEqual([100, 100])
 })
 
-it('ends a pause when the signal aborts, and starts no other', async () => {
+it('a busy retry ends its pause when the signal aborts, and does not pause again', async () => {
   const stop = new AbortController()
   const waiting = waitToRetry(3_600_000, { signal: stop.signal })
   stop.abort()
@@ -41,13 +41,13 @@ it.each([
   [0, 50],
   [3, 400],
   [5_000, 1_000],
-])('jitters the backoff after %i retries around %i ms', (retries, meanMs) => {
+])('the backoff after %i retries is jittered around %i ms', (retries, meanMs) => {
   const pauses = Array.from({ length: 100 }, () => backoffMs(retries))
   expect(new Set(pauses).size).toBeGreaterThan(1)
   for (const pauseMs of pauses) expect(Math.abs(pauseMs - meanMs)).toBeLessThanOrEqual(meanMs / 2)
 })
 
-it('waits for the first busy replica, unless enough others gave the same refusal', () => {
+it('a busy retry uses the shortest requested delay, unless enough other replicas gave the same refusal', () => {
   const attempt = (code: string, retryAfterMs: number) => {
     return { url: code, error: EtalonError.reported(code, code), elsewhere: code === 'replica/busy', retryAfterMs }
   }

@@ -18,7 +18,7 @@ let problems: { readonly code: string; readonly retryAfterMs?: number }[] = []
 
 afterEach(() => void server.close())
 
-it('submits again when a busy replica asks for it, until the transaction expires', async () => {
+it('the client resubmits when a busy replica asks it to, until the transaction expires', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const { port } = server.address() as AddressInfo
   const url = `http://127.0.0.1:${port}`

@@ -37,7 +37,7 @@ const codeOf = (open: () => unknown): string => {
 }
 
 describe('an envelope', () => {
-  it('opens for each recipient and for nobody else', () => {
+  it('can be opened by each recipient and by nobody else', () => {
     for (const { secretKey } of [maker, other]) {
       const opened = openEnvelope(NETWORK, sealed.envelope, secretKey)
       expect(opened.fields.map(({ name, value }) => ({ name, value }))).toEqual(FIELDS)
@@ -68,7 +68,7 @@ describe('an envelope', () => {
     ['with a nonce of odd length', changed(/("nonce": ")./, '$1'), 'confidential/malformed'],
     ['that is not JSON', '{', 'confidential/malformed'],
     ['that is null', 'null', 'confidential/malformed'],
-  ])('%s does not open', (what, text, code) => {
+  ])('%s cannot be opened', (what, text, code) => {
     const network = what === 'of another network' ? 'b'.repeat(64) : NETWORK
     expect(codeOf(() => openEnvelope(network, text, maker.secretKey))).toBe(code)
   })

@@ -53,7 +53,7 @@ describe('eventsOfChain', () => {
       'a place that is malformed',
       clientOf({ b: [{ name: 'measuring/measured', data: { system: 's', counter: '2', previous: 'a' } }] }),
     ],
-  ])('notices %s', async (_, client) => {
+  ])('detects %s', async (_, client) => {
     await expect(read(client)).rejects.toMatchObject({ code: 'client/unproven' })
   })
 })

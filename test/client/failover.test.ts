@@ -6,12 +6,12 @@ import { inTurn } from '../../src/client/transport/failover.js'
 const up = (name: string) => async () => name
 const down = (name: string) => () => Promise.reject(new Error(name))
 
-it('skips a replica that is down, and resumes after the last one used', async () => {
+it('failover skips a replica that is down, and resumes after the last replica used', async () => {
   const open = inTurn([up('a'), down('b'), up('c')])
   expect([await open(), await open(), await open()]).toEqual(['a', 'c', 'a'])
 })
 
-it('gives up after each replica was tried, or after a stop', async () => {
+it('failover gives up once every replica has been tried, or when it is stopped', async () => {
   await expect(inTurn([down('a'), down('b')])()).rejects.toThrow(/^b$/)
   await expect(inTurn([down('a'), up('b')], AbortSignal.abort())()).rejects.toThrow(/^a$/)
   await expect(inTurn([])()).rejects.toMatchObject({ code: 'client/unreachable' })

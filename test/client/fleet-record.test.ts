@@ -132,13 +132,13 @@ describe('anchorRecords', () => {
     expect((await maker.state(anchoredRootStateKey('org0', statement.root))).value).toEqual(first)
   })
 
-  it('leaves the counters of the instruments as they are', async () => {
+  it("leaves the instruments' counters unchanged", async () => {
     expect(await maker.query('pki', 'instrument', { instrument: one.id })).toMatchObject({ lastCounter: null })
   })
 })
 
-describe('the proof of a record of a fleet batch', () => {
-  it('shows its signature and its key, and says that the counter was not checked', () => {
+describe('the proof for a record in a fleet batch', () => {
+  it('shows its signature and its key, and states that the counter was not checked', () => {
     for (const [index, entry] of entries.slice(0, 4).entries()) {
       expect(read(files[index])).toMatchObject({
         ...entry,
@@ -152,7 +152,7 @@ describe('the proof of a record of a fleet batch', () => {
     }
   })
 
-  it('shows a bad signature that was anchored, and a key that does not exist', async () => {
+  it('reveals that an anchored record has a bad signature or a nonexistent key', async () => {
     expect(read(files[4]).cryptographic.verdict).toBe('bad')
     const [file] = await anchored([{ ...entryOf(one, 8), key: 2 }])
     expect(read(file).cryptographic).toEqual({ verdict: 'malformed', problem: 'm-1 has no key 2' })
@@ -192,7 +192,7 @@ describe('the proof of a record of a fleet batch', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('is undecided without a state proof, or with one older than the batch', async () => {
+  it('is undecided without a state proof, or with a state proof older than the batch', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')

@@ -31,13 +31,13 @@ beforeAll(async () => {
 })
 afterAll(() => network.close())
 
-it('reads from a network without blocks, and does not create one', async () => {
+it('a fresh read works on a network without blocks, and does not create a block', async () => {
   const read = clientOf(...[0, 1, 2, 3].map(live)).confirmedQuery('identity', 'member', memberArgs('admin'), FRESH)
   expect(await read).toMatchObject({ height: 0, value: { name: 'admin' } })
   for (const id of [0, 1, 2, 3]) expect(network.get(id).replica.status()).toMatchObject({ executed: 0, waiting: 0 })
 })
 
-describe('after a write that one replica lacks and another one hides', () => {
+describe('fresh reads after a write that one replica lacks and another hides', () => {
   let before: Recording
   let receipt: VerifiedReceipt
   const unlucky = () => clientOf(liar(before, 0), lagging(before, 1), live(2), live(3))
@@ -69,7 +69,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(await seen(true)).toContain('"name":"late"')
   })
 
-  it('asks for a receipt at the certified height', async () => {
+  it('ask for a receipt at the certified height', async () => {
     const catchingUp: Address = (url, init) =>
       (Number(url.searchParams.get('minHeight')) >= receipt.height ? live(2) : liar(before, 2))(url, init)
     const proving: Address = (url, init) => (url.pathname.startsWith('/v1/state/') ? live(3) : down)(url, init)
@@ -78,7 +78,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(await client.receipt(receipt.transaction, FRESH)).toMatchObject({ height: receipt.height })
   })
 
-  it('does not propagate a height claimed by a lying replica', async () => {
+  it('do not propagate a height claimed by a lying replica', async () => {
     const demanded = new Set<string | null>()
     const watched = (id: number) =>
       answering(id, (url, init) => {
@@ -91,14 +91,14 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(JSON.stringify(value)).toContain('"late"')
   })
 
-  it('ignores responses below the certified height', async () => {
+  it('ignore responses below the certified height', async () => {
     const old = answering(0, () => Response.json({ height: 0, value: 'same' }))
     const current = (id: number) => answering(id, () => Response.json({ height: receipt.height, value: 'same' }))
     const read = clientOf(old, current(1), current(2)).confirmedQuery('probe', 'ask', {}, FRESH)
     expect(await read).toMatchObject({ height: receipt.height })
   })
 
-  it('accepts a refusal only if f + 1 replicas word it identically', async () => {
+  it('accept a refusal only if f + 1 replicas word it identically', async () => {
     const forging = answering(0, () => problem('identity/unknown-member', 403, { detail: 'forged' }))
     await expect(member(clientOf(forging, live(1), live(2)), 'nobody')).rejects.toMatchObject({
       code: 'identity/unknown-member',
@@ -106,7 +106,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     })
   })
 
-  it("does not let an observer confirm a liar's result or refusal", async () => {
+  it("do not let an observer confirm a liar's result or refusal", async () => {
     const results = (more: object) => () => Response.json({ height: receipt.height, value: 'wrong', ...more })
     for (const lie of [results, (more: object) => () => problem('identity/unknown-member', 403, more)]) {
       const client = clientOf(answering(0, lie({})), answering(3, lie({ observer: true })), live(1), live(2))
@@ -114,7 +114,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     }
   })
 
-  it('also waits for a greater minHeight', async () => {
+  it('also wait for a higher minHeight', async () => {
     const now = await stand.record(urls[0] ?? '', 'late')
     const client = clientOf(...[0, 1, 2].map((id) => lagging(now, id)))
     const read = (minHeight: number) => client.query('identity', 'member', memberArgs('late'), { ...FRESH, minHeight })
@@ -122,7 +122,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     await expect(read(now.height + 1)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
 
-  it('fails with too few voters, and succeeds once they are back', async () => {
+  it('fail with too few voters, and succeed once the voters are back', async () => {
     const addresses = [live(0), live(1), down, down]
     const client = stand.clientOf(network, addresses)
     await expect(member(client, 'late')).rejects.toMatchObject({
@@ -134,7 +134,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(await member(client, 'late')).toMatchObject({ name: 'late' })
   })
 
-  it('is offered by `etalon query`', async () => {
+  it('are available in `etalon query`', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
     const words = ['query', 'identity', 'member', JSON.stringify(memberArgs('late')), '--genesis', at('genesis.json')]
     const run = (count: number, ...flags: string[]) =>
@@ -157,7 +157,7 @@ describe('after a write that one replica lacks and another one hides', () => {
   })
 })
 
-describe('while the state changes', () => {
+describe('a fresh read while the state is changing', () => {
   /** Three replicas that each give another result, until they have been asked so often. A fourth never answers. */
   function changing(differences: number, timeoutMs: number): EtalonClient {
     let asked = 0
@@ -174,7 +174,7 @@ describe('while the state changes', () => {
     return stand.clientOf(network, [mute, ...[1, 2, 3].map((id) => answering(id, query))], { clock, timeoutMs })
   }
 
-  it('asks until f + 1 replicas agree', async () => {
+  it('retries until f + 1 replicas agree', async () => {
     expect(await changing(9, 500).query('probe', 'ask', {}, FRESH)).toBe(9)
   })
 
@@ -186,7 +186,7 @@ describe('while the state changes', () => {
   })
 })
 
-it('briefly lets a slow replica finish its response, to keep the connection open', async () => {
+it('a fresh read briefly lets a slow replica finish its response, to keep the connection open', async () => {
   const timers = new Map<() => void, number>()
   const after = (ms: number, callback: () => void) => {
     timers.set(callback, ms)
@@ -204,7 +204,7 @@ it('briefly lets a slow replica finish its response, to keep the connection open
   expect(signals.map((it) => it?.aborted)).toEqual([true, true, true])
 })
 
-it('shares a round among concurrent reads, but never one that began before the read', async () => {
+it('concurrent fresh reads share a round, but a read never joins a round that began before it', async () => {
   await network.written([0, 1, 2, 3])
   const held = Promise.withResolvers<void>()
   let answered = 0

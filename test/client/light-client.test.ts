@@ -78,7 +78,7 @@ const [SEALED, ...ABOVE] = chain(4)
 const FINALITY: Finality = { headers: ABOVE, certificate: certify(ABOVE.at(-1) ?? expect.fail()) }
 
 describe('the proof of a header', () => {
-  it('is the certificate of its height, or a higher one with the headers in between', () => {
+  it('is the certificate for its height, or a later certificate with the headers in between', () => {
     expect(light().headerProblem(SEALED, { headers: [], certificate: certify(SEALED) })).toBeUndefined()
     expect(light().headerProblem(SEALED, FINALITY)).toBeUndefined()
     const [one, ...rest] = chain(LIMITS.windowMax + 1)

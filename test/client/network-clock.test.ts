@@ -18,7 +18,7 @@ beforeAll(async () => {
 })
 afterAll(() => server.close())
 
-it('asks once for any number of concurrent callers', async () => {
+it('the network clock sends one request for any number of concurrent callers', async () => {
   const clock = new NetworkClock([url])
   expect(clock.aheadMs).toBe(0)
   await Promise.all(Array.from({ length: 100 }, () => clock.nowMs()))
@@ -27,7 +27,7 @@ it('asks once for any number of concurrent callers', async () => {
   expect(clock.aheadMs).toBeGreaterThanOrEqual(BEHIND_MS)
 })
 
-it('uses the clock of this machine while no replica answers', async () => {
+it('the network clock falls back to the local clock while no replica responds', async () => {
   const clock = new NetworkClock(['http://127.0.0.1:1'])
   const beforeMs = Date.now()
   expect(await clock.nowMs()).toBeGreaterThanOrEqual(beforeMs)

@@ -11,12 +11,12 @@ const light = new LightClient(GENESIS, nativeSuite)
 /** States of meter-77 before its records were anchored, and after. */
 const [OLD, NEW] = [recorded('files/first-view.proof.json'), recorded('files/meter.proof.json')]
 
-it('returns the newest response from a quorum, regardless of arrival order', () => {
+it('a state read returns the newest response from a quorum, regardless of arrival order', () => {
   const answers = [4, 9, 7].map((height, replica) => ({ value: { replica, height, value: `at ${height}` } }))
   expect(newestOf(light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
 })
 
-it('does not check an anchored record against a state older than its block', () => {
+it('an anchored record is not checked against a state older than its block', () => {
   const { time, ...receipt } = JSON.parse(recorded('receipts/pki.json'))
   const judge = (state: string) =>
     judgeAnchored(readStateFile(light, sha256, state), { ...receipt, timeMs: Date.parse(time) })

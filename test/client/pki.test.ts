@@ -39,7 +39,7 @@ describe('entitlement from a proven record', () => {
     expect(entitlementOf(state, { timeMs: at, knownAtHeight: 10_000 }).knownAtHeight).toBe(chain.height)
   })
 
-  it('is unknown for a missing instrument, and an error for another kind of record', () => {
+  it('is unknown for a missing instrument, and is an error for another kind of record', () => {
     const absent = entitlementOf({ ...state, value: undefined }, { timeMs: at })
     expect(absent).toMatchObject({ instrument: 'meter', key: 0, status: 'unknown', entitled: false })
     expect(() => entitlementOf({ ...state, key: 'identity/organizations/maker' }, { timeMs: at })).toThrow(

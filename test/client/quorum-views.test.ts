@@ -63,7 +63,7 @@ function links() {
 
 let endOfFirst: Recording
 
-describe('after replica 4 has replaced replica 3', () => {
+describe('a quorum read after replica 4 has replaced replica 3', () => {
   beforeAll(async () => {
     const changes = [
       { kind: 'remove', replica: 3 },
@@ -84,7 +84,7 @@ describe('after replica 4 has replaced replica 3', () => {
       await expect(read(clientOf(...silent), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
 
-    it('asks again if the replicas have written that block, but do not serve its link yet', async () => {
+    it("retries if the replicas have written the view's last block, but do not serve its view link yet", async () => {
       let asked = 0
       const late: Address = (url, init) => (++asked <= 3 ? Response.json({ links: [] }) : live(0)(url, init))
       const entering =
@@ -101,7 +101,7 @@ describe('after replica 4 has replaced replica 3', () => {
   })
 })
 
-describe('after the view has grown to five', () => {
+describe('a quorum read after the view has grown to five replicas', () => {
   let endOfSecond: Recording
   beforeAll(async () => {
     await start(5)
@@ -109,7 +109,7 @@ describe('after the view has grown to five', () => {
   })
 
   describe.each(Object.entries(READS))('%s', (_, read) => {
-    it('needs four answers', async () => {
+    it('needs four responses', async () => {
       const three = [0, 1, 2].map((id) => lagging(endOfSecond, id, live(id)))
       await expect(read(clientOf(...three), 'third')).rejects.toMatchObject(NO_QUORUM)
       expect(await read(clientOf(...[0, 1, 2, 4].map(live)), 'third')).toMatchObject({ name: 'third' })
@@ -125,15 +125,15 @@ describe('after the view has grown to five', () => {
   })
 })
 
-describe('after the view has shrunk to four', () => {
+describe('after the view has shrunk to four replicas', () => {
   beforeAll(() => changeThenEnroll([{ kind: 'remove', replica: 5 }], [0, 1, 2, 4], 'fourth'))
 
-  it.each(Object.entries(READS))('%s needs three answers again', async (_, read) => {
+  it.each(Object.entries(READS))('%s needs three responses again', async (_, read) => {
     expect(await read(clientOf(...[0, 1, 4].map(live)), 'fourth')).toMatchObject({ name: 'fourth' })
   })
 })
 
-it('does not return a block that a known recovery discarded', async () => {
+it('the client does not return a block that a known recovery discarded', async () => {
   const { replica, ledger } = network.get(0)
   const { networkId, views } = replica.context
   const old = views.current.view

@@ -34,7 +34,7 @@ async function submitTo(...urls: string[]) {
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
 afterEach(() => void vi.useRealTimers())
 
-it('skips an address that never connects, and drops a connection that stops responding', async () => {
+it('a channel skips an address that never connects, and drops a connection that stops responding', async () => {
   const { channel, onSubmitted } = await submitTo('http://mute', 'http://forgetful')
   await vi.advanceTimersByTimeAsync(TIMEOUT_MS)
   expect(onSubmitted).not.toHaveBeenCalled()
@@ -44,7 +44,7 @@ it('skips an address that never connects, and drops a connection that stops resp
   expect(vi.getTimerCount()).toBe(0)
 })
 
-it('waits for a replica that answers pings for as long as a correct replica could need', async () => {
+it('a channel waits for a replica that responds to pings for as long as a correct replica could need', async () => {
   const { onSubmitted } = await submitTo('http://pong')
   await vi.advanceTimersByTimeAsync(genesis.parameters.dedupWindowMs + CHANNEL_ANSWER_MS_MAX)
   expect(onSubmitted).not.toHaveBeenCalled()

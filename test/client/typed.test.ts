@@ -3,7 +3,7 @@ import type { EtalonClient, MethodArgs, MethodResult, QueryArgs } from '../../sr
 
 /** The compiler checks these tests (`npm run check`): types of calls follow from the schemas of the contracts. */
 
-it('calls of built-in contracts have the types of their schemas', () => {
+it('calls to built-in contracts are typed according to their schemas', () => {
   expectTypeOf<MethodArgs<'governance', 'vote'>>().toEqualTypeOf<{
     readonly proposal: number
     readonly approve: boolean
@@ -21,7 +21,7 @@ it('a misspelled built-in method accepts no arguments, while a name known only a
   expectTypeOf<MethodArgs<'of-your-own', 'method'>>().toBeUnknown()
 })
 
-it('a receipt contains the result of the method, or null if it refused', () => {
+it("a receipt contains the method's result, or null if the call was refused", () => {
   const append = (client: EtalonClient) =>
     client.submit('logbook', 'append', { category: 'a', subject: 'b', payload: 'c' })
   type Outcome = Awaited<ReturnType<typeof append>>

@@ -20,7 +20,7 @@ async function validForMs(dedupWindowMs: number): Promise<number> {
   return forMs
 }
 
-it('refuses numbers that JSON would replace with null', async () => {
+it('the client refuses numbers that JSON would replace with null', async () => {
   const identity = { organization: 'org0', signer: testSigner('client 0') }
   const client = new EtalonClient({ genesis: testGenesis(4), urls: [], identity, suite: nativeSuite })
   const call = (args: unknown) => async () => client.encode('fuel' as string, 'refuel' as string, args as object)
@@ -35,7 +35,7 @@ describe('a call without an explicit validity', () => {
     expect(await validForMs(60_000)).toBe(45_000)
   })
 
-  it('fits the window of its network, with a margin for clock differences', async () => {
+  it("fits within the network's validity window, with a margin for clock skew", async () => {
     const window = 4_000
     const ms = await validForMs(window)
     expect(ms).toBeLessThan(window)

@@ -82,17 +82,17 @@ describe('a client learns the newest view', () => {
   })
 })
 
-it('continues with the view that it knows if every address fails', async () => {
+it('view discovery keeps the known view if every address fails', async () => {
   expect(await discoveryAt([refusing, silent]).refresh()).toEqual({ view: 0, ms: TIMEOUT_MS })
 })
 
-it('downloads the links once, and asks once for all concurrent callers', async () => {
+it('view discovery downloads the links once, and sends one request for all concurrent callers', async () => {
   const { refresh, asked } = discoveryAt(Array(28).fill({ ms: 100 }))
   expect(await refresh(50)).toEqual({ view: 1, ms: 200 })
   expect(asked).toEqual({ views: 28, links: 1 })
 })
 
-it('waits the full timeout for an unresponsive address at most once a minute', async () => {
+it('view discovery waits the full timeout for an unresponsive address at most once a minute', async () => {
   const { refresh, skip } = discoveryAt([{}, silent])
   expect([(await refresh()).ms, (await refresh()).ms]).toEqual([TIMEOUT_MS, 500])
   await skip(60_000)

@@ -57,7 +57,7 @@ describe('a proven receipt', () => {
     await expect(client.receipt(idAt(3))).rejects.toMatchObject(UNPROVEN)
   })
 
-  it('of another transaction leaves the outcome of a submission unknown', async () => {
+  it('for another transaction leaves the outcome of a submission unknown', async () => {
     await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 })
@@ -77,7 +77,7 @@ describe('the absence of an expired transaction', () => {
   })
 })
 
-it('does not treat the refusal of a resent transaction as its outcome, because the first attempt may have arrived', async () => {
+it('the client does not treat the refusal of a resent transaction as its outcome, because the first attempt may have arrived', async () => {
   const client = clientOf({ count: 4, answer: () => refusal('identity/unknown-member', 403) })
   await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toMatchObject({ code: 'identity/unknown-member' })
   await expect(client.outcome(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -97,7 +97,7 @@ describe('a proven block', () => {
   })
 })
 
-it("accepts a transaction's content only if it matches the requested id", async () => {
+it("the client accepts a transaction's content only if it matches the requested id", async () => {
   const { id, bytes } = JSON.parse(recorded(`home/etalon/pending/${PENDING}`))
   const client = clientOf({ answer: () => Response.json({ transaction: bytes }) })
   expect(await client.content(id)).toMatchObject({ contract: 'logbook', args: { payload: 'unanswered' } })

@@ -116,7 +116,7 @@ describe('explain', () => {
     { requiredKeys: [], noNullPrototype: true },
   )
 
-  it('agrees with the compiled check of TypeBox', () => {
+  it("agrees with TypeBox's compiled check", () => {
     fc.assert(
       fc.property(fc.oneof(near, leaf), (value) => {
         expect(explain(SCHEMA, value) === undefined).toBe(check.Check(value))

@@ -33,7 +33,7 @@ function shuffled(it: Json): Json {
 }
 
 describe('canonical JSON', () => {
-  it('can be parsed into the same value', () => {
+  it('parses back to the same value', () => {
     fc.assert(fc.property(value, (it) => void expect(JSON.parse(encodeCanonical(it))).toEqual(it)))
   })
 
@@ -107,7 +107,7 @@ describe('canonical JSON', () => {
     },
   )
 
-  it('accepts the documented number of levels', () => {
+  it('accepts the documented nesting depth', () => {
     expect(encodeCanonical(deep(JSON_DEPTH_MAX - 1))).toHaveLength(JSON_DEPTH_MAX * 2)
   })
 })

@@ -48,7 +48,7 @@ describe('a deployed contract in a test', () => {
     return { network, runs, call: (method: string) => network.submit('maker', 'probe', method, {}) }
   }
 
-  it('reports the logs and the fuel of its loading, its genesis, each call and each query', async () => {
+  it('reports the logs and fuel for loading, genesis, each call and each query', async () => {
     const { network, runs, call } = start()
     const receipts = [call('add'), call('add')]
     expect(await network.query('probe', 'all')).toEqual([3])
@@ -82,7 +82,7 @@ describe('a deployed contract in a test', () => {
     ])
   })
 
-  it('names the source lines of an exception, and leaves its receipt alone', async () => {
+  it("reports an exception's source lines, without changing the receipt", async () => {
     const { network, call } = start()
     const { fault, detail } = call('fail')
     expect(fault?.stack).toMatch(
@@ -97,7 +97,7 @@ describe('a deployed contract in a test', () => {
     expect(start().call('half').fault?.stack).toMatch(/not an integer\n {4}at handler \(\S*source.js:18:\d+\)$/)
   })
 
-  it('names lines of the code file if the source map is from another build', () => {
+  it('reports lines in the code file if the source map is from another build', () => {
     const stale = JSON.stringify({ ...code.sourceMap, x_etalon_code: '0' })
     const [, line] = /at gramOf \(code file:(\d+):/.exec(start([stale]).call('fail').fault?.stack ?? '') ?? []
     expect(code.text.split('\n')[Number(line) - 1]).toContain('return weight.gram')
@@ -116,7 +116,7 @@ describe('a deployed contract in a test', () => {
     expect(runs.at(-1)?.logs.slice(999)).toEqual(['999', expect.stringContaining('the rest is left out')])
   })
 
-  it('keeps a receipt as it is if the listener throws', async () => {
+  it("leaves the call's outcome unchanged if the listener throws", async () => {
     const onRun = ({ kind }: CodeRun): void => {
       if (kind === 'method') throw new Error('from the listener')
     }
@@ -126,7 +126,7 @@ describe('a deployed contract in a test', () => {
   })
 })
 
-it('shows the logs of a file that silences the console, with control characters escaped', () => {
+it('the logs of a file that silences the console are still shown, with control characters escaped', () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
   const body = `Object.assign(globalThis, { console: { log() {} } }); console.log('a\\x1b[2J\\nb'); return '["done",1]'`
   new TestNetwork([handWritten(body)]).submit('maker', 'probe', 'call', {})

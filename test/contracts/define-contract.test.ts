@@ -95,7 +95,7 @@ describe('defineContract', () => {
     expect(() => defineContract(outline as never)).toThrow(mistake)
   })
 
-  it('refuses an async method, and a name that two calls share', () => {
+  it('refuses an async method, and a name shared by a method and a query', () => {
     // @ts-expect-error: a method must not return a promise
     const withAsync = () => defineContract({ name: 'a', methods: { wait: { handler: async () => 1 } } })
     expect(withAsync).toThrow('the method wait of a is async')
@@ -161,7 +161,7 @@ describe('a contract added by vote', () => {
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })
 
-  it('is refused at the start if its initial state could not be stored', () => {
+  it('is refused at startup if its initial state could not be stored', () => {
     const broken = { ...tokens, genesis: () => [{ key: 'supply', value: 0.5 }] }
     expect(() => new TestNetwork([broken], { versions: { tokens: null } })).toThrow('not an integer')
   })

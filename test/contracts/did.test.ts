@@ -36,7 +36,7 @@ const enroll = (chain: Chain, name: string, keyType: string, publicKey: string) 
 
 const names = ({ didDocument }: Resolved) => didDocument.verificationMethod.map(({ id }) => id.split('#')[1])
 
-describe('a DID of an organization', () => {
+describe("an organization's DID", () => {
   it('resolves to a document with the keys of its members', async () => {
     const { didDocument, didDocumentMetadata, next } = await resolve(start(), 'maker')
     const id = didOf('maker')
@@ -70,7 +70,7 @@ describe('a DID of an organization', () => {
     expect([names(second), second.next]).toEqual([['operator'], null])
   })
 
-  it('is deactivated after the organization is expelled, like those of its members', async () => {
+  it("is deactivated after the organization is expelled, as are its members' DIDs", async () => {
     const chain = start()
     const changes = [{ kind: 'expel', organization: 'grid' }]
     chain.send('governance.propose', { from: 'ptb', args: { title: 'x', changes, expiresMs: chain.timeMs + 100_000 } })
@@ -83,7 +83,7 @@ describe('a DID of an organization', () => {
   })
 })
 
-describe('a DID of a member', () => {
+describe("a member's DID", () => {
   it.each(KNOWN)('contains the key as the expected Multikey: %s', async (keyType, multikey) => {
     const chain = start()
     const { compressed } = parsePublicKey(`did:key:${multikey}`) as PublicKey
@@ -134,7 +134,7 @@ describe('an invalid DID', () => {
     expect(await start().ask('identity.did', { id })).toMatchObject({ ok: false, code: 'identity/bad-did' })
   })
 
-  it('is refused by its length before it is parsed', async () => {
+  it('is refused for its length before it is parsed', async () => {
     const id = didOf(`${'m'.repeat(64)}:${'m'.repeat(64)}`)
     expect(await start().ask('identity.did', { id })).toMatchObject({ code: 'identity/unknown-organization' })
     expect(await start().ask('identity.did', { id: `${id}m` })).toMatchObject({ code: 'runtime/invalid-arguments' })

@@ -8,7 +8,7 @@ const start = (governance = '2.3.0') =>
   new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: { ...foundingVersions(), governance } }))
 
 describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill(7))))(
-  'V3: the admission of an admin with a key of $keyType',
+  'V3: admitting an admin whose key is of type $keyType',
   ({ keyType, publicKey, sign }) => {
     const key = { keyType, publicKey }
     const other = { name: 'squatter', keyType: 'ed25519', publicKey: ed25519Key(90) }

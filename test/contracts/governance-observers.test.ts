@@ -48,7 +48,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toHaveLength(OBSERVERS_MAX)
   })
 
-  it('demote a voter only together with its removal, and disconnect a former voter once', async () => {
+  it('demote a voter to an observer only if it is also removed, and disconnect a former voter only once', async () => {
     const chain = start()
     expect(refusal(chain, add(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
     expect(refusal(chain, remove(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
@@ -59,7 +59,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toEqual([VOTER.peerId])
   })
 
-  it('end with the expulsion of the organization', async () => {
+  it("lose their effect when the observer's organization is expelled", async () => {
     const chain = start()
     const { id, organization } = VOTER
     decide(chain, add('a', organization), add('b'))
@@ -89,7 +89,7 @@ describe('votes on observers', () => {
   it('do not exist in 2.4.0', () => expect(refusal(start('2.4.0'), add('a'))).toContain('has no settings'))
 })
 
-it('the number of an observer never changes, because configs store it', () => {
+it("an observer's number never changes, because configs store it", () => {
   // The 32-bit FNV-1a hash of "foobar" is 0xbf9cf968.
   expect(observerId('foobar')).toBe(1_000_000_000 + (0xbf9cf968 % 1_000_000_000))
 })

@@ -46,7 +46,7 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(await planned(chain)).toEqual(expected)
   })
 
-  it('keeps a version that is never released from halting the network', () => {
+  it('prevents a version that is never released from halting the network', () => {
     const chain = start()
     decide(chain, to('2.1.0', 0), to('9.0.0', 30))
     reach(chain, 12)
@@ -58,7 +58,7 @@ describe('a later vote on a contract with a pending switch', () => {
   it.each([
     [11, 'approved', []],
     [12, 'void', ['2.2.0 20']],
-  ])('decided in block %i, with the switch at 20, is %s', async (height, status, expected) => {
+  ])('that is decided in block %i, with the switch due in block 20, is %s', async (height, status, expected) => {
     const chain = start()
     decide(chain, to('2.2.0', 20))
     const { value } = propose(chain, CANCEL)
@@ -81,7 +81,7 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(propose(chain, CANCEL).receipt.detail).toBe('no switch of pki is more than a window ahead')
   })
 
-  it.each(['2.2.0', '2.3.0'])('is judged as before by governance %s', async (governance) => {
+  it.each(['2.2.0', '2.3.0'])('is handled as before by governance %s', async (governance) => {
     const chain = start(governance)
     decide(chain, to('2.2.0', 500))
     expect(propose(chain, to('2.2.0', 0)).receipt.detail).toBe('another version of pki already starts at height 500')

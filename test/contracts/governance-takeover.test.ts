@@ -58,31 +58,34 @@ function takeOver(chain, members = ['admin', 'operator'], more = {}) {
 }
 
 describe('a new admin for an organization', () => {
-  it.each([ed25519Signer, p256Signer])('takes over after the delay, and no old key acts any more', async (make) => {
-    const chain = start()
-    const signer = signerOf(7, make)
-    expect(enroll(chain, 'thief', THIEF)).toBe('')
-    decide(chain, await replacement(signer))
-    expect((await record(chain)).frozen).toEqual({ proposal: 0, untilMs: chain.timeMs + DELAY_MS })
-    const old = [{ from: 'grid' }, { from: 'grid', kind: 'operator' }, signedBy(THIEF)]
-    expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([true, true, true, false])
+  it.each([ed25519Signer, p256Signer])(
+    'takes over after the delay, and the old keys can no longer act',
+    async (make) => {
+      const chain = start()
+      const signer = signerOf(7, make)
+      expect(enroll(chain, 'thief', THIEF)).toBe('')
+      decide(chain, await replacement(signer))
+      expect((await record(chain)).frozen).toEqual({ proposal: 0, untilMs: chain.timeMs + DELAY_MS })
+      const old = [{ from: 'grid' }, { from: 'grid', kind: 'operator' }, signedBy(THIEF)]
+      expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([true, true, true, false])
 
-    const { events } = takeOver(chain, ['admin', 'operator', 'thief'])
-    expect(events).toEqual([
-      {
-        name: 'governance/admin-replaced',
-        data: { organization: 'grid', proposal: 0, name: 'admin', ...keyIn(signer) },
-      },
-    ])
-    expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([false, false, false, true])
-    // A recovery accepts an admin key by this field alone.
-    expect(JSON.parse(Buffer.from(chain.state.get(`identity/keys/${THIEF.publicKey}`))).retired).toBe(true)
-    expect(await record(chain)).toEqual({ id: 'grid', name: expect.any(String), roles: ['utility'], admins: 1 })
-    expect(enroll(chain, 'clerk', signerOf(9), signedBy(signer))).toBe('')
-    expect(retireKeys(chain, 'body', ['clerk', 'admin']).code).toBe('governance/not-due')
-  })
+      const { events } = takeOver(chain, ['admin', 'operator', 'thief'])
+      expect(events).toEqual([
+        {
+          name: 'governance/admin-replaced',
+          data: { organization: 'grid', proposal: 0, name: 'admin', ...keyIn(signer) },
+        },
+      ])
+      expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([false, false, false, true])
+      // A recovery accepts an admin key by this field alone.
+      expect(JSON.parse(Buffer.from(chain.state.get(`identity/keys/${THIEF.publicKey}`))).retired).toBe(true)
+      expect(await record(chain)).toEqual({ id: 'grid', name: expect.any(String), roles: ['utility'], admins: 1 })
+      expect(enroll(chain, 'clerk', signerOf(9), signedBy(signer))).toBe('')
+      expect(retireKeys(chain, 'body', ['clerk', 'admin']).code).toBe('governance/not-due')
+    },
+  )
 
-  it('freezes enrolments and rotations of this organization alone, until a vote cancels it', async () => {
+  it('freezes enrolments and rotations for that organization only, until a vote cancels the takeover', async () => {
     const chain = start()
     decide(chain, await replacement())
     const rotate = (kind) =>
@@ -97,7 +100,7 @@ describe('a new admin for an organization', () => {
     expect(propose(chain, KEEP).receipt.detail).toBe('no new admin is approved for grid')
   })
 
-  it('can be replaced by another vote, which begins the delay again, but not cancelled when it is due', async () => {
+  it('can be replaced by another vote, which restarts the delay, but cannot be cancelled once the takeover is due', async () => {
     const chain = start()
     decide(chain, await replacement(THIEF))
     chain.timeMs += DELAY_MS
@@ -108,7 +111,7 @@ describe('a new admin for an organization', () => {
     expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
   })
 
-  it('waits for more than f replicas and for the last admin, so that a faulty replica cannot keep a key alive', async () => {
+  it('takes over only after more than f replicas confirm and the last admin is retired, so a faulty replica cannot keep a key alive', async () => {
     const chain = start()
     enroll(chain, 'thief', THIEF)
     decide(chain, await replacement())
@@ -138,17 +141,20 @@ describe('a new admin for an organization', () => {
   it.each([
     [-1, '', 'governance/not-due'],
     [0, 'governance/bad-takeover', ''],
-  ])('can be either cancelled or carried out %i ms from the end of the delay', async (offsetMs, ...expected) => {
-    const codes = []
-    for (const act of [(chain) => propose(chain, KEEP), (chain) => retireKeys(chain, 'ptb', [])]) {
-      const chain = start()
-      decide(chain, await replacement())
-      // The next block is a second later.
-      chain.timeMs += DELAY_MS + offsetMs - 1_000
-      codes.push(act(chain).code)
-    }
-    expect(codes).toEqual(expected)
-  })
+  ])(
+    'can be either cancelled or installed, but not both, at %i ms from the end of the delay',
+    async (offsetMs, ...expected) => {
+      const codes = []
+      for (const act of [(chain) => propose(chain, KEEP), (chain) => retireKeys(chain, 'ptb', [])]) {
+        const chain = start()
+        decide(chain, await replacement())
+        // The next block is a second later.
+        chain.timeMs += DELAY_MS + offsetMs - 1_000
+        codes.push(act(chain).code)
+      }
+      expect(codes).toEqual(expected)
+    },
+  )
 
   it('retires a member once, however many replicas name it', async () => {
     const chain = start()
@@ -175,7 +181,7 @@ describe('a new admin for an organization', () => {
     expect([changes[32], changes[0]].map((it) => propose(chain, it).code)).toEqual(['governance/bad-takeover', ''])
   })
 
-  it('can be carried out only by replicas in the current view', async () => {
+  it('can be installed only by replicas in the current view', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -184,7 +190,7 @@ describe('a new admin for an organization', () => {
       expect(chain.send('governance.retireKeys', { ...sent, args }).code).toBe('governance/no-vote')
   })
 
-  it.each(['grid', 'rival'])('gets its key although %s has enrolled it', async (from) => {
+  it.each(['grid', 'rival'])('gets its key even if %s has already enrolled that key', async (from) => {
     const chain = start()
     expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
     decide(chain, await replacement())
@@ -197,7 +203,7 @@ describe('a new admin for an organization', () => {
   it.each([
     ['its admission, which is public', `etalon governance admission 1\ngrid\n${NEW.publicKey}`],
     ['another organization', `etalon governance takeover 1\nrival\nadmin\n${NEW.publicKey}`],
-  ])('is refused if the key signed for %s', async (_, statement) => {
+  ])("is refused if the key's proof was signed for %s", async (_, statement) => {
     expect(propose(start(), await replacement(NEW, statement)).code).toBe('governance/bad-takeover')
   })
 
@@ -208,7 +214,7 @@ describe('a new admin for an organization', () => {
     expect(propose(chain, { ...change, organization: 'nobody' }).code).toBe('governance/unknown-organization')
   })
 
-  it('ends with the expulsion of the organization', async () => {
+  it('is cancelled when the organization is expelled', async () => {
     const chain = start()
     decide(chain, await replacement())
     decide(chain, { kind: 'expel', organization: 'grid' }, { kind: 'remove', replica: 3 })
@@ -278,7 +284,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
   })
 
-  it('can share a proposal with the end of a takeover, but not with its start', async () => {
+  it('can be in the same proposal as the end of a takeover, but not the start of one', async () => {
     const [back, change] = [switchTo(version), await replacement()]
     expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
     const expulsion = [
@@ -299,7 +305,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, await replacement())
   })
 
-  it('is not checked by 2.4.0, whose decisions block no other proposal', async () => {
+  it('is not checked by 2.4.0, whose decisions do not block other proposals', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

@@ -95,7 +95,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 1).value).toMatchObject({ status: 'void' })
   })
 
-  it('shares one view with another proposal that passes in the same block', async () => {
+  it('results in a single view together with another proposal that passes in the same block', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(31) }], 'grid')
@@ -116,7 +116,7 @@ describe('a proposal', () => {
   })
 })
 
-describe('V4: a joining replica must catch up', () => {
+describe('V4: the catch-up requirement for joining replicas', () => {
   const approved = (chain: Chain) => {
     propose(chain, [{ kind: 'add', ...FOURTH }])
     vote(chain, 'inmetro', 0)
@@ -133,7 +133,7 @@ describe('V4: a joining replica must catch up', () => {
     expect(await view(chain)).toMatchObject({ id: 1, from: chain.height + WINDOW + 1 })
   })
 
-  it('waits forevery new replica, whose readiness is valid for one minute of block time', () => {
+  it('waits for every new replica, and treats readiness as valid for one minute of block time', () => {
     const chain = start()
     const fifth = { ...FOURTH, organization: 'grid', consensusKey: ed25519Key(22), peerId: 'peer4' }
     propose(chain, [
@@ -148,7 +148,7 @@ describe('V4: a joining replica must catch up', () => {
     expect(ready(chain).value).toMatchObject({ status: 'approved' })
   })
 
-  it('ignores votes of organizations that have left the view meanwhile', () => {
+  it('ignores votes from organizations that have since left the view', () => {
     const chain = start()
     approved(chain)
     propose(chain, [{ kind: 'remove', replica: 1 }])
@@ -176,10 +176,10 @@ describe('V4: a joining replica must catch up', () => {
   })
 })
 
-describe('V4: a replica must prove a new key', () => {
+describe('V4: a key rotation', () => {
   const rotation = (seed: number) => ({ kind: 'rotate', replica: 0, consensusKey: ed25519Key(seed) })
 
-  it('before a rotation takes effect, with the key that was proposed', async () => {
+  it('takes effect only after the replica proves that it holds the proposed key', async () => {
     const chain = start()
     propose(chain, [rotation(31)])
     expect(ready(chain, 0, 11).code).toBe('governance/bad-statement')
@@ -190,7 +190,7 @@ describe('V4: a replica must prove a new key', () => {
     expect(await chain.ask('governance.candidates')).toMatchObject({ value: [] })
   })
 
-  it('and one proposed key does not prove another one', () => {
+  it('does not accept the proof of one proposed key for another', () => {
     const chain = start()
     propose(chain, [rotation(31)], 'grid')
     propose(chain, [rotation(32), rotation(33)])
@@ -201,7 +201,7 @@ describe('V4: a replica must prove a new key', () => {
 })
 
 describe('keys', () => {
-  it('cannot be announced by a replica that does not hold them, to void a proposal', () => {
+  it('cannot be announced by a replica that does not hold them in order to void a proposal', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }
@@ -213,13 +213,13 @@ describe('keys', () => {
     expect(vote(chain, 'body', 0).value).toMatchObject({ status: 'approved' })
   })
 
-  it('cannot be taken over with a copy of the announcement of another replica', () => {
+  it("cannot be taken over by copying another replica's announcement", () => {
     const chain = start()
     expect(announce(chain, 'body', 41, 'ptb').code).toBe('governance/bad-key')
     expect(announce(chain, 'ptb', 41).code).toBe('')
   })
 
-  it('that were announced are used in the next view, and new ones are needed for the one after', async () => {
+  it('that were announced are used in the next view, and cannot be announced again', async () => {
     const chain = start()
     expect(announce(chain, 'ptb', 41).value).toEqual({ replica: 1 })
     expect(announce(chain, 'ptb', 42).code).toBe('')

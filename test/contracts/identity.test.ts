@@ -7,7 +7,7 @@ import { Chain, genesisOf, p256Key } from './support.js'
 const ED25519 = 'd75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a'
 
 describe('genesis', () => {
-  it('contains organizations, members and keys, ascending by key', () => {
+  it('contains organizations, members and keys, in ascending key order', () => {
     const changes = new Chain().runtime.genesisState()
     const keys = changes.map(({ key }) => key)
     expect(keys).toEqual([...keys].sort())
@@ -76,7 +76,7 @@ describe('enroll and retire', () => {
     })
   })
 
-  it('require an admin with a signature', () => {
+  it("require an admin's signature", () => {
     const chain = new Chain()
     expect(enroll(chain, {}, 'operator').code).toBe('identity/not-authorized')
     const args = { name: 'robot', keyType: 'ed25519', publicKey: ED25519, kind: 'client' }
@@ -95,7 +95,7 @@ describe('enroll and retire', () => {
     expect(chain.send('identity.enroll', { from: 'grid', args: grid }).code).toBe('identity/key-taken')
   })
 
-  it('retire members of the same organization, except the last admin', async () => {
+  it('retire members in the same organization, except the last admin', async () => {
     const chain = new Chain()
     expect(chain.send('identity.retire', { from: 'maker', args: { name: 'operator' } }).code).toBe('')
     expect(

@@ -163,7 +163,7 @@ describe('the registry of calibration certificates', () => {
     expect(await status(chain, 'D-1')).toBe('revoked')
   })
 
-  it('lets each organization use its own identifiers, so nobody can lock those of another', async () => {
+  it("lets each organization use its own identifiers, so nobody can block another organization's identifiers", async () => {
     const chain = new Chain()
     registered(chain, 'D-1', { hash: hashOf('forged') }, 'inmetro')
     expect(registered(chain, 'D-1').code).toBe('')
@@ -193,7 +193,7 @@ describe('the registry of calibration certificates', () => {
     })
   })
 
-  it('accepts a corrected file after a revocation, and still knows the revoked one', async () => {
+  it('accepts a corrected file after a revocation, and still recognizes the revoked file', async () => {
     const chain = new Chain()
     registered(chain, 'D-1', { hash: hashOf('wrong'), signature: 'invalid' })
     expect(registered(chain, 'D-1').code).toBe('logbook/dcc-exists')
@@ -207,7 +207,7 @@ describe('the registry of calibration certificates', () => {
     })
   })
 
-  it('accepts the sizes of certificates in use', () => {
+  it('accepts real-world certificate sizes', () => {
     const item = { name: 'Set of weights', identifications: [{ issuer: 'manufacturer', value: 'x'.repeat(200) }] }
     const items = Array.from({ length: 150 }, () => item)
     const chain = new Chain()
@@ -215,7 +215,7 @@ describe('the registry of calibration certificates', () => {
     expect(chain.faults).toEqual([])
   })
 
-  it('finds a certificate by its file, and lists all with their status', async () => {
+  it('finds a certificate by its file, and lists all certificates with their status', async () => {
     const chain = new Chain()
     registered(chain, 'D-1')
     registered(chain, 'D-2', { supersedes: 'D-1' })

@@ -10,7 +10,7 @@ import { genesisOf, hashOf } from './support.js'
 
 /** Version 1.1.0: algorithms as code, and raw data that an instrument signs. */
 
-describe('an algorithm as code', () => {
+describe('an algorithm deployed as code', () => {
   it('runs only once approved, and its result includes its hash', async () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
@@ -77,7 +77,7 @@ describe('an algorithm as code', () => {
     expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
   })
 
-  it('pays for its loading in each call, and a test network reports the same fuel', () => {
+  it('is charged for loading on each call, and a test network reports the same fuel', () => {
     const file = `${answering(EMPTY)}\nfor (let i = 0; i < 20000; i++);`
     const { fuel } = runAlgorithm(file, {}, {})
     expect(fuel).toBeGreaterThan(runAlgorithm(answering(EMPTY), {}, {}).fuel + 20_000)
@@ -98,7 +98,7 @@ describe('an algorithm as code', () => {
   })
 
   const check = { rule: 'a', demand: 'b', holds: true }
-  it('may return 32 checks with the longest text', () => {
+  it('may return 32 checks with text of the maximum length', () => {
     const result = { ...EMPTY, checks: Array.from({ length: 32 }, () => ({ ...check, demand: 'a'.repeat(256) })) }
     expect(runAlgorithm(answering(result), {}, {})).toMatchObject(result)
   })
@@ -137,7 +137,7 @@ describe('an algorithm as code', () => {
   })
 })
 
-describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) => {
+describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) => {
   const inputs = system === 'scale' ? LOAD : BRAKE
 
   it('give a result that names the instrument, and the counters that were skipped', () => {
@@ -197,7 +197,7 @@ describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) =
   })
 })
 
-it('the statement of raw data has six lines', () => {
+it('the raw data statement has six lines', () => {
   const statement = rawDataStatement({
     network: 'ab',
     instrument: 'i',
@@ -208,13 +208,13 @@ it('the statement of raw data has six lines', () => {
   expect(statement).toBe('etalon measuring raw data 1\nab\ni\ns\n7\n{"a":[1],"b":"é"}')
 })
 
-it('the statement uses the same canonical JSON as the contracts', () => {
+it('the raw data statement uses the same canonical JSON as the contracts', () => {
   const inputs = { 10: [{ z: null, y: -1 }], 9: true, '\uffff': '"\n', '\u{1f600}': {} }
   const statement = rawDataStatement({ network: 'ab', instrument: 'i', system: 's', counter: 7, inputs })
   expect(statement.split('\n').slice(5)).toEqual([encodeCanonical(inputs)])
 })
 
-it("1.0.0 supports neither code nor instruments, and does not report the data's origin", () => {
+it("measuring 1.0.0 supports neither code nor instruments, and does not report the data's origin", () => {
   const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.0.0' } })
   bench.approved('brake-2', '1.0.0')
   expect(bench.register('b', 'brake', { instrument: 'meter' }).code).toBe('runtime/invalid-arguments')
@@ -224,6 +224,9 @@ it("1.0.0 supports neither code nor instruments, and does not report the data's 
   expect([value.outcome, value.origin]).toEqual(['measured', undefined])
 })
 
-it.each(Object.entries(MEASURING_CASES))('refuses as 1.0.0 does: %s', async (name, produce) => {
-  expect(await produce(new Bench().chain)).toBe(name.split(' ')[1])
-})
+it.each(Object.entries(MEASURING_CASES))(
+  'measuring 1.1.0 gives the same refusal as 1.0.0: %s',
+  async (name, produce) => {
+    expect(await produce(new Bench().chain)).toBe(name.split(' ')[1])
+  },
+)

@@ -20,7 +20,7 @@ describe("an instrument's counters", () => {
   const places = (bench: DeviceBench, counters: readonly number[]) =>
     counters.map((it) => placeOf(bench.recordSigned(it)))
 
-  it('give one result each, in any order, and a late result says that it fills a gap', () => {
+  it('give one result each, in any order, and a late result is marked as filling a gap', () => {
     expect(places(new DeviceBench().withProgram(), [5, 8, 6, 6, 8, 5, 2, 3, 0, 0])).toEqual([
       ...[
         [0, false],
@@ -32,7 +32,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('account for every missing result in a random order with repetitions', () => {
+  it('account for every missing result, even in random order and with repetitions', () => {
     const bench = new DeviceBench().withProgram()
     const random = new Random(7)
     const used = new Set<number>()
@@ -47,7 +47,7 @@ describe("an instrument's counters", () => {
     }
   })
 
-  it('may lie up to 4,096 below the highest', () => {
+  it('may be up to 4,096 below the highest counter', () => {
     const top = Number.MAX_SAFE_INTEGER
     const bench = new DeviceBench().withProgram()
     expect(places(bench, [1, top, top - 4_097, top - 4_096, top - 4_096, 1]).slice(2)).toEqual([
@@ -101,7 +101,7 @@ describe('an independent attester', () => {
     expect([value, events[0]?.data]).toMatchObject([{ attestation: { independent } }, { attestation: { independent } }])
   })
 
-  it('is required once a vote says so', () => {
+  it('is required once a vote makes it mandatory', () => {
     const bench = withParties()
     bench.plantInGovernance('governance/parameters/measuring', {
       values: { attestersMin: 1, independentAttester: true },
@@ -153,7 +153,7 @@ describe('the files of a pending proposal', () => {
   })
 })
 
-describe('a version of a program', () => {
+describe('a program version', () => {
   it('records its profile only if the proposal names one', () => {
     const bench = new DeviceBench()
     bench.proposeProgram({ profile: 1 })
@@ -166,7 +166,7 @@ describe('a version of a program', () => {
   it.each([
     ['1.2.0', 32],
     ['1.3.0', 256],
-  ])('may have, in %s, a result with %i values', (version, count) => {
+  ])('in measuring %s may have a result with up to %i values', (version, count) => {
     const bench = new DeviceBench().switchTo(version).withProgram()
     const codeWith = (length: number) => {
       const result = { ...RESULT, values: Array(length).fill(resultWith(1).values[0]) }
@@ -239,7 +239,7 @@ describe('device values', () => {
     expect(bench.calibrate({ gainPpm: 2 }, 'maker', { system: 'meter' }).code).toBe('')
   })
 
-  it('are covered by the attestation, as they are when the result is recorded', () => {
+  it('must be attested exactly as they stand when the result is recorded', () => {
     const bench = new DeviceBench().withDevice()
     const { entry } = bench.calibrate({ gainPpm: 10 }).value
     const { value, events } = bench.recordWith({ gainPpm: 10 })
@@ -254,7 +254,7 @@ describe('device values', () => {
     expect(codes).toEqual(['measuring/not-attested', 'measuring/not-attested', ''])
   })
 
-  it('must lie in the ranges of the version that runs, which receives only those that it declares', () => {
+  it('must be within the ranges of the running version, which receives only the values that it declares', () => {
     const bench = new DeviceBench().switchTo('1.3.0').withDevice()
     bench.calibrate({ gainPpm: 400 })
     bench.approveDeclaring([{ ...GAIN, maximum: 100 }, OFFSET], { version: '2.0.0' })

@@ -21,7 +21,7 @@ const gainAt = (bench: DeviceBench, counter: number, candidates = [10, 20, 30, 4
   candidates.find((gainPpm) => bench.recordSignedWith(counter, { gainPpm }).code === '')
 
 describe('a recalibration', () => {
-  it('applies above the highest recorded counter, so late data keeps the values of its time', () => {
+  it('applies above the highest recorded counter, so late data keeps the values that applied when it was measured', () => {
     const bench = calibrated()
     expect([1, 3].map((counter) => gainAt(bench, counter))).toEqual([10, 10])
     const { value, events } = bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -32,7 +32,7 @@ describe('a recalibration', () => {
     expect(bench.recordSignedWith(4, { gainPpm: 20 }).value.calibration).toEqual(calibration)
   })
 
-  it('applies from a stated counter, and the next one does not start below it by default', () => {
+  it('applies from a stated counter, and by default the next recalibration does not start below that counter', () => {
     const bench = calibrated()
     gainAt(bench, 1)
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
@@ -48,7 +48,7 @@ describe('a recalibration', () => {
     expect(bench.calibrateMeter({ gainPpm: 30 }, 'body').value.fromCounter).toBe(50)
   })
 
-  it('replaces earlier ones from its counter on, which corrects a mistyped counter', () => {
+  it('replaces earlier recalibrations from its counter onward, so a mistyped counter can be corrected', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 5 })
     bench.calibrateMeter({ gainPpm: 30 }, 'body', { fromCounter: 900 })
@@ -74,14 +74,14 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it('refuses data from before the 64 values that are kept, instead of using a newer value', () => {
+  it('refuses data older than the 64 retained values, instead of using a newer value', () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('keeps the values from 1.3.0 for late data, and yields to a change after a vote to downgrade', () => {
+  it('keeps the values from 1.3.0 for late data, and is overridden by a change made after a downgrade', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -92,7 +92,7 @@ describe('a recalibration', () => {
   })
 })
 
-describe('first values', () => {
+describe('initial device values', () => {
   it('apply to every counter, even if they are added for a later version', () => {
     const bench = calibrated()
     gainAt(bench, 5)
@@ -104,7 +104,7 @@ describe('first values', () => {
   })
 })
 
-describe('an operator with the role of an authority', () => {
+describe('an operator that also has an authority role', () => {
   const OWN = /^measuring\/sealed body operates or has operated/
 
   it('cannot recalibrate the instrument that it operates, through any system', () => {
@@ -149,7 +149,7 @@ describe('an operator with the role of an authority', () => {
 describe('a version that ignores a device value', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
-  it('is refused while a version in force applies the value, but only for systems that have one', () => {
+  it('is refused while a version in force applies the value, but only for systems that have such a value', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
@@ -207,7 +207,7 @@ describe('a transfer of the instrument', () => {
     expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
   })
 
-  it("ends the right of the former operator's delegate, but not of the manufacturer's", () => {
+  it("ends the recording right of the former operator's delegate, but not of the manufacturer's delegate", () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('maker')
     const register = (system: string, from: string) =>
@@ -230,7 +230,7 @@ describe('a transfer of the instrument', () => {
     expect(bench.signed('delivered', 1).code).toBe('measuring/not-operator')
   })
 
-  it('lets the new operator appoint the former one', () => {
+  it('lets the new operator appoint the former operator', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('body')
     const args = { system: 'service', software: 'brake', operator: 'grid', instrument: 'meter' }
@@ -239,8 +239,8 @@ describe('a transfer of the instrument', () => {
   })
 })
 
-describe('the findings of a result', () => {
-  it('report an expired verification in the result and its event, but leave the finding unchanged', () => {
+describe("a result's quality findings", () => {
+  it('report an expired verification in the result and its event, without changing the finding hash', () => {
     const bench = new DeviceBench().withInstrument()
     const before = bench.signed('brake', 1).value
     expect(before.quality).toEqual({ findings: [] })

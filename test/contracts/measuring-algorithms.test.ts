@@ -94,7 +94,7 @@ describe('brake-2', () => {
   })
 
   /** `report-data.json` of github.com/rafaeltiribas/braketester-smart-contract: four weights and five forces, in N. */
-  it('computes the efficiency of the published test as 70.75 %, and rejects its rear axle', () => {
+  it('computes the efficiency of the published test as 70.75 %, and fails the rear axle for imbalance', () => {
     const computed = brake({
       axles: [
         { leftForceNewton: 3_453, rightForceNewton: 3_120, weightNewton: 4_199 + 4_179 },
@@ -124,7 +124,7 @@ describe('brake-2', () => {
     // 34,323.275 N are 3500 kg
     ['50 % of a heavy vehicle', axle(8_581, 8_581, 34_324), 'total-efficiency', true],
     ['50 % of the heaviest light vehicle', axle(8_581, 8_581, 34_323), 'total-efficiency', false],
-  ])('%s', (_, first, rule, expected) => {
+  ])('checks the limit for %s', (_, first, rule, expected) => {
     expect(holds(brake({ axles: [first], parking }), rule)).toBe(expected)
   })
 
@@ -170,7 +170,7 @@ describe('energy-1', () => {
     return !['Sat', 'Sun'].includes(parts.weekday ?? '') && Number(parts.hour) >= 6 && Number(parts.hour) < 22
   }
 
-  it('assigns every interval according to the time in Berlin, over both changes of summer time', () => {
+  it('assigns every interval by Berlin local time, across both daylight saving changes', () => {
     const start = fc
       .integer({ min: 0, max: 300 * 24 * 4 })
       .map((quarters) => Date.UTC(2025, 11, 1) + quarters * 900_000)
@@ -266,7 +266,7 @@ describe('energy-1', () => {
 })
 
 describe('rootUp', () => {
-  it('returns the smallest integer whose square is not less', () => {
+  it('returns the square root, rounded up', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 10n ** 40n }), fc.bigInt({ min: 1n, max: 10n ** 20n }), (a, b) => {
         const root = rootUp(a, b)

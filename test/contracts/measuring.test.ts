@@ -14,8 +14,8 @@ const figure = (of: Finding, name: string): string | undefined => of.values.find
 const holds = (of: Finding, rule: string): boolean | undefined => of.checks.find((it) => it.rule === rule)?.holds
 
 /** docs/explanation/contracts/measuring.md, "Approval"; WELMEC 7.2, extension D. */
-describe('a version of software', () => {
-  it('is approved by k of n authorities by the hashes that they examined', () => {
+describe('a software version', () => {
+  it('is approved by k of n authorities, based on the hashes that they examined', () => {
     const it = new Measuring(new Chain())
     const proposed = it.propose('brake-2', '1.0.0')
     expect(proposed.value).toMatchObject({ status: 'proposed', approvalsNeeded: 2 })
@@ -26,13 +26,13 @@ describe('a version of software', () => {
     expect(last.events[1]?.data).toMatchObject({ codeHash: codeHash('brake-2') })
   })
 
-  it('can be proposed by its manufacturer only, and approved by authorities only', () => {
+  it('can be proposed only by its manufacturer, and approved only by authorities', () => {
     const it = new Measuring(new Chain())
     expect(it.propose('brake-2', '1.0.0', {}, 'grid').code).toBe('identity/not-authorized')
     expect(it.approve(it.propose('brake-2', '1.0.0'), 'grid').code).toBe('identity/not-authorized')
   })
 
-  it('may be used from its first height on', () => {
+  it('may be used from its first height onward', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0', { allowedFrom: 6 })
     it.register('b-1', 'brake')
@@ -53,7 +53,7 @@ describe('a version of software', () => {
     expect(it.measure('b-1', '2.0.0', { brake: CAR }).value).toMatchObject({ outcome: 'measured' })
   })
 
-  it('cannot be used after it is withdrawn, nor again after its successor is withdrawn', () => {
+  it('cannot be used after it is withdrawn, and is not reinstated when its successor is withdrawn', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.approved('brake-2', '2.0.0', { supersedes: '1.0.0' })
@@ -63,7 +63,7 @@ describe('a version of software', () => {
     expect(it.measure('b-1', '1.0.0', { brake: CAR }).value).toMatchObject({ reason: 'superseded' })
   })
 
-  it('cannot be used if the release has other code than the approved one', () => {
+  it("cannot be used if the release's code differs from the approved code", () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')
@@ -144,7 +144,7 @@ describe('the event log of a system', () => {
 describe('a faulty version and its successor', () => {
   const poor = { ...CAR, axles: CAR.axles.map((axle) => ({ ...axle, leftForceNewton: 900, rightForceNewton: 880 })) }
 
-  it('v1 passes a vehicle that hardly brakes, v2 does not', () => {
+  it('v1 passes a vehicle that barely brakes, but v2 does not', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')
@@ -182,7 +182,7 @@ describe('a faulty version and its successor', () => {
     expect(answer).toMatchObject({ ok: true, value: { same: false } })
   })
 
-  it('a result names the code of the contract and of the algorithm, parameters and data', () => {
+  it('a result identifies the contract code, the algorithm code, the parameters and the data', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')
@@ -255,7 +255,7 @@ describe('invalid raw data', () => {
     ['nine axles', 'brake-2', { brake: { ...CAR, axles: Array.from({ length: 9 }, () => still) } }],
     ['a fraction', 'speed-1', { speed: { passages: [{ firstNanosecond: 0, secondNanosecond: 1.5 }] } }],
     ['intervals of seven minutes', 'energy-1', { energy: { startMs: 0, intervalMinutes: 7, energyWattHour: [1] } }],
-  ])('%s', (_, algorithm, inputs) => {
+  ])('are refused by the schema: %s', (_, algorithm, inputs) => {
     expect(refused(algorithm, inputs)[0]).toBe('runtime/invalid-arguments')
   })
 })

@@ -116,7 +116,7 @@ describe('a promise created by a contract', () => {
     expect(await unhandledDuring(() => ask().catch(() => undefined))).toEqual([])
   })
 
-  it('changes nothing after the call has ended, and the author is told', async () => {
+  it('changes nothing after the call has ended, and the author is warned', async () => {
     const write = async (ctx: Parameters<Handler>[0]) => ctx.state.set('late', await 1)
     const { call, ask, warnings } = networkOf(
       probeOf(
@@ -174,25 +174,28 @@ describe('a method that depends on more than the ledger', () => {
   }
   const startMs = Date.now()
 
-  it.each(Object.entries(mistakes))('fails, and is named with the cause: %s', (_, [handler, cause]) => {
-    const globals = () => [
-      Date,
-      Date.now,
-      Date.prototype.getDate,
-      Date.prototype.setHours,
-      Math.random,
-      process.hrtime.bigint,
-      performance.now,
-      process.env,
-      console.log,
-    ]
-    const before = globals()
-    const { code, fault } = networkOf(probeOf(handler)).call()
-    expect(code).toBe('runtime/contract-fault')
-    expect(fault?.message).toContain('the outcome of probe/call depends on')
-    expect(fault?.message).toContain(cause)
-    for (const [i, value] of globals().entries()) expect(value).toBe(before[i])
-  })
+  it.each(Object.entries(mistakes))(
+    'fails with an error that names the method and the cause: %s',
+    (_, [handler, cause]) => {
+      const globals = () => [
+        Date,
+        Date.now,
+        Date.prototype.getDate,
+        Date.prototype.setHours,
+        Math.random,
+        process.hrtime.bigint,
+        performance.now,
+        process.env,
+        console.log,
+      ]
+      const before = globals()
+      const { code, fault } = networkOf(probeOf(handler)).call()
+      expect(code).toBe('runtime/contract-fault')
+      expect(fault?.message).toContain('the outcome of probe/call depends on')
+      expect(fault?.message).toContain(cause)
+      for (const [i, value] of globals().entries()) expect(value).toBe(before[i])
+    },
+  )
 
   it('fails when it reads what another call left in the module', () => {
     let last = 0
@@ -220,7 +223,7 @@ describe('a method that depends on more than the ledger', () => {
     expect(warnings).toMatchObject([{ method: 'ask', problem: expect.stringContaining('outside the ledger') }])
   })
 
-  it('passes if it only logs the time, keeps a cache, or names its zone', () => {
+  it('passes if it only logs the time, keeps a cache, or specifies its time zone', () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
     const squares = new Map<number, number>()
     const handler: Handler = (ctx, { n }) => {
@@ -274,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it('keeps the limit and the fault of 0.4.0 without defineContract, with a remedy that helps', async () => {
+  it("defined without defineContract keeps 0.4.0's limit and fault, and gets a helpful remedy", async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })
@@ -303,7 +306,7 @@ describe('a query', () => {
   })
 })
 
-it("an id that collides with another's key keeps that key, and causes one warning", () => {
+it("an id whose key collides with another id's key still uses that key, and causes one warning", () => {
   const files = table<number, [string, string]>('files')
   const Part = Type.String({ maxLength: 8 })
   const contract = defineContract({

@@ -11,7 +11,7 @@ function digestOf(previous: string, root: string, timeMs: number): string {
   return createHash('sha256').update('etalon/closing/1\0').update(bytes).digest('hex')
 }
 
-it('accepts closings in order and only once, and chains their roots and times', async () => {
+it('an archive accepts closings in order and only once, and chains their roots and times', async () => {
   const chain = new LifeChain()
   expect(chain.open(1).events).toEqual([{ name: 'pki/archive-opened', data: { organization: 'grid', archive: 1 } }])
   const openedMs = chain.timeMs
@@ -36,7 +36,7 @@ it('accepts closings in order and only once, and chains their roots and times', 
   expect(stored).toEqual({ organization: 'grid', archive: 1, openedMs, ...last })
 })
 
-it('ends an archive when the next one opens, and takes no more closings of it', async () => {
+it('an archive ends when the next one opens, and then accepts no more closings', async () => {
   const chain = new LifeChain()
   chain.open(1)
   chain.close(1, NONE, FIRST)
@@ -55,7 +55,7 @@ it('ends an archive when the next one opens, and takes no more closings of it', 
   expect(chain.close(1, NONE, SECOND, OTHER_ID).value).toMatchObject({ archive: 2, closing: 1 })
 })
 
-it('keeps the archives of organizations apart, and lists them in pages', async () => {
+it('archives are kept separate for each organization, and are listed in pages', async () => {
   const chain = new LifeChain()
   chain.open(1)
   expect(chain.close(1, NONE, FIRST, hash('aa'), 'rival').code).toBe('pki/wrong-archive')

@@ -46,7 +46,7 @@ class FieldChain extends MeterChain {
   }
 }
 
-it('accepts a record that the instrument signed as proof of possession', async () => {
+it('pki accepts a record that the instrument signed as proof of possession', async () => {
   const chain = new FieldChain()
   expect(chain.bring({ record: recordOf(testKey('p256', 912)) }).code).toBe('pki/bad-possession')
   expect(chain.bring({ record: recordOf(), serial: 'S-2' }).code).toBe('pki/bad-possession')
@@ -56,7 +56,7 @@ it('accepts a record that the instrument signed as proof of possession', async (
   expect(chain.record({ instrument: 'charger', ...recordOf() }).code).toBe('pki/not-endorsed')
 })
 
-it("accepts an authority's attestation, with the time from which the key was in use", async () => {
+it("pki accepts an authority's attestation, with the time from which the key was in use", async () => {
   const chain = new FieldChain()
   expect(chain.bring({}).code).toBe('')
   expect(await chain.possession()).toBe('none')
@@ -68,7 +68,7 @@ it("accepts an authority's attestation, with the time from which the key was in 
   expect(chain.record({ instrument: 'charger', ...recordOf() }).code).toBe('')
 })
 
-it('accepts a record or an attestation as proof for the key that replaces another', async () => {
+it('pki accepts a record or an attestation as proof of possession for a replacement key', async () => {
   const chain = new FieldChain()
   chain.enliven('charger', key, { operator: 'maker' })
   const [next, last] = [testKey('p256', 913), testKey('p256', 914)]
@@ -87,7 +87,7 @@ it('accepts a record or an attestation as proof for the key that replaces anothe
   expect(value.keys.map(({ possession }) => possession)).toEqual(['proof', 'record', 'instrument'])
 })
 
-it('lets nobody reserve the key of another instrument with one of its records', () => {
+it("nobody can reserve another instrument's key by submitting one of its records", () => {
   const chain = new FieldChain()
   chain.bring({ record: recordOf() }, 'squatter')
   expect(chain.bring({ record: recordOf() }).code).toBe('')

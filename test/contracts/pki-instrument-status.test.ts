@@ -106,7 +106,7 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   [['propose', 'endorse', 'addTlsKey'], 'active'],
   [['propose', 'endorse', 'verifyForAnHour'], 'active'],
 ])(
-  'after %j, both kinds of contract find the instrument %s, and agree with pki at all times',
+  'after %j, trusted and deployed contracts both see the instrument as %s, and agree with pki at all times',
   async (events, status) => {
     const instrument = `scale-${seed}`
     const life = lifeOf(instrument)
@@ -129,13 +129,13 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   },
 )
 
-it('throws without a time, instead of calling the instrument unknown', async () => {
+it('the status lookup throws if no time is given, instead of reporting the instrument as unknown', async () => {
   await expect(network.query('trusted', 'at', { instrument: 'scale-2' })).rejects.toMatchObject({
     cause: { message: expect.stringContaining('needs an integer timeMs') },
   })
 })
 
-it('is not bundled into a code file that does not call it', async () => {
+it('the status lookup is not bundled into a code file that does not call it', async () => {
   const source = "export default defineContract({ name: 'plain', methods: {} })"
   const plain = await built(`import { instrumentStatus } from 'etalon/contracts'\n${source}`)
   for (const trace of ['instrumentStatus', 'seal-broken', '"instruments"']) {

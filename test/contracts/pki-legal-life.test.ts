@@ -15,7 +15,7 @@ const HOUR_MS = 3_600_000
 const periodic = (seconds: number) => [{ at: seconds, value: seconds, reason: 'C' }]
 const EXPIRED = ['verification-expired']
 
-describe('the period of verification', () => {
+describe('the verification period', () => {
   it('produces a finding in the result, event and query from its expiry until it is renewed', async () => {
     const chain = new LifeChain()
     const set = chain.life('setVerification', 'body', { sinceMs: 0, untilMs: at(100) })
@@ -56,7 +56,7 @@ describe('the period of verification', () => {
   )
 })
 
-describe('the expiry of a key', () => {
+describe("a key's expiry", () => {
   const untilMs = at(10_000)
   function expiring(version = '2.2.0'): LifeChain {
     const chain = new LifeChain(version)
@@ -73,7 +73,7 @@ describe('the expiry of a key', () => {
   }
   const expiryOf = (chain: LifeChain) => chain.stored('meter').keys[1]?.validUntilMs
 
-  it.each(Object.entries(ways))('%s keeps or shortens it, which 2.1.0 did not', (_, replace) => {
+  it.each(Object.entries(ways))('is kept or shortened by %s, unlike in 2.1.0', (_, replace) => {
     const [kept, shortened, before] = [expiring(), expiring(), expiring('2.1.0')]
     expect(replace(kept, { validUntilMs: untilMs + 1 }).code).toBe('pki/expiry-extended')
     replace(kept, {})
@@ -88,7 +88,7 @@ describe('the expiry of a key', () => {
     expect(expiryOf(chain)).toBeNull()
   })
 
-  it('can be extended after it has passed only by a period that an authority sets', () => {
+  it('can be extended after it has passed only if an authority sets a new verification period', () => {
     const chain = expiring()
     chain.timeMs = untilMs
     expect(chain.rotate('meter', two, three).code).toBe('pki/expired')
@@ -99,7 +99,7 @@ describe('the expiry of a key', () => {
   })
 })
 
-it('transfers an instrument with the rights of its operator, as of the block', () => {
+it("a transfer moves an instrument and its operator's rights to the new operator, effective from that block", () => {
   const chain = new LifeChain()
   const { events } = chain.life('transfer', 'maker', { operator: 'grid' })
   expect(events).toMatchObject([
@@ -116,8 +116,8 @@ it('transfers an instrument with the rights of its operator, as of the block', (
   expect([chain.record(unsigned, 'grid').code, chain.record(unsigned, 'rival').code]).toEqual(['pki/not-operator', ''])
 })
 
-describe('an exchange', () => {
-  it('is in both histories, and the final reading still counts', () => {
+describe('a meter exchange', () => {
+  it("appears in both instruments' histories, and the final reading still counts", () => {
     const chain = new LifeChain().withSuccessor()
     const { events } = chain.life('exchange', 'maker', { sinceMs: at(100) })
     expect(events.map(({ name, data }) => [name, data.instrument])).toEqual([
@@ -182,7 +182,7 @@ describe('corrections', () => {
     expect(chain.stored().history.at(-1)).toMatchObject({ event: 'corrected', serial: 'M-7', previousSerial: 'M-1' })
   })
 
-  it('add an instrument from an earlier version to the index at its next event', async () => {
+  it('add an instrument registered by an earlier version to the index at its next event', async () => {
     const chain = new LifeChain('2.1.0')
     chain.switchTo('2.2.0')
     expect(await found(chain, 'M-1')).toEqual([])

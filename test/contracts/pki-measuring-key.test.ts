@@ -8,7 +8,7 @@ import { MeterChain, testKey } from './pki-support.js'
 
 /** Functions of pki for other contracts (docs/explanation/contracts/pki.md). */
 
-it('returns the current measuring key with its status, and verifies its signatures', () => {
+it("measuringKey returns the current measuring key with its status, and that key verifies the instrument's signatures", () => {
   const chain = new MeterChain()
   const ask = () => measuringKey(viewOf(chain.state, 'pki'), 'meter', chain.timeMs)
   const [one, two, tls] = [testKey('p256', 1), testKey('ed25519', 2), testKey('p256', 3)]
@@ -28,13 +28,13 @@ it('returns the current measuring key with its status, and verifies its signatur
   expect(ask()).toMatchObject({ status: 'suspended' })
 })
 
-it('returns none for an instrument without a measuring key', () => {
+it('measuringKey returns `undefined` for an instrument without a measuring key', () => {
   const chain = new MeterChain()
   chain.enliven('meter', testKey('p256', 1), { usages: ['config'] })
   expect(measuringKey(viewOf(chain.state, 'pki'), 'meter', chain.timeMs)).toBeUndefined()
 })
 
-it("charges more to verify an instrument's signature, because its curve may be slow", () => {
+it("verifying an instrument's signature costs more, because its curve may be slow", () => {
   const costly = BUILT_IN_CONTRACTS.flatMap(({ name, methods }) =>
     Object.entries(methods).flatMap(([method, { cost }]) => (cost === SIGNATURE_COST ? `${name}.${method}` : [])),
   )

@@ -32,8 +32,8 @@ const timed = (chain: MeterChain, counter: number, timeMs: number, clock = 'sync
   })
 }
 
-describe('etalon-2', () => {
-  it('signs the time and the state of the clock', () => {
+describe('an etalon-2 record', () => {
+  it('has a signed time and clock state', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -107,7 +107,7 @@ describe('etalon-2', () => {
   })
 })
 
-describe('OCMF', () => {
+describe('an OCMF record', () => {
   interface Vector {
     readonly curve: string
     readonly publicKey: string
@@ -138,7 +138,7 @@ describe('OCMF', () => {
   const sign = (page: string, ...readings: object[]) =>
     ocmfOf(one, 'ECDSA-secp256r1-SHA256', payload(page, ...readings))
 
-  it('contains counter, time and signature; anyone can anchor it; T and F have separate counters', () => {
+  it('carries its own counter, time and signature, can be anchored by anyone, and has separate T and F counters', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -169,7 +169,7 @@ describe('OCMF', () => {
     )
   })
 
-  it('reports quality findings for a record', () => {
+  it('is reported with its quality findings', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one, { serial: 'M-9' })
     chain.block()
@@ -186,7 +186,7 @@ describe('OCMF', () => {
     })
   })
 
-  it('rejects arguments that duplicate fields of the record', () => {
+  it('is refused with arguments that duplicate its fields', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -198,7 +198,7 @@ describe('OCMF', () => {
   })
 
   it.each(vectors)(
-    'of OpenSSL on $curve with counter $counter is verified and anchored',
+    'signed by OpenSSL on $curve with counter $counter is verified and anchored',
     async ({ publicKey, record, counter, curve }) => {
       const chain = new MeterChain()
       chain.timeMs = Date.UTC(2026, 1, 1)
@@ -229,7 +229,7 @@ describe('OCMF', () => {
   )
 })
 
-describe('JWS', () => {
+describe('a JWS record', () => {
   const algorithms = [
     ['ES256', 'p256'],
     ['ES384', 'p384'],
@@ -239,34 +239,37 @@ describe('JWS', () => {
     ['Ed25519', 'ed25519'],
   ] as const
 
-  it.each(algorithms)('%s', (alg, curve) => {
-    const chain = new ModernChain()
-    const key = testKey(curve, 410)
-    chain.enliven('meter', key)
-    const iat = Math.floor(chain.timeMs / 1_000)
-    const anchor = (claims: object, args: object = {}, from = 'grid') =>
-      chain.record(
-        { instrument: 'meter', format: 'jws', message: jwsOf(alg, key, JSON.stringify(claims)), ...args },
-        from,
-      )
-    expect(anchor({ sub: 'meter', counter: 3, iat, value: 1 }).value).toMatchObject({
-      counter: 3,
-      counterSigned: true,
-      legal: { timeMs: iat * 1_000 },
-      quality: { findings: ['clock-not-synchronized'] },
-    })
-    expect(anchor({ sub: 'meter', counter: 3, iat }).code).toBe('pki/counter-replayed')
-    expect(anchor({ sub: 'meter-2', counter: 4 }).code).toBe('pki/bad-record')
-    expect(anchor({ counter: 4 }, { counter: 5 }).code).toBe('pki/bad-record')
-    expect(anchor({ value: 1 }).code).toBe('pki/counter-missing')
-    expect(anchor({ value: 1 }, { counter: 4 }).code).toBe('pki/not-operator')
-    expect(anchor({ value: 1 }, { counter: 4 }, 'maker').value).toMatchObject({
-      counterSigned: false,
-      quality: { findings: ['counter-not-signed', 'time-not-signed'] },
-    })
-  })
+  it.each(algorithms)(
+    'signed with %s is anchored, using a signed counter or one supplied by the operator',
+    (alg, curve) => {
+      const chain = new ModernChain()
+      const key = testKey(curve, 410)
+      chain.enliven('meter', key)
+      const iat = Math.floor(chain.timeMs / 1_000)
+      const anchor = (claims: object, args: object = {}, from = 'grid') =>
+        chain.record(
+          { instrument: 'meter', format: 'jws', message: jwsOf(alg, key, JSON.stringify(claims)), ...args },
+          from,
+        )
+      expect(anchor({ sub: 'meter', counter: 3, iat, value: 1 }).value).toMatchObject({
+        counter: 3,
+        counterSigned: true,
+        legal: { timeMs: iat * 1_000 },
+        quality: { findings: ['clock-not-synchronized'] },
+      })
+      expect(anchor({ sub: 'meter', counter: 3, iat }).code).toBe('pki/counter-replayed')
+      expect(anchor({ sub: 'meter-2', counter: 4 }).code).toBe('pki/bad-record')
+      expect(anchor({ counter: 4 }, { counter: 5 }).code).toBe('pki/bad-record')
+      expect(anchor({ value: 1 }).code).toBe('pki/counter-missing')
+      expect(anchor({ value: 1 }, { counter: 4 }).code).toBe('pki/not-operator')
+      expect(anchor({ value: 1 }, { counter: 4 }, 'maker').value).toMatchObject({
+        counterSigned: false,
+        quality: { findings: ['counter-not-signed', 'time-not-signed'] },
+      })
+    },
+  )
 
-  it('with another algorithm than the key has a bad signature', () => {
+  it('has a bad signature if its algorithm does not match the key', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const message = jwsOf('ES256K', one, '{"counter":1}')
@@ -287,7 +290,7 @@ describe('batches', () => {
     expect(chain.own('meter', one, 16).value).toMatchObject({ gap: 0 })
   })
 
-  it('without a signature are accepted from the operator, also for the counters of OCMF', () => {
+  it('without a signature are accepted from the operator, including for OCMF counters', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { operator: 'grid' })
     const send = (args: object) =>

@@ -33,7 +33,7 @@ async function countersOf(chain: MeterChain): Promise<unknown[]> {
 
 const APART = ['+pki/counters/meter/1', '+pki/records/meter']
 
-it('changes one state key for a record', async () => {
+it('in pki 2.1.0, anchoring a record changes only one state key', async () => {
   const chain = chainOf('2.1.0')
   for (const counter of [1, 9]) {
     expect(chain.own('meter', one, counter).code).toBe('')
@@ -44,7 +44,7 @@ it('changes one state key for a record', async () => {
   expect(await countersOf(chain)).toEqual([11])
 })
 
-it('keeps the counters where 0.1.0 programs read them, starting with the first batch', async () => {
+it('counters stay where 0.1.0 programs read them, starting with the first batch', async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 1)
   expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')
@@ -54,7 +54,7 @@ it('keeps the counters where 0.1.0 programs read them, starting with the first b
   expect(await countersOf(chain)).toEqual([10])
 })
 
-it("keeps an old key's counters when the first batch is signed by a new key", async () => {
+it("an old key's counters are kept when the first batch is signed by a new key", async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 5)
   chain.rotate('meter', one, two)
@@ -62,7 +62,7 @@ it("keeps an old key's counters when the first batch is signed by a new key", as
   expect(await countersOf(chain)).toEqual([5, 3])
 })
 
-it('continues the counters and the chain that 2.0.0 left', async () => {
+it('the counters and the chain continue from the state that 2.0.0 left', async () => {
   const chain = chainOf('2.0.0')
   const { entry } = chain.own('meter', one, 5).value
   switchTo(chain, '2.1.0')
@@ -74,7 +74,7 @@ it('continues the counters and the chain that 2.0.0 left', async () => {
   expect(chain.own('meter', one, 6).code).toBe('pki/counter-replayed')
 })
 
-it.each(['2.1.0', '2.2.0'])('%s keeps the counters of two keys whose records alternate', async (version) => {
+it.each(['2.1.0', '2.2.0'])('pki %s keeps the counters of two keys whose records alternate', async (version) => {
   const chain = chainOf(version)
   chain.own('meter', one, 5)
   const timeMs = chain.timeMs
@@ -96,7 +96,7 @@ it.each(['2.1.0', '2.2.0'])('%s keeps the counters of two keys whose records alt
   expect(await countersOf(chain)).toEqual([6, 2])
 })
 
-it('2.2.0 writes every counter where programs of 0.1.0 and of 0.2.0 read it', () => {
+it('pki 2.2.0 writes every counter where both 0.1.0 and 0.2.0 programs read it', () => {
   const chain = chainOf('2.2.0')
   const sends = [
     [1, () => chain.own('meter', one, 1)],
@@ -110,7 +110,7 @@ it('2.2.0 writes every counter where programs of 0.1.0 and of 0.2.0 read it', ()
   }
 })
 
-it.each(['2.0.0', '2.1.0'])('2.2.0 continues from the state of %s, and vice versa', async (version) => {
+it.each(['2.0.0', '2.1.0'])('pki 2.2.0 continues from the state of %s, and vice versa', async (version) => {
   const chain = chainOf(version)
   chain.own('meter', one, 5)
   switchTo(chain, '2.2.0')

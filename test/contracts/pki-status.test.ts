@@ -145,7 +145,7 @@ const recordOf = (chain: MeterChain): InstrumentRecord =>
   JSON.parse(new TextDecoder().decode(chain.state.get('pki/instruments/m'))) as InstrumentRecord
 
 describe('statusAt', () => {
-  it('agrees with a reference model forevery time and every as-of height', () => {
+  it('agrees with a reference model for every time and every as-of height', () => {
     const seen = new Set<KeyStatus>()
     fc.assert(
       fc.property(fc.array(step, { maxLength: 24 }), (steps) => {
@@ -208,7 +208,7 @@ describe('statusAt', () => {
 })
 
 describe('the default key', () => {
-  it('is the newest measuring key that has not ended, else the newest measuring key, else the newest key', () => {
+  it('is the newest measuring key that has not ended, falling back to the newest measuring key and then to the newest key', () => {
     const chain = new MeterChain()
     chain.enliven('m', KEYS[0] as never)
     expect(defaultKey(recordOf(chain))).toBe(1)

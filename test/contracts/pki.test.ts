@@ -19,8 +19,8 @@ const VECTORS = JSON.parse(readFileSync('test/vectors/fabpki/openssl.json', 'utf
 const key = p256Key(1)
 const stranger = p256Key(2)
 
-describe('keys and signatures from clients of fabpki', () => {
-  it.each(VECTORS)('verifies $message', ({ pem, message, signature }) => {
+describe('keys and signatures from fabpki clients', () => {
+  it.each(VECTORS)('are verified for $message', ({ pem, message, signature }) => {
     const parsed = parsePublicKey(pem)
     if ('problem' in parsed) throw new Error(parsed.problem)
     for (const suite of [nativeSuite, nobleSuite]) {
@@ -109,7 +109,7 @@ describe("a key's life cycle", () => {
     expect(chain.propose('meter-3', stranger, { possession: 'not base64' }).code).toBe('pki/bad-possession')
   })
 
-  it('cannot be overwritten, not even by the proposer or after a revocation', async () => {
+  it('cannot be restarted by overwriting the key, not even by the proposer or after a revocation', async () => {
     const chain = new Chain()
     chain.activate('meter', key)
     const before = await chain.ask('pki.instrument', { instrument: 'meter' })
@@ -235,7 +235,7 @@ describe('anchored records', () => {
     expect(code({})).toBe('pki/counter-replayed')
   })
 
-  it('of fabpki are accepted from the operator and marked, because their counter is not signed', () => {
+  it('in fabpki format are accepted from the operator and flagged, because their counter is not signed', () => {
     const chain = new Chain()
     chain.activate('meter', key, { operator: 'grid' })
     const send = (from: string, counter: number) => {
@@ -264,7 +264,7 @@ describe('verify', () => {
     }
   }
 
-  it('separates the cryptographic from the legal verdict', async () => {
+  it('separates the cryptographic verdict from the legal verdict', async () => {
     const chain = new Chain()
     chain.propose('meter', key)
     expect(await verdicts(chain, {})).toMatchObject({
@@ -310,7 +310,7 @@ describe('verify', () => {
   })
 })
 
-it('stores its state as small canonical JSON', () => {
+it('pki stores its state as small canonical JSON', () => {
   const chain = new Chain()
   chain.propose('meter', key)
   expect(chain.changes.map((change) => change.key)).toEqual([

@@ -52,7 +52,7 @@ function filesOf(folder: string): string[] {
   })
 }
 
-describe('src/contracts and src/metrology/formats are pure', () => {
+describe('the purity check of src/contracts and src/metrology/formats', () => {
   /** These run only inside the sandbox, where they remove its random numbers and replace its built-ins. */
   const inSandbox = [
     'src/contracts/sandbox/prelude.ts',
@@ -66,7 +66,7 @@ describe('src/contracts and src/metrology/formats are pure', () => {
     expect(files.length).toBeGreaterThan(20)
   })
 
-  it.each(files)('%s', (file) => {
+  it.each(files)('finds no violation in %s', (file) => {
     expect(violations(readFileSync(file, 'utf8'))).toEqual([])
   })
 

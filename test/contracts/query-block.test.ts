@@ -44,7 +44,7 @@ describe("a query's height and time", () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
-  it.each(['height', 'timeMs'])('are not exposed to a code file that requests %s as 0.6.0 did', async (fact) => {
+  it.each(['height', 'timeMs'])('are not exposed to a code file that requests %s the way 0.6.0 did', async (fact) => {
     const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
     expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
     await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')

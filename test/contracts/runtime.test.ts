@@ -64,7 +64,7 @@ function trial(
 const run = (chain: Chain) => chain.send('trial.run', { from: 'grid', client: 'c' })
 
 describe('a method call', () => {
-  it('sees block, transaction, caller and parameters', () => {
+  it('sees the block, the transaction, the caller and the parameters', () => {
     const chain = trial(({ height, timeMs, transaction: id, caller, parameters }) => {
       return { height, timeMs, id, caller, endorsements: parameters.endorsements } as unknown as Json
     })
@@ -85,7 +85,7 @@ describe('a method call', () => {
     })
   })
 
-  it('reads and writes its own state, and reads that of declared contracts', () => {
+  it('reads and writes its own state, and reads the state of declared contracts', () => {
     const chain = trial((ctx) => {
       ctx.state.set('a', { count: (ctx.state.get<{ count: number }>('a')?.count ?? 0) + 1 })
       return [ctx.state.get('a') ?? null, ctx.other('identity').get('organizations/grid') ?? null]
@@ -216,7 +216,7 @@ describe('a method call', () => {
     }
   })
 
-  it.each([Uint8Array.of(0xff), utf8('{')])('stops the replica when a value of the state is damaged', (value) => {
+  it.each([Uint8Array.of(0xff), utf8('{')])('stops the replica when a state value is damaged', (value) => {
     const chain = trial((ctx) => ctx.state.get('a') ?? null)
     chain.state.entries.set('trial/a', value)
     const sent = transaction('trial.run', { from: 'grid', client: 'c' })
@@ -238,7 +238,7 @@ describe('a method call', () => {
 })
 
 describe('a block', () => {
-  it('shows each transaction the changes of the previous ones, and returns net changes in order of the UTF-8 bytes', () => {
+  it('shows each transaction the changes made by earlier ones, and returns the net changes in UTF-8 byte order', () => {
     const keys = ['b', '\uffff', '\u{10000}', 'a', 'gone']
     const chain = trial((ctx) => {
       const step = ctx.state.get<number>('step') ?? 0
@@ -318,7 +318,7 @@ describe('determinism', () => {
   )
   const sent = fc.tuple(step, fc.constantFrom('inmetro', 'ptb', 'body', 'maker', 'rival'), fc.boolean())
 
-  it('produces equal receipts and changes for equal transactions with another runtime, other crypto, or without admission', () => {
+  it('the same transactions give the same receipts and changes with another runtime, another crypto suite, or no admission', () => {
     fc.assert(
       fc.property(fc.array(sent, { maxLength: 20 }), (steps) => {
         const chain = new Chain()
@@ -370,7 +370,7 @@ describe('admission', () => {
     expect(chain.runtime.admit(entry, chain.state, 1)?.code).toBe('identity/unknown-key')
   })
 
-  it('checks a refusal again when the state was changed from outside', () => {
+  it('re-evaluates a refusal after the state was changed externally', () => {
     const chain = new Chain()
     const entries = new Map(chain.state.entries)
     chain.state.entries.clear()
@@ -380,7 +380,7 @@ describe('admission', () => {
     expect(chain.runtime.admit(entry, chain.state, 1)).toBeUndefined()
   })
 
-  it('requires the type of the enrolled key', () => {
+  it('requires the key type to match the enrolled key', () => {
     const chain = new Chain()
     const publicKey = p256Key(1).compressed
     const refusal = chain.runtime.admit(
@@ -448,7 +448,7 @@ describe('queries', () => {
     expect(await chain.ask('trial.ask', null)).toMatchObject({ code: 'runtime/invalid-arguments' })
   })
 
-  it('reject when the ledger fails', async () => {
+  it('reject with an error when the ledger fails', async () => {
     const chain = asking(async (ctx) => (await ctx.list('n/', 1)).length)
     class Broken extends MemoryState {
       override async list(): Promise<never> {
@@ -497,7 +497,7 @@ describe('the contract set', () => {
     ['an undocumented event', { events: {} }],
     ['a read of an unknown contract', { reads: ['weather'] }],
     ['a duplicate name', { name: 'identity' }],
-  ])('is rejected at the start because of %s', (_, change) => {
+  ])('is rejected at startup because of %s', (_, change) => {
     expect(() => set([identity, { ...logbook, ...change }])).toThrow(AssertionFailed)
   })
 })

@@ -28,7 +28,7 @@ describe('code that reaches a limit', () => {
     ['depth', 'return eval("(".repeat(40000))'],
     ['depth', 'const p = new Proxy({}, { get: (_, key) => p[key] }); return p.x'],
     ['depth', 'return eval("(function f(n) { return n && f(" + "n - 1,".repeat(3000) + ") + 1 })")(100)'],
-  ])('runs out of %s, cannot catch that, and changes nothing: %s', (limit, body) => {
+  ])('runs out of %s, cannot catch the error, and changes nothing: %s', (limit, body) => {
     const call = returning(`if (host('["get","ran"]')) return 'kept'; host('["set","ran",1]'); ${body}`)
     const [first, second] = [call(), call()]
     expect(first).toMatchObject({
@@ -53,7 +53,7 @@ describe('code that reaches a limit', () => {
 
 describe('sandbox globals', () => {
   it.each(['Date.now()', 'new Date().getTime()', 'Math.random()'])(
-    'have no %s, and the message names ctx.timeMs',
+    'do not support %s, and the error message suggests ctx.timeMs',
     (read) => {
       expect(returning(`return ${read}`)().detail).toContain('ctx.timeMs')
     },
@@ -105,7 +105,7 @@ describe('the host', () => {
     })
   })
 
-  it('lets a query neither write nor see a caller', async () => {
+  it('does not let a query write or see a caller', async () => {
     for (const request of ['["set","a",1]', '["fact","caller"]']) {
       const network = new TestNetwork([handWritten(`host('${request}')`)])
       await expect(network.query('probe', 'ask')).rejects.toThrow('only a method')
@@ -146,7 +146,7 @@ describe('the host', () => {
   })
 })
 
-it('a cache of programs stays within its size, and changes neither result nor fuel', () => {
+it('the program cache stays within its size limit, and changes neither result nor fuel', () => {
   const loaded: string[] = []
   const codeOf = (n: number) => ({
     hash: `${n}`,
@@ -169,7 +169,7 @@ it('a cache of programs stays within its size, and changes neither result nor fu
   expect(order.map((n) => run(new Programs(0), n))).toEqual(cached)
 })
 
-it('a contract with an npm library gives the same receipts and answers as a trusted module', async () => {
+it('a contract that uses an npm library gives the same receipts and query results whether deployed or trusted', async () => {
   const source = `import Decimal from 'decimal.js'
     const prices = table('prices')
     export default defineContract({

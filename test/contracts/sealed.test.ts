@@ -28,8 +28,8 @@ function verified(root: string): Record<string, boolean> {
 
 type Checked = { algorithm: string; intact: boolean }
 
-describe('released identities', () => {
-  it('of contracts are those of release 0.1.0', () => {
+describe('the released code identities', () => {
+  it('of contracts match those in release 0.1.0', () => {
     expect(CODE_HASHES).toMatchObject({
       'fuel@1.0.0': '50dcd62b736a19a3b6bd0c643b44a782a630c26c83014f151e342bf598cdeb36',
       'governance@2.2.0': 'f519790d16c270150676ac36a57f8984be18e9a13788a3fb13bed4552555a42b',
@@ -41,7 +41,7 @@ describe('released identities', () => {
     })
   })
 
-  it('of algorithms are those of release 0.1.0', () => {
+  it('of algorithms match those in release 0.1.0', () => {
     expect(Object.fromEntries([...ALGORITHMS].map(([name, { codeHash }]) => [name, codeHash]))).toEqual({
       'brake-1': '73046d06346e772d9a968512cd93a33423bccf9a3bfec921c176f5f68e99eced',
       'brake-2': 'aed9cbc978cc0ba89ab2bf09b06eb9569b2d563310b1f847968de013dcfb33e5',

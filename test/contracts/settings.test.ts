@@ -70,7 +70,7 @@ const set = (chain: Chain, values: Json) =>
     },
   ])
 
-describe('settings of a contract', () => {
+describe("a contract's settings", () => {
   it('are the defaults until organizations vote for others, for methods and queries alike', async () => {
     const chain = chainOf()
     const { value } = chain.send('dial.say', { from: 'grid', client: 'c' })
@@ -101,13 +101,13 @@ describe('settings of a contract', () => {
   it.each<[string, Contract['settings']]>([
     ['invalid defaults', { ...settings, defaults: { limit: 10 } }],
     ['an open schema', { schema: { type: 'object', properties: {} }, defaults: { limit: 1 } }],
-  ])('are rejected at the start: %s', (_, wrong) => {
+  ])('are rejected at startup: %s', (_, wrong) => {
     expect(() => chainOf({ ...dial, ...(wrong === undefined ? {} : { settings: wrong }) })).toThrow(AssertionFailed)
   })
 })
 
 describe('the code of a contract', () => {
-  it('has a hash forevery built-in contract', () => {
+  it('has a hash for every built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
     const later = [
       'pki@2.1.0',

@@ -41,7 +41,7 @@ const text = fc.oneof(word, fc.constantFrom('a/b', 'a%2Fb', '/', '', '%'))
 const number = fc.constantFrom(0, 1, 2, 9, 10, 100, 4_096)
 type Parts = readonly (string | number)[]
 
-describe('paging matches a sorted array', () => {
+describe('paging', () => {
   it.each<[string, fc.Arbitrary<Parts>, ((id: never) => string) | undefined]>([
     ['no format', fc.tuple(word, number, text), undefined],
     ['a padded last part', fc.tuple(word, number), (id: Parts) => `${id[0]}/${pad(id[1])}`],
@@ -55,7 +55,7 @@ describe('paging matches a sorted array', () => {
       fc.tuple(number, number, word),
       ([a, b, c]: [number, number, string]) => `${pad(a.toFixed())}/${pad(b.toFixed())}/${c.padEnd(4, '_')}`,
     ],
-  ])('with %s', async (_, id, format) => {
+  ])('matches a sorted array with %s', async (_, id, format) => {
     const check = async (ids: Parts[], some: Parts, depth: number, limit: number, asArrays: boolean) => {
       const { rows, ctx, sorted, list } = filled(ids, format as (id: Parts) => string)
       const group = some.slice(0, depth % some.length)
@@ -130,7 +130,7 @@ describe('list', () => {
       { within: 'a', after: '%201' },
       [['a', ' 2']],
     ],
-  ])('keeps the result of 0.7.0 for %s', async (_, ids, format, options, expected) => {
+  ])('returns the same result as 0.7.0 for %s', async (_, ids, format, options, expected) => {
     expect(await filled(ids, format as (id: RecordId) => string).list(options)).toEqual(expected)
   })
 
@@ -160,7 +160,7 @@ describe('page', () => {
     await expect(rows.page(ctx, { within: 'a' })).rejects.toThrow('join the parts in order')
   })
 
-  it("serves the reference's index as deployed code, past a deleted record, and refuses foreign cursors", async () => {
+  it('pages through the documented index example as deployed code, continues past a deleted record, and refuses foreign cursors', async () => {
     const [, source = ''] = /```js\n(.*?)```/s.exec(readFileSync('docs/reference/contracts.md', 'utf8')) ?? []
     const network = new TestNetwork([await builtAlone(source)])
     const assign = (id: number, owner: string) => network.submit('maker', 'assets', 'assign', { id: pad(id), owner })
@@ -176,7 +176,7 @@ describe('page', () => {
   })
 })
 
-it('formats groups in deployed code too', async () => {
+it('table groups are also formatted in deployed code', async () => {
   const code = await built(`const rows = table('rows', (id) => id.map((it) => it.toFixed().padStart(3, '0')).join('/'))
     export default defineContract({
       name: 'stock',
@@ -186,7 +186,7 @@ it('formats groups in deployed code too', async () => {
   expect(await new TestNetwork([code]).query('stock', 'rest')).toEqual([10])
 })
 
-it('stores an interface, and names the field and the remedy if an optional argument was omitted', () => {
+it('a table stores a value typed as an interface, and reports the field and the remedy if an optional argument was omitted', () => {
   interface Parcel {
     readonly id: string
     readonly note?: string

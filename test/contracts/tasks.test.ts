@@ -42,19 +42,22 @@ const fail = (): never => {
   throw new Error('a bug')
 }
 
-describe('a task gives the same receipt with and without the first stage', () => {
+describe('a task', () => {
   const sum: Task<{ list: number[] }, number> = ({ list }, input) => ({ sum: list.reduce((a, b) => a + b, input) })
 
-  it('and does not run again', () => expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
+  it('gives the same receipt with and without the first stage, and is not run again after that stage', () =>
+    expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
 
   it.each<[string, Partial<Ahead>]>([
     ['names another input', { input: () => 2 }],
     ['names no input', { input: () => undefined }],
     ['names another task', { task: () => ({ sum: 0 }) }],
     ['throws', { input: fail, keys: fail }],
-  ])('if the hint %s', (_, hints) => expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }))
+  ])('gives the same receipt with and without the first stage if the hint %s', (_, hints) =>
+    expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }),
+  )
 
-  it('if its output is not JSON', () => {
+  it('gives the same receipt with and without the first stage if its output is not JSON', () => {
     const outcome = { list: [null], nan: null, zero: 0 }
     expect(bothWays(() => ({ absent: undefined, list: [undefined], nan: Number.NaN, zero: -0 }))).toEqual({
       outcome,
@@ -65,9 +68,11 @@ describe('a task gives the same receipt with and without the first stage', () =>
   it.each<[string, Task<{ list: number[] }, number>]>([
     ['throws', fail],
     ['changes its arguments', ({ list }) => list.sort()],
-  ])('if it %s', (_, task) => expect(bothWays(task)?.outcome).toBe('runtime/contract-fault'))
+  ])('faults both with and without the first stage if it %s', (_, task) =>
+    expect(bothWays(task)?.outcome).toBe('runtime/contract-fault'),
+  )
 })
 
-it('workers have every task of the built-in contracts without loading them', () => {
+it("workers have all of the built-in contracts' tasks without loading those contracts", () => {
   expect(tasksOf(BUILT_IN_CONTRACTS)).toEqual(tasksOf([]))
 })

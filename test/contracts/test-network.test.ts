@@ -44,7 +44,7 @@ const probe: Contract = {
 }
 
 describe('a test network', () => {
-  it('calls as an admin, another member or a vouched client, with the roles of the organization', () => {
+  it('can make calls as an admin, another member or a vouched client, with the roles of the organization', () => {
     const network = new TestNetwork([probe], { organizations: [{ id: 'lab', roles: ['laboratory'] }] })
     const callers = ['lab', { organization: 'lab', kind: 'operator' }, { organization: 'lab', client: 'shop' }] as const
     expect(callers.map((caller) => network.submit(caller, 'probe', 'look', {}).result)).toMatchObject([

@@ -73,7 +73,7 @@ const costs = (costOf: (it: ReturnType<typeof transaction>) => number) =>
   ['kept', 'changed', 'added'].map((name) => costOf(transaction(`dial.${name}`, { from: 'grid', client: 'c' })))
 
 describe('the next version of a contract', () => {
-  it('keeps, replaces and adds methods from its first height on', () => {
+  it('keeps, replaces and adds methods from its first height onward', () => {
     const chain = start([FIRST, SECOND])
     expect(call(chain, 'changed').value.says).toBe('old')
     expect(call(chain, 'added').code).toBe('runtime/unknown-method')
@@ -88,7 +88,7 @@ describe('the next version of a contract', () => {
     expect(costs(next.runtime.inForce(1, next.state).costOf)).toEqual([2, 3, 1])
   })
 
-  it('charges its own costs in blocks, while proposals are bounded by those of the initial version', () => {
+  it("charges its own costs in blocks, while proposals are bounded by the initial version's costs", () => {
     const chain = start([FIRST, SECOND])
     switchTo(chain, SECOND)
     expect(costs(chain.runtime.inForce(SWITCH - 1, chain.state).costOf)).toEqual([2, 3, 1])
@@ -112,7 +112,7 @@ describe('the next version of a contract', () => {
     expect(call(chain, 'kept').value.settings).toEqual({ limits: { low: 5, high: 8 } })
   })
 
-  it('drops refusals that no method lists, which the runtime still explains', () => {
+  it('drops refusal codes that no method lists, although the runtime still explains them', () => {
     expect(Object.keys(SECOND.refusals)).toEqual(['dial/loose'])
     const { runtime } = start([FIRST, SECOND])
     expect(['dial/stuck', 'dial/loose', 'dial/other'].map((code) => runtime.explain(code))).toEqual([
@@ -160,7 +160,7 @@ describe('a contract added by vote', () => {
 })
 
 describe('the versions in a genesis', () => {
-  it('are the newest ones in a new network, which starts with them', () => {
+  it('are the newest versions for a new network, and are active from its start', () => {
     const named = foundingVersions([...BUILT_IN_CONTRACTS, FIRST, SECOND])
     expect(named).toMatchObject({ dial: '1.10.0', identity: '2.0.0' })
     const chain = start([FIRST, SECOND], named)
@@ -168,7 +168,7 @@ describe('the versions in a genesis', () => {
     expect(costs((it) => chain.runtime.costOf(it))).toEqual([2, 4, 7])
   })
 
-  it('are those of release 0.1.0 if it names none', () => {
+  it('default to those of release 0.1.0 if the genesis names none', () => {
     const logbook = BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract
     const { runtime, state } = start([nextVersion(logbook, { version: '99.0.0' })])
     expect(runtime.inForce(1, state).versions.map(({ name, version }) => `${name} ${version}`)).toEqual([
@@ -217,17 +217,17 @@ describe('the versions in a genesis', () => {
       return inForce.at(-1)
     }
 
-    it.each([first, newest])('by name, if it finds pki $version', (found) => {
+    it.each([first, newest])('by name, even if the program passes pki $version', (found) => {
       expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
       expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
       expect(pkiOf([found])?.version).toBe('2.0.0')
     })
 
-    it('with a modified copy replacing one', () => {
+    it('and replace one with a modified copy', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
     })
 
-    it('with a custom version whose number a later release also uses', () => {
+    it('and add a custom version whose number a later release also uses', () => {
       const own = nextVersion(first, { version: newest.version })
       expect(pkiOf([...named('pki'), own], foundingVersions())?.code).toBe(codeHashOf(own, nativeSuite))
     })

@@ -49,7 +49,7 @@ describe('the rows of a download', () => {
     expect(await collected(numbers(20, 'x'.repeat(CSV_LENGTH_MAX / 10)))).toEqual([9, 'limit'])
   })
 
-  it('are no longer loaded after a cancellation', async () => {
+  it('stop loading after a cancellation', async () => {
     expect(await collected(numbers(Number.POSITIVE_INFINITY), (count) => count < 3)).toEqual([3, undefined])
   })
 

@@ -41,7 +41,7 @@ function regionOf(readings: Readonly<Record<string, readonly Reading[]>>, inspec
 
 const GOOD = { good: readingsOf(30, 0), fine: readingsOf(30, 0), fair: readingsOf(30, 0) }
 
-test('shows how many refuels a dispenser without readings needs for a verdict', () => {
+test('the outlook shows how many refuels a dispenser without readings needs for a verdict', () => {
   const { data, series } = regionOf({ ...GOOD, new: [] }, Object.keys(GOOD))
   const { refuels } = outlookOf(data, series, 'new')
   const [none, one, enough] = refuels
@@ -51,7 +51,7 @@ test('shows how many refuels a dispenser without readings needs for a verdict', 
   expect(enough?.finding).toMatchObject({ verdict: 'conforming', organizations: ORGANIZATIONS })
 })
 
-test('stops at the first refuel if that changes the verdict', () => {
+test('the outlook stops at the first refuel if that changes the verdict', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(4, -150_000) }, ['good', 'fine'])
   const { refuels } = outlookOf(data, series, 'cheat')
   expect(refuels.map(({ refuels: count, finding }) => [count, finding?.verdict])).toEqual([
@@ -60,14 +60,14 @@ test('stops at the first refuel if that changes the verdict', () => {
   ])
 })
 
-test('shows that the first inspection of a region leads to verdicts on the others', () => {
+test("the outlook shows that a region's first inspection leads to verdicts on the other dispensers", () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(30, -150_000) }, [])
   const { changed, deviationsPpm } = outlookOf(data, series, 'good').inspection
   expect(changed.map(({ dispenser, verdict }) => [dispenser, verdict])).toContainEqual(['cheat', 'suspect'])
   expect(deviationsPpm).toEqual([undefined, expect.any(Number)])
 })
 
-test('assumes that a dispenser which passes an inspection measures correctly afterwards', () => {
+test('the outlook assumes that a dispenser which passes an inspection measures correctly afterwards', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(30, -150_000) }, ['good', 'fine', 'fair'])
   expect(outlookOf(data, series, 'cheat').inspection.changed).toEqual([])
 })

@@ -9,13 +9,13 @@ const VIEWS = [
 ]
 const block = (view: number, regency: number, ...signers: readonly number[]) => ({ view, regency, signers })
 
-test("derives a block's leader from the members of that block's view", () => {
+test("the dashboard derives a block's leader from the members of that block's view", () => {
   const leaders = [block(0, 4), block(1, 1), block(1, 4), block(2, 1)].map((it) => leaderOf(it, VIEWS))
   expect(leaders).toEqual([1, 1, 0, 2])
   expect(leaderOf(block(3, 1), VIEWS)).toBeUndefined()
 })
 
-test("computes a replica's signing share only from views that it belonged to", () => {
+test("the dashboard computes a replica's signing share only from the views that the replica belonged to", () => {
   const blocks = [block(0, 1, 0, 1), block(0, 1, 0, 2), block(1, 1, 0, 1, 3), block(1, 1, 0, 1, 2)]
   expect([0, 1, 3].map((replica) => shareOf(replica, blocks, VIEWS))).toEqual([1, 0.75, 0.5])
   expect(shareOf(3, blocks.slice(0, 2), VIEWS)).toBeUndefined()

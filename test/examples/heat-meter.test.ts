@@ -51,7 +51,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     expect(['5,40,38', '0,40,38'].map((row) => run(HEADER + row).result.checks[0].holds)).toEqual([false, true])
   })
 
-  it('reads a file that Windows saved', () => {
+  it('reads a file saved on Windows', () => {
     expect(run('\ufefflitres,flow,return\r\n5,70,30\r\n\r\n')).toEqual(run(`${HEADER}5,70,30`))
   })
 

@@ -20,7 +20,7 @@ it('a lease lasts until it expires, can be renewed, and looks expired to queries
   expect([swap('ada', 'ada'), swap(undefined, 'bo')]).toEqual(['refused', 'done'])
 })
 
-it('a watch that starts during writes sees each exactly once, and reports an expiry', async () => {
+it('a watch that starts during writes sees each write exactly once, and reports an expiry', async () => {
   const { nodes, stop } = await startNetwork({ replicas: 1, contracts: [store], logger: silent })
   onTestFinished(stop)
   const handle = nodes[0].contract(store)

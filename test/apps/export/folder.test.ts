@@ -47,7 +47,7 @@ function watchSyncs(onRename: (path: string) => void): ReadonlySet<string> {
 }
 
 describe('a folder of tables', () => {
-  it('syncs all files of a part before the manifest names it, and then the manifest', () => {
+  it("syncs all of a part's files before listing the part in the manifest, and then syncs the manifest", () => {
     const folder = open('synced')
     let beforeManifest: readonly string[] = []
     const durable = watchSyncs((path) => {
@@ -59,7 +59,7 @@ describe('a folder of tables', () => {
     expect(durable).toContain(at('synced/tables.json'))
   })
 
-  it('refuses a block that does not follow the one before it in the same run', () => {
+  it('refuses a block that does not follow the previous block of the same run', () => {
     const folder = open('gap')
     folder.add(blockAt(1))
     expect(() => folder.add(blockAt(3))).toThrow('block 3 does not follow')

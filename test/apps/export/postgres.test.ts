@@ -9,7 +9,7 @@ import { blockAt } from '../../support/recorded.js'
 
 const START = { height: 0, hash: null, timeMs: null }
 
-describe('the rows for COPY', () => {
+describe('rows encoded for COPY', () => {
   it('escape separators and backslashes, which occur in every unit', () => {
     const run = new Run(START)
     const refused = {
@@ -24,14 +24,14 @@ describe('the rows for COPY', () => {
     expect(String(run.tables.get('transactions')?.chunks[0])).toContain(String.raw`\\N\t\\tonne\r\n`)
   })
 
-  it('accept only the next consecutive block', () => {
+  it('are accepted only for the next consecutive block', () => {
     const run = new Run(START)
     expect([1, 3, 2].map((height) => run.add(blockAt(height)))).toEqual([true, false, true])
     expect([run.last.height, run.tables.get('blocks')?.rows]).toEqual([2, 2])
   })
 })
 
-it('refuses to resume tables from another network', async () => {
+it('a PostgreSQL export refuses to resume into tables from another network', async () => {
   const row = { encoding: 'UTF8', network: 'aa', schema_version: SCHEMA_VERSION, height: '7', hash: 'cc' }
   const spies = [
     vi.spyOn(pg.Client.prototype, 'connect').mockImplementation(async () => undefined),

@@ -133,12 +133,12 @@ describe.each([
     return { sender, gateway }
   }
 
-  it('follows the synced write of the delivery', async () => {
+  it('is sent after the delivery has been synced to disk', async () => {
     const { sender } = await deliver()
     await eventually(sender.isAcknowledged, 'the acknowledgement')
   })
 
-  it('does not happen if that write fails', async () => {
+  it('is not sent if writing the delivery fails', async () => {
     const { sender, gateway } = await deliver(new Error('no space left on device'))
     await gateway.stop()
     await sender.ended()

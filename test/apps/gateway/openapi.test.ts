@@ -30,7 +30,7 @@ const closed = (schema: object): object =>
   JSON.parse(JSON.stringify(schema).replaceAll('"additionalProperties":true', '"additionalProperties":false'))
 
 describe("a gateway's OpenAPI document", () => {
-  it('has exactly the routes of the server, and needs no token', async () => {
+  it("lists exactly the server's routes, and is served without a token", async () => {
     const routes: string[] = []
     const watch = (message: unknown): void => {
       const { fastify } = message as { fastify: FastifyInstance }
@@ -115,7 +115,7 @@ describe("a gateway's OpenAPI document", () => {
 })
 
 describe('an unknown instrument', () => {
-  it('is distinguished from one without records, both over HTTP and on the command line', async () => {
+  it('is distinguished from an instrument without records, both over HTTP and on the command line', async () => {
     const [silent, unknown] = [await world.enrol(), newMeter()]
     const gateway = await world.start()
     await gateway.healthy()

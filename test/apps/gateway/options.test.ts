@@ -44,7 +44,7 @@ describe('the default number of workers', () => {
   })
 })
 
-describe('topics', () => {
+describe('MQTT topics', () => {
   it('identify the instrument if the topic filter captures it', () => {
     const topics = new Topics(['meters/{instrument}/records', '$share/all/site/+/{instrument}/#', 'other/#'])
     expect(topics.filters).toEqual(['meters/+/records', '$share/all/site/+/+/#', 'other/#'])

@@ -7,7 +7,7 @@ import { at, hourly, newMeter, outcomes, World } from './support.js'
 
 const world = new World()
 
-it('gives the same outcomes with worker threads as without', async () => {
+it('processing gives the same outcomes with and without worker threads', async () => {
   const meter = await world.enrol()
   const forged = hourly({ ...meter, key: testKey('p256', 1) }, 9)
   const body = [
@@ -27,7 +27,7 @@ it('gives the same outcomes with worker threads as without', async () => {
   expect(await world.verify(await threaded.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
 })
 
-it('fails the job if its worker dies or cannot read its directory, and processes the next job', async () => {
+it('a job fails if its worker dies or cannot read its directory, and the next job is still processed', async () => {
   let reads = 0
   const judges = new JudgePool(1, async (keys) =>
     reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),

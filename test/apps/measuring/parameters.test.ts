@@ -22,7 +22,7 @@ beforeAll(async () => {
   files = [await algorithmWith('inputs: object({ gram: Count }),'), await algorithmWith('')]
 })
 
-it('accepts good parameters, whether or not the raw data have a schema', () => {
+it('checkParameters accepts valid parameters, whether or not the raw data have a schema', () => {
   for (const file of files) expect(() => checkParameters(file, { tare: 200 })).not.toThrow()
 })
 
@@ -33,7 +33,7 @@ it.each([
   ['a mismatch that is too long for a receipt', { tare: 1, code: 'x' }, /^in the parameters, .{256}/],
   ['a fraction', { tare: 0.5 }, /^the parameters contain a number that is not an integer/],
   ['a check that never ends', { tare: 1, word: `${'a'.repeat(90)}b` }, /ran out of fuel/],
-])('refuses %s', (_, parameters, message) => {
+])('checkParameters rejects %s', (_, parameters, message) => {
   for (const file of files) {
     expect(() => checkParameters(file, parameters)).toThrow(
       expect.objectContaining({ code: 'measuring/bad-parameters', message: expect.stringMatching(message) }),
@@ -41,7 +41,7 @@ it.each([
   }
 })
 
-it('refuses parameters that are too long for a proposal, and a file that does not load', () => {
+it('checkParameters rejects parameters that are too long for a proposal, and a file that fails to load', () => {
   const file = formatCodeFile({ engine: 1, kind: 'algorithm', name: 'net', summary: '' }, 'throw new Error("broken")')
   const withCode = (code: string): unknown => expect.objectContaining({ code })
   expect(() => checkParameters(file, { word: 'a'.repeat(9_000) })).toThrow(withCode('runtime/invalid-arguments'))

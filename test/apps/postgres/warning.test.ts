@@ -24,7 +24,7 @@ describe('the weak TLS warning', () => {
     ['h/d?sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=prefer&sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=verify-ca&sslrootcert=ca.pem', NAME],
-  ])('says what is unchecked with %s', (rest, expected) => {
+  ])('states what is not verified with %s', (rest, expected) => {
     expect(warningOf(rest)).toContain(expected)
   })
 
@@ -35,11 +35,11 @@ describe('the weak TLS warning', () => {
     'h/d?sslmode=require&sslrootcert=system',
     'h/d?sslmode=disable',
     '/d?host=/run&sslmode=require',
-  ])('is not given with %s', (rest) => {
+  ])('is not printed with %s', (rest) => {
     expect(warningOf(rest)).toBeUndefined()
   })
 
-  it('considers the variables and the root certificate in the home folder', () => {
+  it('takes environment variables and the root certificate in the home folder into account', () => {
     expect(warningOf('h/d', { PGSSLMODE: 'verify-full' })).toBeUndefined()
     expect(warningOf('h/d', { PGSSLROOTCERT: 'ca.pem' })).toContain(NAME)
     mkdirSync(at('home/.postgresql'), { recursive: true })

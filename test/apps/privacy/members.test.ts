@@ -16,10 +16,13 @@ function membersBy(listed: readonly string[]) {
   return membersOf(client, { cohort: 'c', contributions: 2 } as CohortRecord, 1)
 }
 
-it('names the members of a cohort', async () => {
+it('the client lists the members of a cohort', async () => {
   expect((await membersBy(['a', 'b'])).map(({ instrument }) => instrument)).toEqual(['a', 'b'])
 })
 
-it.each(['a', 'a a', 'a x'])("rejects a replica's response that lists members a and b as %s", async (listed) => {
-  await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
-})
+it.each(['a', 'a a', 'a x'])(
+  "the client rejects a replica's response that lists members a and b as %s",
+  async (listed) => {
+    await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
+  },
+)

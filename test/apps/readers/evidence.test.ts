@@ -31,7 +31,7 @@ const BOTH = pairs('Zeit;Register;Volume;Unit', 'Offtake;0,1;kWh', 'Injection;0,
 const METERS = pairs('Zeit;Meter;kWh', 'A;0,1', 'B;0,4')
 const FACTOR = day('Wandlerfaktor;40\nZeit;kWh', '0,01')
 
-describe('the evidence in interval data', () => {
+describe('evidence read from interval data', () => {
   it.each<[string, string | null, string, IntervalOptions?]>([
     ['the unit in the rows', 'import', day('Zeit;Read Value;Read Type', '400;Import (W)')],
     ['a sum without a label', null, `${day('Zeit;kWh', '0,4')}\n;9,6`],
@@ -84,7 +84,7 @@ describe('the evidence in interval data', () => {
   it.each([
     ['kWh', (i: number) => (i === 9 ? 1_200 : 1 + (i % 2)), 1_234_000],
     ['Zählerstand kWh', (i: number) => 50 + i + (i < 9 ? 0 : 1_200), 1_223_000],
-  ])('reads one real peak in %s, with a note', async (title, value, total) => {
+  ])('accepts a single genuine peak in the column %s, and adds a note', async (title, value, total) => {
     const { energy, notes } = await read(day(`Zeit;${title}`, value))
     expect(energy.energyWattHour.reduce((a, b) => a + b)).toBe(total)
     expect(notes).toContainEqual(expect.stringContaining('line 11: the jump'))
@@ -139,7 +139,7 @@ describe('the evidence in interval data', () => {
   it.each([
     ['29/03/2026', 23, '03-28T23:00 230 null'],
     ['25/10/2026', 25, '10-24T22:00 250 null'],
-  ])('counts the hours of %s up to %i', async (date, hours, expected) => {
+  ])('reads the day %s with hours numbered up to %i', async (date, hours, expected) => {
     expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
   })
 
@@ -172,7 +172,7 @@ describe('etalon measure read SERIES', () => {
     return inProcess('measure', 'read', at('series.json'), '--genesis', at('genesis.json'), ...more)
   }
 
-  it('gives the signed intervals of the series, or of a part of it', async () => {
+  it('returns the signed intervals for the whole series or part of it', async () => {
     const energy = { startMs: START_MS, intervalMinutes: 60, energyWattHour: list(72, () => 400) }
     expect(lastJson(await run(good, '--json'))).toMatchObject({ direction: 'import', inputs: { energy } })
     const { stdout } = await run(good, '--from', '2026-03-02', '--until', '2026-03-03', '--zone', 'Europe/Berlin')
@@ -186,7 +186,7 @@ describe('etalon measure read SERIES', () => {
     ['does not end a regular interval', () => firstDays(household(3, 7_200_000), 3)],
     ['the series has 1-0:1.8.0', () => good, '--direction=export'],
     ['--unit does not apply', () => good, '--unit=kW'],
-  ])('refuses with "%s"', async (cause, text, option = '--json') => {
+  ])('fails with "%s"', async (cause, text, option = '--json') => {
     const { exit, stderr } = await run(text(), option)
     expect([exit > 0, stderr]).toEqual([true, expect.stringContaining(cause)])
   })

@@ -53,7 +53,7 @@ describe('a register of stations', () => {
     expect(rows).toEqual(['0e18d0d3-ed38|Tank, Rast "Nord"|Ringweg 7a|Musterstadt||'])
   })
 
-  it('derives missing ids from addresses, and keeps them when stations are renamed or reordered', async () => {
+  it('derives missing ids from addresses, and keeps the ids stable when stations are renamed or reordered', async () => {
     const header = 'Provincia;Municipio;Dirección;Rótulo'
     const lines = ['LEÓN;Villa;CALLE UNA, 1;SOL', 'LEÓN;Villa;CALLE DOS, 2;LUNA', 'LEÓN;Villa;CALLE DOS, 2;MAR']
     const idsOf = async (...some: string[]) => (await read(header, ...some)).rows.map((it) => it.split('|')[0])
@@ -70,7 +70,7 @@ describe('a register of stations', () => {
     await expect(read('id;name;address;CNPJ', `1;A;x;${taxId}`)).rejects.toThrow('a spreadsheet has rounded')
   })
 
-  it('names the rows that it leaves out, and shortens long texts', async () => {
+  it('reports the rows that it skips, and truncates long strings', async () => {
     expect(
       await read('id,name,address', `1,${'n'.repeat(130)},x`, '01,A,x', '1.0,A,y', ',B,x', '1.2E+11,C,x', '5,D'),
     ).toEqual({
@@ -86,7 +86,7 @@ describe('a register of stations', () => {
   })
 })
 
-describe('a station of a statement', () => {
+describe('a station in a statement', () => {
   const listing = (id: string, name: string, address: string, changes = {}) => ({
     ...{ station: `r/${id}`, name, address, city: 'São Paulo', area: '', taxId: '', closed: false },
     ...changes,
@@ -111,7 +111,7 @@ describe('a station of a statement', () => {
     ['an address of two stations', { name: 'Posto Sol', address: 'Rua A 5' }, undefined],
     ['a highway without a number', { name: 'Posto Rio', address: 'Rod BR 116 s/n' }, undefined],
     ['a closed station', { name: 'Posto Fim', address: 'Rua B 9' }, undefined],
-  ])('is matched only if the match is unambiguous: by %s', (_, place, station) => {
+  ])('is matched only if it is unambiguous, when looked up by %s', (_, place, station) => {
     expect(matcher.find({ id: '', name: '', address: '', city: 'SAO PAULO', taxId: '', ...place })?.station).toBe(
       station,
     )
@@ -124,7 +124,7 @@ it.each([
   [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
   [{ name: 'Posto Terra' }, '', true],
   [{ address: 'Rua Nova 3' }, '', true],
-])('a new edition with %j of a station with the tax number "%s" has a new owner: %s', (changes, taxId, isNew) => {
+])('whether the change %j to a station with the tax number "%s" implies a new owner: %s', (changes, taxId, isNew) => {
   const before = {
     station: 'r/1',
     name: 'POSTO LUA',
@@ -158,6 +158,6 @@ it.each([
   ['Off-Road Diesel', undefined],
   ['Gazole non routier', undefined],
   ['Diesel with additive', undefined],
-])('the product %s is %s', (name, product) => {
+])('the product name %s is classified as %s', (name, product) => {
   expect(productReader([])(name)).toBe(product)
 })

@@ -139,7 +139,7 @@ describe('interval data', () => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
-  it('takes feed-in that is negative throughout, but not one negative value among zeros', () => {
+  it('may have feed-in that is negative throughout, but not a single negative value among zeros', () => {
     const feedIn = (...values: readonly number[]) =>
       outcome(
         table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),
@@ -150,13 +150,13 @@ describe('interval data', () => {
     expect(feedIn(-5, 2, -1)).toMatch(/line 2: the value -5 is negative/)
   })
 
-  it('covers the longest month, and names the options for a longer table', () => {
+  it('may span the longest month, and a longer table is refused with the options to use', () => {
     const rows = Array.from({ length: 2_981 }, (_, i) => `${new Date(i * 900_000).toISOString()},${i % 7}`)
     expect(intervalsOf(lines('Start,Wh', ...rows.slice(1)), {}).energy.energyWattHour).toHaveLength(2_980)
     expect(outcome(lines('Start,Wh', ...rows), {})).toMatch(/line 2982: .* 2981 intervals.*--from/)
   })
 
-  it('is read back from any export in local time, on days on which clocks change', () => {
+  it('round-trips through any export in local time on daylight saving changeover days', () => {
     const changes = fc.constantFrom(
       ...([
         ['Europe/Berlin', '2026-03-29T01:00Z', 'de-DE', 'dmy'],

@@ -17,26 +17,26 @@ const sampled = (value: string): string => line('MeterValues', { sampledValue: [
 const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
-it('accepts an announced key, but its serial number only after the key has signed it', () => {
+it('the log reader accepts an announced key, but accepts its serial number only after the key has signed it', () => {
   expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
 
-it('takes the key that comes with a signed value of OCPP 2.0.1, unless its signature is bad', () => {
+it('the log reader accepts the key sent with an OCPP 2.0.1 signed value, unless the signature is bad', () => {
   const event = (publicKey: string) =>
     line('TransactionEvent', { signedMeterData: btoa(recordOf(key, 'M1')), publicKey })
   expect(rowsOf(event(key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
   expect(keysInLog(event(other.key))).toMatchObject({ count: 0, notes: [expect.stringContaining('records of M1')] })
 })
 
-it("reads Alfen's base32 keys, and lists each key once", () => {
+it("the log reader reads Alfen's base32 keys, and lists each key once", () => {
   const printed = base32nopad.encode(Buffer.from(weak.compressed, 'hex')).toLowerCase().replaceAll(/.{4}/g, '$& ')
   expect(rowsOf(announced('ALF1', printed), sampled(alfenRecord(weak)))).toEqual([
     `ALF1,${weak.key},secp192r1,0a01545354000000b002,CP1`,
   ])
 })
 
-it('reports an unreadable key, and continues after a truncated line', () => {
+it('the log reader reports an unreadable key, and continues after a truncated line', () => {
   const log = [announced('M1', 'no key at all'), sampled(recordOf(key, 'M2')).slice(0, -90), announced('M3', other.key)]
   expect(keysInLog(log.join('\n'))).toMatchObject({ count: 1, notes: ['line 1 announces a key that cannot be read'] })
 })
@@ -55,7 +55,7 @@ it.each([
   ['JSON lines', (chargePointId, frame) => JSON.stringify({ message: JSON.stringify(frame), chargePointId })],
   ['an indented log', (station, frame) => `10:00 [DEBUG] ${station} received ${JSON.stringify(frame, null, 2)}`],
   ['one with headings', (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`],
-])('follows a transaction to its connector in %s', (_, entry) => {
+])('the log reader traces a transaction to its connector in %s', (_, entry) => {
   const log = [
     entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),
     entry('CP2', [
@@ -77,18 +77,21 @@ it.each([
   expect(rowsOf(log.join('\r'))).toEqual(rowsOf(...log))
 })
 
-it('does not mistake a timestamp or log level for a station', () => {
+it('the log reader does not mistake a timestamp or log level for a station', () => {
   const frame = JSON.stringify([2, '1', 'MeterValues', signedValue(key, 'M1')])
   expect(rowsOf(`10:00:01 received ${frame}`, `[INFO] ${frame}`)).toEqual([`M1,${key.key},p256,M1,`])
 })
 
-it.each([0, 2])("finds the meter of EVerest's `MeterPublicKey2` by its signature, with an indent of %i", (indent) => {
-  const configurationKey = [other, key].map((it, i) => ({
-    key: `MeterPublicKey${i + 1}`,
-    readonly: true,
-    value: it.key,
-  }))
-  expect(
-    rowsOf(`[CP1] <- ${JSON.stringify([3, '9', { configurationKey }], null, indent)}`, sampled(recordOf(key, 'M2'))),
-  ).toEqual([`CP1:1,${other.key},p256,,CP1:1`, `M2,${key.key},p256,M2,CP1:2`])
-})
+it.each([0, 2])(
+  "the log reader identifies the meter for EVerest's `MeterPublicKey2` by signature, with an indent of %i",
+  (indent) => {
+    const configurationKey = [other, key].map((it, i) => ({
+      key: `MeterPublicKey${i + 1}`,
+      readonly: true,
+      value: it.key,
+    }))
+    expect(
+      rowsOf(`[CP1] <- ${JSON.stringify([3, '9', { configurationKey }], null, indent)}`, sampled(recordOf(key, 'M2'))),
+    ).toEqual([`CP1:1,${other.key},p256,,CP1:1`, `M2,${key.key},p256,M2,CP1:2`])
+  },
+)

@@ -23,11 +23,11 @@ it.each([
   ['whole rows on each line', `id;a;b\n${MANY}`],
   ['a late cell with line breaks', `id;a;b\n${MANY}\n6;"one\n\ntwo";e\n${ROWS.join('\n')}\n`],
   ['an early cell with line breaks', `id;a;b\n6;"one\ntwo";e\n${MANY}`],
-])('streams a large file with the same rows and line numbers as its full text: %s', async (_, text) => {
+])('streaming a large file yields the same rows and line numbers as parsing its full text: %s', async (_, text) => {
   expect(JSON.stringify(await streamed(text))).toBe(JSON.stringify(rowsOf(text)))
 })
 
-it('reports the line number of a late unclosed quote, and of an overlong line', async () => {
+it('streaming reports the line number of an unclosed quote late in the file, and of an overlong line', async () => {
   await expect(streamed(`id;a;b\n${MANY}\n6;"open;e\n7;a;b\n`)).rejects.toThrow('line 14002: a quote is not closed')
   await expect(streamed(`id;a;b\n${MANY}\n6;${'x'.repeat(70_000)};e\n7;a;b\n`)).rejects.toThrow(
     'line 14002: the row has more than',

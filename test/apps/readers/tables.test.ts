@@ -31,7 +31,7 @@ describe('the table reader', () => {
     expect(rows.map(({ line }) => line)).toEqual(lines)
   })
 
-  it('keeps empty cells in their place, and counts the lines within a cell', () => {
+  it('preserves the positions of empty cells, and counts line breaks within a cell', () => {
     expect(tableOf('serial\tnote\tkWh\n\t\t1\nB\t"x\ny"\t2\nC\t\t3').rows).toEqual([
       { line: 2, cells: ['', '', '1'] },
       { line: 3, cells: ['B', 'x\ny', '2'] },
@@ -61,7 +61,7 @@ describe('the table reader', () => {
     ['the file is not text', 'PK\u0003\u0004\0\0'],
     ['line 2: it has more than', `serial\n${'1'.repeat(LINE_LENGTH_MAX + 1)}`],
     ['the file has more than 500000 lines', '1\n'.repeat(TABLE_LINES_MAX + 1)],
-  ])('refuses with "%s"', (message, text) => {
+  ])('fails with "%s"', (message, text) => {
     expect(() => tableOf(text)).toThrow(message)
   })
 
@@ -96,7 +96,7 @@ describe('the table reader', () => {
   })
 })
 
-it('does not mistake a compact date in an option for milliseconds', () => {
+it('a compact date in an option is not mistaken for milliseconds', () => {
   expect(readTime('--until', '2051222399000')).toBe(2_051_222_399_000)
   expect(() => readTime('--until', '20341231235959')).toThrow('invalid --until')
   expect(() => readBillPeriod({ to: '20341231235959' })).toThrow('invalid --to')

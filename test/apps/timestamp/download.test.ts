@@ -49,7 +49,7 @@ describe('a download', () => {
     expect(await outcome(`${origin}/round`, POST)).toBe('POST /new query')
   })
 
-  it('follows 20 redirects and no more, all within one timeout', async () => {
+  it('follows at most 20 redirects, all within a single timeout', async () => {
     const origin = await serve(Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`/${i}`, to(`/${i + 1}`)])))
     const timeout = vi.spyOn(AbortSignal, 'timeout')
     onTestFinished(() => timeout.mockRestore())

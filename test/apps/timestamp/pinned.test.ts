@@ -8,14 +8,14 @@ const RELEASE = 'test/fixtures/33160e8'
 const at = temporaryFolder()
 const filesIn = (folder: string) => readdirSync(folder).map((it) => [it, sha256Of(readFileSync(`${folder}/${it}`))])
 
-it('keeps the stamped folder as it was recorded', () => {
+it('the stamped fixture folder is unchanged since it was recorded', () => {
   const files = pathsIn(FIXTURE).filter((it) => statSync(it).isFile())
   expect(sha256Of(Buffer.concat(files.map((it) => readFileSync(it))))).toBe(
     '24f937336ecfc2efc0d09edc68ed4738415b19ac85827e4acd211eee5567e9d9',
   )
 })
 
-it('attaches the same bytes from that folder, which verify after the first certificate has expired', async () => {
+it('attaching from the fixture folder yields the same bytes, which still verify after the first certificate has expired', async () => {
   vi.setSystemTime('2026-06-01')
   onTestFinished(() => void vi.useRealTimers())
   for (const file of [`${RELEASE}/receipts/logbook.json`, `${RELEASE}/receipts/after-recovery.json`]) {
@@ -27,7 +27,7 @@ it('attaches the same bytes from that folder, which verify after the first certi
   expect(filesIn(at('first'))).toEqual(filesIn(`${FIXTURE}/attached`))
 })
 
-it('attaches again into the same folder, but replaces no file that has other content', async () => {
+it('attaching into the same folder again succeeds, but never replaces a file with different content', async () => {
   const out = at('again')
   const file = `${RELEASE}/receipts/logbook.json`
   const attach = () => inProcess('timestamp', 'attach', file, '--data', `${FIXTURE}/folder`, '--out', out)

@@ -65,13 +65,16 @@ it.each([
   ['18', '7', 'matches matches'],
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
-])('judges %s and %s as written, and at the finest precision of the two', async (first, second, expected) => {
-  const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
-  const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
-  expect(checked.map(({ result }) => result).join(' ')).toBe(expected)
-  expect(checked[1].sentence).toMatch(new RegExp(` ${second}(\\.?0+)? kWh`))
-  expect(checked[1].sentence).toContain('6.512 kWh')
-})
+])(
+  'a billing run checks the amounts %s and %s as written, and at the finer of their two precisions',
+  async (first, second, expected) => {
+    const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
+    const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
+    expect(checked.map(({ result }) => result).join(' ')).toBe(expected)
+    expect(checked[1].sentence).toMatch(new RegExp(` ${second}(\\.?0+)? kWh`))
+    expect(checked[1].sentence).toContain('6.512 kWh')
+  },
+)
 
 it.each([
   [timed('01:07', '02:07', 5), /^The times are 7 minutes off/, false],
@@ -82,7 +85,7 @@ it.each([
   [timed('05:00', '06:00', 5), /same length began at .* --zone/, true],
   [dated(3, 5), /NO SIGNED CHARGE/, true],
   [dated(1, 5), /fit 3 signed sessions/, false],
-])('names the cause of the undecided row %s', async (row, cause, isFlagged) => {
+])('a billing run explains why the row %s is undecided', async (row, cause, isFlagged) => {
   const meter = station([1, 2, 5_000], [3, 4.5, 6_000, 'A', 'M'], [10, 13, 7_000])
   const [{ result, sentence, findings }] = await billingRun(meter, [row])
   expect([result, sentence, findings.includes('no-signed-charge')]).toEqual([
@@ -92,7 +95,7 @@ it.each([
   ])
 })
 
-it('matches by time if the meter signs no card, and still detects a charge billed to two cards', async () => {
+it('a billing run matches by time if the meter signs no card, and still detects a charge billed to two cards', async () => {
   const meter = station([1, 2, 5_000, ''], [3, 4, 6_000, ''])
   const checked = await billingRun(meter, [
     timed('01:00', '02:00', 5),
@@ -103,7 +106,7 @@ it('matches by time if the meter signs no card, and still detects a charge bille
   expect(checked[0].sentence).toContain('signs no card')
 })
 
-it("does not drop the card if that would show another driver's records", async () => {
+it("a billing run does not drop the card filter if that would reveal another driver's records", async () => {
   const [{ sentence, series }] = await billingRun(station([1, 2, 5_000, ''], [3, 4, 6_000, 'SECRET']), [
     timed('01:00', '02:00', 5),
   ])

@@ -15,12 +15,12 @@ const problemOf = (xml: string, ...schemas: readonly string[]): string | undefin
     schemas.map((text, i) => ({ name: `${i}.xsd`, bytes: Buffer.from(text) })),
   )
 
-describe('the comparison with an XML schema', () => {
-  it('names the line of the problem, also in a long file', () => {
+describe('validation against an XML schema', () => {
+  it('reports the line of the problem, even in a long file', () => {
     expect(problemOf(`${'\n'.repeat(70_000)}<a>x</a>`, schema(ELEMENT))).toMatch(/^line 70001: Element 'a': 'x' is not/)
   })
 
-  it('names the schema that is damaged', () => {
+  it('reports which schema is damaged', () => {
     expect(() => problemOf('<a>1</a>', INCLUDING, '\n<a')).toThrow('1.xsd, line 2: ')
   })
 
@@ -29,7 +29,7 @@ describe('the comparison with an XML schema', () => {
     expect(() => problemOf('<a>1</a>', INCLUDING)).toThrow('failed to load "1.xsd"')
   })
 
-  it('expands the entities of a schema, but reads none from the disk', () => {
+  it("expands a schema's entities, but never reads one from disk", () => {
     const declaring = (entity: string): string => `<!DOCTYPE schema [<!ENTITY e ${entity}>]>${schema('&e;')}`
     writeFileSync(at('element'), ELEMENT)
     expect(problemOf('<a>1</a>', declaring(`'${ELEMENT}'`))).toBeUndefined()

@@ -25,7 +25,7 @@ describe('an export of blocks', () => {
   })
 })
 
-it("does not accept a record from a fleet batch without its instrument's keys", async () => {
+it("a record from a fleet batch is not accepted without its instrument's keys", async () => {
   const file = JSON.stringify({ ...JSON.parse(recorded('files/fleet-record.json')), state: undefined })
   expect(await verifyEvidence(file, { genesis: GENESIS })).toMatchObject({
     valid: false,
@@ -33,7 +33,7 @@ it("does not accept a record from a fleet batch without its instrument's keys", 
   })
 })
 
-it("checks a record's receipt against a newer proof that shows a backdated revocation", async () => {
+it("a record's receipt is checked against a newer proof that shows a backdated revocation", async () => {
   const network = new InProcessNetwork(1, PATIENT, { endorsements: 1 }, 2)
   onTestFinished(() => network.close())
   await network.start(0)
@@ -58,7 +58,7 @@ it("checks a record's receipt against a newer proof that shows a backdated revoc
   })
 })
 
-it('does not trust a signer whose certificate was issued by a laboratory that is not a CA', async () => {
+it('a signer is not trusted if its certificate was issued by a laboratory that is not a CA', async () => {
   const anchor = await newSigner('Anchor')
   const laboratory = await newSigner('Laboratory', { issuer: anchor })
   const forger = await newSigner('Forger', { issuer: laboratory })

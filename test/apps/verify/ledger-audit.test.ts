@@ -8,7 +8,7 @@ import { type ProvenBlock, readProvenBlock } from '../../../src/protocol/codec/p
 import type { Receipt } from '../../../src/protocol/types/index.js'
 import { blockAt, GENESIS } from '../../support/recorded.js'
 
-it('finds a certificate with too few signatures, or with those of another block', () => {
+it("the ledger audit detects a certificate with too few signatures, or with another block's signatures", () => {
   const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis: GENESIS })
   const audit = new LedgerAudit(GENESIS, '', runtime)
   const certificateAt = (height: number) =>
@@ -20,18 +20,21 @@ it('finds a certificate with too few signatures, or with those of another block'
   }
 })
 
-it.each(['aa', 'bb'])('detects that replaying transaction %s produces a different receipt', (changed) => {
-  const ids = ['aa', 'bb']
-  const receiptsWith = (refused: string): Receipt[] =>
-    ids.map((id) => {
-      const status = id === refused ? 'refused' : 'done'
-      return { transaction: id.repeat(32), status, code: '', detail: '', result: new Uint8Array(), events: [] }
-    })
-  const execute = () => ({ receipts: receiptsWith(''), changes: [], contractSet: 'set' })
-  const replay = new Replay({ genesisState: () => [], execute } as unknown as Runtime)
-  const block = { header: { contracts: 'set' }, transactions: ids.map((id) => ({ id })), inForce: {} }
-  const problemWith = (refused: string) =>
-    replay.problem({ ...block, receipts: receiptsWith(refused).map(encodeReceipt) } as unknown as SelectedBlock)
-  expect(problemWith('')).toBeUndefined()
-  expect(problemWith(changed)).toBe(`executed again, transaction ${changed} has another receipt`)
-})
+it.each(['aa', 'bb'])(
+  'the ledger audit detects that replaying transaction %s produces a different receipt',
+  (changed) => {
+    const ids = ['aa', 'bb']
+    const receiptsWith = (refused: string): Receipt[] =>
+      ids.map((id) => {
+        const status = id === refused ? 'refused' : 'done'
+        return { transaction: id.repeat(32), status, code: '', detail: '', result: new Uint8Array(), events: [] }
+      })
+    const execute = () => ({ receipts: receiptsWith(''), changes: [], contractSet: 'set' })
+    const replay = new Replay({ genesisState: () => [], execute } as unknown as Runtime)
+    const block = { header: { contracts: 'set' }, transactions: ids.map((id) => ({ id })), inForce: {} }
+    const problemWith = (refused: string) =>
+      replay.problem({ ...block, receipts: receiptsWith(refused).map(encodeReceipt) } as unknown as SelectedBlock)
+    expect(problemWith('')).toBeUndefined()
+    expect(problemWith(changed)).toBe(`executed again, transaction ${changed} has another receipt`)
+  },
+)

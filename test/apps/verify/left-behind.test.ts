@@ -34,14 +34,14 @@ describe('a block discarded by a recovery', () => {
     expect(await verdictOf(lost)).toMatch(/recovery/)
   })
 
-  it('does not prove an export of the logbook whose end contains the recovery', async () => {
+  it('does not prove a logbook export whose end contains the recovery', async () => {
     const log = JSON.parse(lost.log)
     expect(await verdictOn(lost.log)).toBe(true)
     const end = JSON.parse(inNewView(JSON.stringify(log.end)))
     expect(await verdictOn(JSON.stringify({ ...log, end }))).toMatch(/^receipt 1: .*recovery/)
   })
 
-  it('is rejected by a client that accepted it before it learned of the recovery', () => {
+  it('is rejected by a client that has learned of the recovery, even if it accepted the block earlier', () => {
     const light = new LightClient(genesis)
     expect(light.readReceipt(lost.receipt)).not.toHaveProperty('problem')
     light.learnLinks(['damaged', undefined, state])

@@ -71,7 +71,7 @@ beforeAll(async () => {
   }
 })
 
-describe('the encoding of XML', () => {
+describe('the encoding of an XML file', () => {
   it('is detected for arbitrary text', () => {
     const latin1 = fc.string({ unit: fc.integer({ min: 0x20, max: 0xff }).map((it) => String.fromCharCode(it)) })
     const declared = (name: string, text: string): string => `<?xml version="1.0" encoding="${name}"?><a>${text}</a>`
@@ -123,13 +123,13 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('is not checked if the certificate of its signer has a damaged date', async () => {
+  it("is not checked if its signer's certificate has a damaged date", async () => {
     const file = Buffer.from(files.cms.toString('latin1').replace(/49(\d{10}Z)/, '4x$1'), 'latin1')
     const signature = { state: 'unsupported', why: 'the certificate of the signer has a damaged date' }
     expect(await verifyEvidence(file)).toMatchObject({ valid: false, signature })
   })
 
-  it('is not valid with any other reference', async () => {
+  it("is not valid if its signature's reference URI is changed", async () => {
     const name = fc.string({ minLength: 1 }).map((text) => text.replaceAll(/[<&"]/g, (it) => `&#${it.charCodeAt(0)};`))
     const uri = fc.oneof(
       name,
@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('never makes a revoked signer trusted, whether it is the revocation list or the trust anchor', async () => {
+  it('never makes a revoked signer trusted, whether the damage is in the revocation list or the trust anchor', async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'
@@ -169,7 +169,7 @@ it.each([
   ['open comments', '<!--'],
   ['members', '{"format" '],
   ['white space', ' '],
-])('is processed in less than quadratic time for 2 MB of %s', async (_, part) => {
+])('verification takes less than quadratic time for 2 MB of %s', async (_, part) => {
   const file = Buffer.alloc(2_000_000, part)
   expect((await verdictOf(file))?.valid).not.toBe(true)
   expect(await verdictOf(files.xml, { trust: [file] })).toBeUndefined()

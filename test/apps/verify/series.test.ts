@@ -53,21 +53,21 @@ describe('the records of one file', () => {
     expect(summaryOf(begin, stationRecord('T1', [END]))).toEqual(['good', 'good counter-not-new'])
   })
 
-  it('are not compared with one that was altered', () => {
+  it('are not compared with a record that was altered', () => {
     expect(summaryOf(begin.replace('100.0', '900.0'), end)).toEqual(['bad', 'good'])
     expect(summaryOf(begin, end.replace('101.0', '001.0'))).toEqual(['good', 'bad'])
     const inserted = stationRecord('T1', [{ ...END, at: 90, value: '100.5' }]).replace('100.5', '900.5')
     expect(summaryOf(begin, inserted, end).filter((it) => it.startsWith('good'))).toEqual(['good', 'good'])
   })
 
-  it('are not compared with one by another key that names the same meter', () => {
+  it('are not compared with a record that names the same meter but is signed by another key', () => {
     const other = testKey('p256', 902)
     const forged = [stationRecord('T0', session(3_000, 900), {}, other), other.key] as const
     expect(summaryOf(forged, begin, end)).toEqual(['good', 'good', 'good'])
   })
 })
 
-it('reports a process in PCDF that has not ended', () => {
+it('a PCDF record whose charging process has not ended is reported as missing its end', () => {
   const findings = (SP: string) =>
     verifyOffline({ format: 'pcdf', message: pcdfRecord(key, { SP }) }, undefined).quality.findings
   expect(['0', '1', '3'].map(findings)).toEqual([['end-missing'], [], ['end-missing']])

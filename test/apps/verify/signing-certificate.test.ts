@@ -102,7 +102,7 @@ describe('an XML signature', () => {
     expect(signatureOf(file)).toMatchObject({ state: 'unsupported' })
   })
 
-  it('that does not cover its certificate says that only the key is proven', async () => {
+  it('that does not cover its certificate proves only the key, and is reported as such', async () => {
     for (const [name, text] of Object.entries({ dcc: signed(keyInfo(other)), trust, list }))
       writeFileSync(at(name), text)
     const { exit, stdout } = await inProcess('verify', at('dcc'), '--trust', at('trust'), '--crl', at('list'))
@@ -138,7 +138,7 @@ describe('a signed container', () => {
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)
   })
 
-  it('proves only the key without a signing-certificate attribute, and nothing if its digest is unknown', () => {
+  it("proves only the key if it has no signing-certificate attribute, and nothing if the attribute's digest is unknown", () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })

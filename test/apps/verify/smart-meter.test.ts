@@ -44,7 +44,7 @@ async function outcome(file: string | Uint8Array, options?: EvidenceOptions): Pr
   return problem ?? bill?.verdict
 }
 
-describe('the forms of an export', () => {
+describe('the reader of smart meter exports', () => {
   const pem = `-----BEGIN CMS-----\n${inContainer(XML).toString('base64').replaceAll(/.{64}/g, '$&\n')}\n-----END CMS-----\n`
   it.each([
     ['XML', XML],
@@ -94,7 +94,7 @@ describe('the forms of an export', () => {
     ['more than 500000 entries', XML.replace('<p:buffer>', `$&${'<column/>'.repeat(500_000)}`)],
     ['TRuDI', `<?xml version="1.0"?>\n<UsagePoints xmlns="http://vde.de/AR_2418-6.xsd">${'<a/>'.repeat(2 ** 21)}`],
     ['levels', XML.replace('<p:buffer>', '<a>'.repeat(20))],
-  ])('rejects a file with the cause: %s', async (cause, file) => {
+  ])('rejects an invalid file and reports the cause: %s', async (cause, file) => {
     await expect(check(file)).rejects.toThrow(cause)
   })
 
@@ -131,13 +131,13 @@ describe('a bill', () => {
     ['a repeated value', DAY.with(END, gateway.reading(24, { status: '3' }))],
     ['invalid', DAY.with(END, gateway.reading(24, { status: '4' }))],
     ['a minute late', DAY.with(END, gateway.reading(24, { time: '2026-01-14T23:01:01Z' }))],
-  ])('gets only a range if the last reading is %s', async (_, entries) => {
+  ])('is checked only against a range if the last reading is %s', async (_, entries) => {
     const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
     const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
     expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])
   })
 
-  it('verifies the readings that bound a range', async () => {
+  it('is checked against a range only after the readings that bound it are verified', async () => {
     expect(await outcome(xmlOf([...DAY.slice(0, END), stranger.reading(25)]))).toBe('several-keys')
   })
 
@@ -151,7 +151,7 @@ describe('a bill', () => {
     expect(await outcome(xmlOf(entries), options)).toBe('undecided')
   })
 
-  it('selects the meter and the register, and never guesses', async () => {
+  it('is checked against the selected meter and register, which are never guessed', async () => {
     const other = '0100010800ff.1xyz0099999999.sm'
     const idle = [0, 24].map((hour) => gateway.reading(hour, { value: '70' }, other))
     const xml = exportXml({ [FEED_IN]: hours(FEED_IN), [IMPORT]: DAY, [other]: idle })
@@ -166,7 +166,7 @@ describe('a bill', () => {
 })
 
 describe("the gateway's key", () => {
-  it('is attested by a proof, or given', async () => {
+  it('is either attested by a proof or supplied by the user', async () => {
     expect(await check(XML, { genesis, proof: gateway.proof() })).toMatchObject({
       key: { source: 'attested' },
       attestation: { entitled: true, instrument: 'smgw-1', endorsedBy: ['notified'] },
@@ -187,7 +187,7 @@ describe("the gateway's key", () => {
       ],
     ],
     ['matches', [['retired', MIDNIGHT_MS + 9 * DAY_MS]]],
-  ] as const)('gives %s after %j', async (expected, events) => {
+  ] as const)('gives the outcome %s after the key events %j', async (expected, events) => {
     expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
   })
 
@@ -198,7 +198,7 @@ describe("the gateway's key", () => {
   })
 })
 
-it('the command reads a container above the limit of certificates, says where the key came from, and writes a page', async () => {
+it("the command reads a container that exceeds the certificate size limit, reports the key's source, and writes a page", async () => {
   writeFileSync(at('export.cms'), inContainer(XML.replace('<p:buffer>', `$&${' '.repeat(17 << 20)}`)))
   const day = ['--from', '2026-01-14', '--to', '2026-01-14', '--zone', 'Europe/Berlin']
   const page = ['--page', at('bill.html'), '--language', 'de']
@@ -226,7 +226,7 @@ describe('several exports', () => {
     expect(await outcome(XML, { moreExports: [other] })).toBe('undecided')
   })
 
-  it('are all named on the command line, which reports the one that is unusable', async () => {
+  it('can be passed together to the command, which reports any unusable one', async () => {
     const run = (second: string) => {
       writeFileSync(at('a.xml'), morning)
       writeFileSync(at('b.xml'), second)
@@ -294,7 +294,7 @@ it.each([
   ['3.900', 'DIFFERS', '3.9 kWh or 3900 kWh'],
   ['3.650', 'NOT DECIDED', '3.65 kWh or 3650 kWh'],
   ['3,900', 'comma', '3900 or 3.900 kWh'],
-])('names both meanings of the amount %s kWh', async (amount, verdict, meanings) => {
+])('the command shows both interpretations of the ambiguous amount %s kWh', async (amount, verdict, meanings) => {
   writeFileSync(at('year.xml'), xmlOf([gateway.reading(0), gateway.reading(7_300)]))
   const { stdout, stderr } = await inProcess('verify', at('year.xml'), '--billed', `${amount} kWh`)
   expect(stdout + stderr).toMatch(new RegExp(`${verdict}.*${meanings}`, 's'))

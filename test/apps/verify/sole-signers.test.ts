@@ -65,12 +65,12 @@ const CASES: readonly (readonly [string, readonly string[], SoleSigners])[] = [
   ['a succession of sole voters', ['nmi', 'maker', 'utility'], { soleSigner: 'utility', ...link(1, 'nmi') }],
 ]
 
-describe.each(CASES)('a receipt of %s', (_, members, expected) => {
+describe.each(CASES)('a receipt from %s', (_, members, expected) => {
   const { genesis, file } = receiptAfter(members)
   const named = [expected.soleSigner, expected.soleLinkSigner?.organization].filter((it) => it !== undefined)
   const namedIn = (text: string): string[] => Array.from(text.matchAll(/only (\w+) certified/g), ([, name]) => name)
 
-  it('is valid, and names the same sole signers in the library and the command', async () => {
+  it('is valid, and the library and the command report the same sole signers', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(genesis))
     writeFileSync(at('receipt.json'), file)
     const command = ['verify', at('receipt.json'), '--genesis', at('genesis.json')]
@@ -82,7 +82,7 @@ describe.each(CASES)('a receipt of %s', (_, members, expected) => {
   })
 })
 
-it('names an organization whose admin alone signed a recovery', () => {
+it('the verdict names an organization whose admin was the sole signer of a recovery', () => {
   const read = new LightClient(GENESIS).readReceipt(stored('receipts/after-recovery.json'))
   const { finality, views = [] } = 'proven' in read ? read.proven : expect.fail(read.problem)
   expect(soleSigners(GENESIS, { finality, views })).toEqual({})
@@ -92,7 +92,7 @@ it('names an organization whose admin alone signed a recovery', () => {
   expect(soleSigners(GENESIS, { finality, views: alone })).toEqual(link(2, 'maker'))
 })
 
-it('shares its cases with the Python verifier', async () => {
+it('the sole-signer test cases are shared with the Python verifier', async () => {
   const lines = CASES.map(([name, members, expected]) => {
     const { genesis, file } = receiptAfter(members)
     return `${JSON.stringify({ name, expected, genesis, receipt: JSON.parse(file) })}\n`

@@ -47,7 +47,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('reuses the same transaction until its outcome is known', async () => {
+it('a repeated command reuses the same transaction until its outcome is known', async () => {
   const first = transaction('1')
   await expect(submitOnce(clientWith({}), INTENT, async () => first)).rejects.toMatchObject({ transaction: first })
   expect(pendingTransaction(first.id)).toEqual(first)
@@ -63,14 +63,14 @@ it('reuses the same transaction until its outcome is known', async () => {
   expect(done.submitEncoded).toHaveBeenCalledWith(transaction('2'))
 })
 
-it('submits a new transaction if the earlier one expired without being executed', async () => {
+it('a repeated command submits a new transaction if the earlier one expired without being executed', async () => {
   await expect(submitOnce(clientWith({}), INTENT, async () => transaction('3'))).rejects.toThrow()
   const client = clientWith({ submit: receipt('4') })
   expect(await submitOnce(client, INTENT, async () => transaction('4'))).toEqual(receipt('4'))
   expect(client.submitEncoded).toHaveBeenCalledWith(transaction('4'))
 })
 
-it('does not confuse commands that differ', async () => {
+it('different commands do not share a pending transaction', async () => {
   await expect(submitOnce(clientWith({}), INTENT, async () => transaction('5'))).rejects.toThrow()
   const client = clientWith({ submit: receipt('6') })
   await submitOnce(client, [...INTENT.slice(0, -1), { subject: 'scale-2' }], async () => transaction('6'))
@@ -88,7 +88,7 @@ function leftBy(pid: number | undefined, intent: readonly unknown[], sent: Encod
   })
 }
 
-it('resumes a command that was killed while waiting, but not one that is still running', async () => {
+it('a command that was killed while waiting is resumed, but one that is still running is not', async () => {
   const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
   await leftBy(spawnSync(process.execPath, ['--version']).pid, ['killed'], transaction('7'))
   expect(await submitOnce(client, ['killed'], async () => transaction('8'))).toEqual(receipt('earlier'))
@@ -96,7 +96,7 @@ it('resumes a command that was killed while waiting, but not one that is still r
   expect(await submitOnce(client, ['running'], async () => transaction('a'))).toEqual(receipt('new'))
 })
 
-it('keeps a transaction whose refusal is unconfirmed, and forgets one that f + 1 replicas refused', async () => {
+it('a pending transaction is kept if its refusal is unconfirmed, and dropped if f + 1 replicas refused it', async () => {
   const refusing = (marks: object) =>
     ({ submitEncoded: () => Promise.reject(Object.assign(new Error(), marks)) }) as unknown as EtalonClient
   await expect(submitOnce(refusing({}), ['refused'], async () => transaction('b'))).rejects.toThrow()
@@ -107,7 +107,7 @@ it('keeps a transaction whose refusal is unconfirmed, and forgets one that f + 1
   expect(client.submitEncoded).toHaveBeenCalledExactlyOnceWith(transaction('c'))
 })
 
-it.each([0, 1_000])('resumes a transaction once if its pending note was truncated after %i bytes', async (bytes) => {
+it.each([0, 1_000])('a transaction is resumed once if its pending note was truncated after %i bytes', async (bytes) => {
   const intent = ['full disk', bytes]
   const failing = clientWith({})
   failing.submitEncoded.mockImplementation(async (sent) => {

@@ -30,7 +30,7 @@ async function verify(file: string | Uint8Array, ...more: readonly string[]) {
 }
 
 describe('etalon verify SERIES', () => {
-  it('names the energy, the readings that count, and what is not proven', async () => {
+  it('shows the signed energy, the relevant readings, and what is not proven', async () => {
     const { exit, title, text } = await verify(GOOD, '--billed', '29 kWh', '--zone', 'Europe/Berlin')
     expect([exit, title]).toEqual([0, 'valid and complete; the bill matches'])
     expect(text).toContain('period 1 Mar 2026, 01:00 until 4 Mar 2026, 01:00 (time zone Europe/Berlin)')
@@ -48,7 +48,7 @@ describe('etalon verify SERIES', () => {
     expect([outcome.exit, lastJson(outcome)]).toEqual([1, { ...verdict, energy }])
   })
 
-  it('names the network, and adds up the series of one bill', async () => {
+  it('names the network, and adds up several series for one bill', async () => {
     writeFileSync(at('next.json'), seriesText(household(4), START_MS + 3 * DAY_MS, START_MS + 4 * DAY_MS))
     const { exit, title, text } = await verify(GOOD, at('next.json'), '--billed', '38.4 kWh')
     expect([exit, title]).toEqual([0, 'valid and complete; the bill matches'])
@@ -79,7 +79,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('wrong or unreadable on 1 record (1 Mar 2026, 16:00)')
   })
 
-  it('adds up the transactions of a driver, and says that others are hidden', async () => {
+  it("adds up the transactions of a driver, and notes that other drivers' transactions are hidden", async () => {
     const { exit, title, text } = await verify(ofDriver(), '--billed', '19.75 kWh')
     expect([exit, title]).toEqual([0, 'valid, but INCOMPLETE; the bill matches'])
     expect(text).toMatch(/it hides other records.* 2 transactions with an end in the period/)
@@ -92,7 +92,7 @@ describe('etalon verify SERIES', () => {
     expect([text.match(/counter-gap/g)?.length, text]).toEqual([10, expect.stringContaining('3 more findings')])
   })
 
-  it('takes a date as a whole day in the given zone', async () => {
+  it('interprets a date as a whole day in the given zone', async () => {
     const day = await verify(GOOD, '--from', '2026-03-02', '--to', '2026-03-02', '--zone', 'Europe/Berlin', '--json')
     const fromMs = START_MS + DAY_MS - HOUR_MS
     expect(lastJson(day)).toMatchObject({ fromMs, toMs: fromMs + DAY_MS, energy: { kWh: '9.6' } })
@@ -109,7 +109,7 @@ describe('etalon verify SERIES', () => {
     [/--language needs --page/, '--language', 'de'],
     [/invalid --session "noon"/, '--session', 'noon'],
     [/--curve does not apply .* a series/, '--curve', 'p256'],
-  ])('refuses wrong options: %s', async (message, ...options) => {
+  ])('refuses invalid options: %s', async (message, ...options) => {
     const { exit, stderr } = await verify(GOOD, ...options)
     expect([exit, stderr]).toEqual([2, expect.stringMatching(message)])
   })
@@ -132,7 +132,7 @@ describe('etalon verify SERIES', () => {
     expect([outcome.exit, lastJson(outcome)]).toMatchObject([1, { error: { code } }])
   })
 
-  it('refuses an oversized series by its size', async () => {
+  it('refuses an oversized series based on its file size', async () => {
     writeFileSync(at('large'), GOOD)
     truncateSync(at('large'), SERIES_LENGTH_MAX + 1)
     const { exit, stderr } = await inProcess('verify', at('large'), ...NETWORK)
@@ -140,7 +140,7 @@ describe('etalon verify SERIES', () => {
   })
 })
 
-describe('the page of a series', () => {
+describe('the page for a series', () => {
   let pages = 0
   async function pageOf(file: string, ...more: readonly string[]): Promise<string> {
     await verify(file, '--page', at(`page-${++pages}`), ...more)
@@ -158,7 +158,7 @@ describe('the page of a series', () => {
     expect(page.slice(page.indexOf('<main>'))).not.toMatch(/\b(?:the|record|undefined)\b|[{}]/i)
   })
 
-  it('has a text for each finding in each language, with all its values', () => {
+  it('has a message for each finding in each language, and each message includes all its values', () => {
     const values = { timeMs: START_MS, counter: 7, count: 2, register: '1.8.0', instrument: 'a', serial: 'b' }
     for (const code of Object.keys(SERIES_FINDINGS)) {
       const texts = LANGUAGES.map((it) => findingText({ code, ...values }, new Wording(it, ENGLISH.zone)))
@@ -184,7 +184,7 @@ describe('the page of a series', () => {
     expect(page).toMatch(/class="energy"><dl><dt>[^<]*<\/dt><dd>[^<]*<\/dd><dt>[^<]*<\/dt><dd>18.432 kWh<.*04A1A1A1A1/)
   })
 
-  it('counts days in its zone, where one may have 23 hours', async () => {
+  it('counts days in its time zone, where a day may have 23 hours', async () => {
     const days = ['--from', '2026-03-28', '--to', '2026-03-30', '--zone', 'Europe/Berlin']
     expect(barsOf(await pageOf(firstDays(household(31), 31), ...days))).toEqual([
       ['28 Mar 2026', '9.6'],
@@ -205,7 +205,7 @@ describe('the page of a series', () => {
     expect(page).toContain('9.6 kWh</span> for the part of the period in which this meter was in place')
   })
 
-  it('asks for the file of the other meter only if it is missing', async () => {
+  it("asks for the other meter's file only if that file is missing", async () => {
     const [noonMs, toMs] = [START_MS + 12 * HOUR_MS, START_MS + DAY_MS]
     const old = new Meter().readAll(START_MS, noonMs, HOUR_MS).event('exchanged', noonMs, { successor: 'meter-8' })
     const next = new Meter('meter-8')
@@ -248,7 +248,7 @@ describe('etalon meter series', () => {
     )
   }
 
-  it('saves the answer of the gateway, and verifies it', async () => {
+  it("saves the gateway's response, and verifies it", async () => {
     writeFileSync(at('token'), 'secret\n', { mode: 0o600 })
     const more = ['--token-file', at('token'), '--user', 'A&B', '--counter', '1', '--counter', '2', '--json']
     const outcome = await save('meter-7', 'saved', ...more)
@@ -264,7 +264,7 @@ describe('etalon meter series', () => {
     ['proxied', /gateway\/no-answer: .* status 502/],
     ['cut', /gateway\/no-answer: /],
     ['meter-8', /series of another instrument/],
-  ])('writes no file for a refusal or a wrong answer: %s', async (instrument, message) => {
+  ])('writes no file after a refusal or an invalid response: %s', async (instrument, message) => {
     const { exit, stderr } = await save(instrument, 'none')
     expect([exit, stderr, existsSync(at('none'))]).toEqual([1, expect.stringMatching(message), false])
   })

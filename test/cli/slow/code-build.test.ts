@@ -37,14 +37,14 @@ describe('etalon code build', () => {
     expect(stdout).toContain('migrate: cost 200, called by any organization\n')
   })
 
-  it('bundles decimal.js, and a package in CommonJS', async () => {
+  it('bundles decimal.js, and a CommonJS package', async () => {
     const imports = "import Decimal from 'decimal.js'\nimport { twice } from 'twice'"
     await build('third.ts', probe(imports, 'cost: 50, handler: () => new Decimal(twice(1)).div(3).toFixed(4)'))
     const network = new TestNetwork([readFileSync(at('built.js'), 'utf8')])
     expect(network.submit('maker', 'probe', 'run', {}).result).toBe(new Decimal(2).div(3).toFixed(4))
   })
 
-  it('honours the browser field of a package, with the same hash in any folder', async () => {
+  it("honours a package's browser field, and gives the same hash in any folder", async () => {
     const hashes = []
     for (const folder of ['here', 'else/where']) {
       const browser = { crypto: false, os: './own-os.js', './node.js': './web.js' }
@@ -98,7 +98,7 @@ describe('etalon code build', () => {
     expect([outcome.exit, outcome.stderr]).toEqual([1, expect.not.stringContaining('\\u000a')])
   })
 
-  it('replaces no file that it did not build', async () => {
+  it('does not overwrite a file that it did not build', async () => {
     const source = write('kept.ts', probe(''))
     expect((await inProcess('code', 'build', source, '--out', source)).stderr).toContain('cli/exists')
     expect(readFileSync(source, 'utf8')).toBe(probe(''))

@@ -72,7 +72,7 @@ describe('etalon code run with an algorithm', () => {
     expect(JSON.parse(readFileSync(at('out/net.js.map'), 'utf8')).sources).toContain('../parts/index.ts')
   })
 
-  it('says so if the source map is from another build', async () => {
+  it('warns if the source map is from another build', async () => {
     copyFileSync(at('out/net.js'), at('copy.js'))
     copyFileSync(at('weights.js.map'), at('copy.js.map'))
     const { stderr } = await inProcess('code', 'run', at('copy.js'), '{"gram":1}', '--parameters', at('tare.json'))
@@ -107,7 +107,7 @@ describe('etalon code run with a program', () => {
     })
   })
 
-  it('shows a backtrace, and warns of the stack layout', async () => {
+  it('shows a backtrace, and warns about the stack layout', async () => {
     const layout = '(global (mut i32) (i32.const 4096)) (data (i32.const 1024) "a")'
     const { stderr } = await runModule(assemble(commandText('unreachable', layout), { hasNames: true }), '1')
     expect(stderr).toMatch(/warning: .*--stack-first.*at start \(function 6\).*measure\/program-failed/s)
@@ -118,7 +118,7 @@ describe('etalon code run with a program', () => {
     expect([ran.stderr, lastJson(ran)]).toMatchObject([expect.stringContaining(': nan}'), { stdout: '{"value": nan}' }])
   })
 
-  it('applies profile 1 unless it is told not to', async () => {
+  it('applies profile 1 unless --no-profile is given', async () => {
     const handler = commandPrinting([], '', 'try nop catch_all end')
     expect(lastJson(await runModule(handler, '1'))).toMatchObject({ error: { code: 'code/invalid' } })
     const nan = commandPrinting([], '', '(drop (f64.sqrt (f64.const -1)))')
@@ -182,7 +182,7 @@ describe('etalon code run with a contract', () => {
   const runCalls = (...calls: unknown[]) =>
     inProcess('code', 'run', at('weights.js'), JSON.stringify({ calls }), '--json')
 
-  it('makes the calls in their order, and reports the fuel of each', async () => {
+  it('makes the calls in order, and reports the fuel used by each', async () => {
     const { fuel } = new TestNetwork([readFileSync(at('weights.js'), 'utf8')]).submit(
       'maker',
       'weights',
@@ -208,7 +208,7 @@ describe('etalon code run with a contract', () => {
   })
 
   it.each([null, { args }, { ...register, caler: 'maker' }, { ...register, caller: 7 }])(
-    'names a malformed call: %j',
+    'reports a malformed call: %j',
     async (call) => {
       expect(lastJson(await runCalls(register, call)).error.message).toContain('call 2 must be')
     },

@@ -57,14 +57,14 @@ afterAll(async () => {
   await cluster?.stop()
 })
 
-it('proposes a file whose line endings git has changed, and warns of a method that no block can hold', async () => {
+it('the CLI proposes a file whose line endings git has changed, and warns about a method that fits into no block', async () => {
   writeFileSync(at('windows.js'), `\ufeff${readFileSync(at('notes.js'), 'utf8').replaceAll('\n', '\r\n')}`)
   const outcome = await by('maker', 'org', 'propose', 'code', at('windows.js'), '--json')
   expect(lastJson(outcome)).toMatchObject({ hash, result: { proposal: 0 } })
   expect(outcome.stderr).toContain('warning: sweep costs 400, but the block limit is 300')
 })
 
-it('shows voters the hash, the callers and the costs, and saves the code for them', async () => {
+it('the CLI shows voters the hash, the callers and the costs, and can save the code for review', async () => {
   const sweep = 'sweep: cost 400, called by an organization with the role nmi, by its admin'
   expect((await inProcess('org', 'proposals')).stdout).toMatch(new RegExp(`${hash}.*${sweep}`, 's'))
   expect(lastJson(await inProcess('org', 'proposals', '--json')).code).toMatchObject([{ hash, name: 'notes' }])
@@ -77,12 +77,12 @@ it('shows voters the hash, the callers and the costs, and saves the code for the
     expect(lastJson(await inProcess('code', 'show', wanted, '--json'))).toMatchObject({ hash, version: '1.0.0' })
 })
 
-it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])('finds no code for %j', async (wanted) => {
+it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])('the CLI finds no code for %j', async (wanted) => {
   const outcome = await inProcess('code', 'show', ...wanted, '--out', at('none.js'), '--json')
   expect([lastJson(outcome).error, existsSync(at('none.js'))]).toMatchObject([{ code: 'code/unknown' }, false])
 })
 
-it('treats deployed code like any other contract, and escapes its strings', async () => {
+it('the CLI treats deployed code like any other contract, and escapes its strings', async () => {
   const added = await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"aa"}', '--out', at('receipt.json'))
   transaction = /^transaction (\w+)/.exec(added.stdout)?.[1] ?? ''
   const expected: readonly (readonly [Outcome, string])[] = [
@@ -102,7 +102,7 @@ it('treats deployed code like any other contract, and escapes its strings', asyn
   }
 })
 
-it("evaluates a deployed contract's regular expression only in the sandbox", async () => {
+it("the CLI evaluates a deployed contract's regular expression only in the sandbox", async () => {
   expect((await by('maker', 'tx', 'submit', 'notes', 'add', SLOW)).stderr).toContain('ran out of fuel')
   expect((await inProcess('query', 'notes', 'all', SLOW)).stderr).toContain('ran out of fuel')
 })
@@ -128,7 +128,7 @@ it.skipIf(!isInstalled)('the dashboard shows the proposal, the contract and a ca
   await shows('notes/added')
 })
 
-it('retires a deployed contract, after which a backup replays without the code file', async () => {
+it('the CLI retires a deployed contract, after which a backup replays without the code file', async () => {
   expect((await by('maker', 'org', 'propose', 'retire', 'notes')).stdout).toContain('proposal 1: retire notes')
   await by('nmi', 'org', 'vote', '1', '--approve')
   expect((await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"a"}')).stderr).toContain('runtime/unknown-')
@@ -142,7 +142,7 @@ it('retires a deployed contract, after which a backup replays without the code f
   expect(lastJson(replay)).toMatchObject({ holds: true, replayed: true })
 })
 
-it('never imports a built file as a trusted module', async () => {
+it('the CLI never imports a built file as a trusted module', async () => {
   await expect(loadContracts([at('windows.js')])).rejects.toThrow(
     'is a code file for the sandbox, not a trusted module',
   )

@@ -98,7 +98,7 @@ describe.each([...CHAIN_CASES, ...LIST_CASES].map((it, at): [string, Case, numbe
       return { seed, plan, files: filesOf(plan) }
     })
 
-    it(`is ${verdict}, with the reason`, () => {
+    it(`gets the verdict ${verdict} and the expected reason`, () => {
       for (const { seed, files } of chains) {
         const report = judge(files)
         expect(
@@ -122,8 +122,8 @@ describe.each([...CHAIN_CASES, ...LIST_CASES].map((it, at): [string, Case, numbe
   },
 )
 
-describe('the search for a chain', () => {
-  it('stops at its limit among CAs that all certify each other', () => {
+describe('the certificate chain search', () => {
+  it('stops at its limit if the CAs all certify each other', () => {
     const plan = planOf(1)
     const issuer = plan.chain[1] ?? plan.ca
     for (let serial = 1; serial <= 8; serial++) plan.extra.push([{ ...issuer, serial }, issuer])
@@ -134,7 +134,7 @@ describe('the search for a chain', () => {
     })
   })
 
-  it('does not let another chain hide that the signer is revoked', () => {
+  it("does not let an alternative chain hide the signer's revocation", () => {
     const plan = planOf(6)
     const [, issuer = plan.ca, above = plan.anchor] = plan.chain
     plan.lists[0]?.entries.push({ serial: plan.signer.serial, atMs: AT_MS - DAY_MS, extensions: {} })
@@ -152,7 +152,7 @@ describe('the search for a chain', () => {
 })
 
 describe('a revocation list', () => {
-  it('covers an earlier signature, unless it may have dropped the expired certificate', () => {
+  it('covers an earlier signature, unless the expired certificate may have been dropped from it', () => {
     const plan = planOf(3)
     const earlierMs = AT_MS - 50 * DAY_MS
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')
@@ -165,7 +165,7 @@ describe('a revocation list', () => {
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')
   })
 
-  it('is read with thousands of entries', () => {
+  it('may have thousands of entries', () => {
     const plan = planOf(4)
     const entry = (serial: number): ListPlan['entries'][number] => ({ serial, atMs: AT_MS - DAY_MS, extensions: {} })
     plan.list.entries = [...Array.from({ length: 3500 }, (_, at) => entry(8 + 8 * at)), entry(plan.subject.serial)]

@@ -97,31 +97,40 @@ describe.skipIf(!hasXmlsec)('certificates that xmlsec1 signed', () => {
     xmlsec = new Xmlsec(at, await newSigner('Laboratory'))
   })
 
-  it.each(Array.from({ length: SEEDS }, (_, seed) => seed))('get the verdicts of xmlsec1: seed %i', (seed) => {
-    const random = new Random(seed)
-    const content = CONTENT.filter(() => random.chance(0.6)).join('')
-    const before = [STYLESHEET, '<!-- before -->'].filter(() => random.chance(0.5)).join('\n')
-    const signed = xmlsec.sign(template(random, { uri: random.chance(0.7) ? '' : '#xpointer(/)', before, content }))
-    for (const [name, change] of Object.entries(CHANGES)) {
-      const text = change(signed)
-      expect(text === signed, name).toBe(name === 'none')
-      const file = ENCODINGS[random.below(ENCODINGS.length)]?.(text) as Buffer
-      const { state } = signatureOf(file)
-      expect(state, `${name}\n${text}`).toBe(xmlsec.accepts(file) ? 'valid' : 'invalid')
-      if (name === 'none' || ALTERING.includes(name)) expect(state, name).toBe(name === 'none' ? 'valid' : 'invalid')
-    }
-  })
+  it.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
+    'get the same verdicts as from xmlsec1 (seed %i)',
+    (seed) => {
+      const random = new Random(seed)
+      const content = CONTENT.filter(() => random.chance(0.6)).join('')
+      const before = [STYLESHEET, '<!-- before -->'].filter(() => random.chance(0.5)).join('\n')
+      const signed = xmlsec.sign(template(random, { uri: random.chance(0.7) ? '' : '#xpointer(/)', before, content }))
+      for (const [name, change] of Object.entries(CHANGES)) {
+        const text = change(signed)
+        expect(text === signed, name).toBe(name === 'none')
+        const file = ENCODINGS[random.below(ENCODINGS.length)]?.(text) as Buffer
+        const { state } = signatureOf(file)
+        expect(state, `${name}\n${text}`).toBe(xmlsec.accepts(file) ? 'valid' : 'invalid')
+        if (name === 'none' || ALTERING.includes(name)) expect(state, name).toBe(name === 'none' ? 'valid' : 'invalid')
+      }
+    },
+  )
 
-  it.each(['#dcc', "#xpointer(id('dcc'))"])('are not called valid with a stylesheet beside the reference %s', (uri) => {
-    const signed = xmlsec.sign(template(new Random(1), { uri }))
-    expect(signatureOf(signed).state).toBe('valid')
-    expect(signatureOf(signed.replace('20.05', '0.05')).state).toBe('invalid')
-    const styled = Buffer.from(signed.replace('?>\n', `?>\n${STYLESHEET}`))
-    expect(xmlsec.accepts(styled)).toBe(true)
-    expect(signatureOf(styled)).toEqual({ state: 'unsupported', why: expect.stringContaining('only the root element') })
-  })
+  it.each(['#dcc', "#xpointer(id('dcc'))"])(
+    'are not reported as valid if a stylesheet lies outside the signed reference %s',
+    (uri) => {
+      const signed = xmlsec.sign(template(new Random(1), { uri }))
+      expect(signatureOf(signed).state).toBe('valid')
+      expect(signatureOf(signed.replace('20.05', '0.05')).state).toBe('invalid')
+      const styled = Buffer.from(signed.replace('?>\n', `?>\n${STYLESHEET}`))
+      expect(xmlsec.accepts(styled)).toBe(true)
+      expect(signatureOf(styled)).toEqual({
+        state: 'unsupported',
+        why: expect.stringContaining('only the root element'),
+      })
+    },
+  )
 
-  it('are invalid with values inside the signature, which xmlsec1 accepts', () => {
+  it('are invalid if values are placed inside the signature, although xmlsec1 accepts this', () => {
     const forged = '<ds:Object><si:real><si:value>0.05</si:value></si:real></ds:Object></ds:Signature>'
     const file = Buffer.from(xmlsec.sign(template(new Random(1))).replace('</ds:Signature>', forged))
     expect(xmlsec.accepts(file)).toBe(true)
@@ -129,7 +138,7 @@ describe.skipIf(!hasXmlsec)('certificates that xmlsec1 signed', () => {
   })
 })
 
-describe('the reader of certificates', () => {
+describe('the certificate reader', () => {
   const codeOf = (file: Buffer): string => {
     try {
       return readCertificateFile(file).signature.state

@@ -45,7 +45,7 @@ async function examine(
   return { exit: outcome.exit, bad, result }
 }
 
-it('does not warn of the configs that `up` writes, which list only the replicas that have run', async () => {
+it('etalon doctor does not warn about the configs that `up` writes, which list only the replicas that have run', async () => {
   const configOf = (organization: string): string => at('up', organization, 'config.json')
   const up = async (): Promise<readonly string[]> => {
     const { exit, stderr } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
@@ -64,7 +64,7 @@ it('does not warn of the configs that `up` writes, which list only the replicas 
   expect(await up()).toEqual(['0', '2'])
 })
 
-it('finds missing prerequisites for a stopped replica', async () => {
+it('etalon doctor finds missing prerequisites for a stopped replica', async () => {
   const ports = await freePorts(8)
   const pairs = [0, 1, 2, 3].map((id) => ({ p2p: ports[id] ?? 0, api: ports[id + 4] ?? 0 }))
   await createDevelopmentNetwork({ folder: at('network'), replicas: 4, ports: pairs, createdMs: Date.now() })
@@ -89,7 +89,7 @@ it('finds missing prerequisites for a stopped replica', async () => {
   ])
 })
 
-it('warns about addresses for a replica that is not in the genesis file', async () => {
+it('etalon doctor warns about addresses for a replica that is not in the genesis file', async () => {
   const files = await RealNode.create()
   const warn = vi.spyOn(silent, 'warn')
   try {
@@ -106,7 +106,7 @@ it('warns about addresses for a replica that is not in the genesis file', async 
   }
 })
 
-it("queries a running replica's status", async () => {
+it("etalon doctor queries a running replica's status", async () => {
   const files = await RealNode.create()
   try {
     await files.start()
@@ -136,7 +136,7 @@ it.for([
   ['a certificate for a host name', '127.0.0.1', true, undefined],
   ['the address ::1', '::1', false, undefined],
   ['a port that it chose itself', '127.0.0.1', true, 0],
-] as const)('finds a running replica with %s', async ([, host, hasTls, port], { skip }) => {
+] as const)('etalon doctor finds a running replica with %s', async ([, host, hasTls, port], { skip }) => {
   skip(host === '::1' && !hasIpv6, 'this machine has no IPv6')
   const files = await RealNode.create()
   try {
@@ -152,7 +152,7 @@ it.for([
   }
 })
 
-it('notices the genesis of another network, from the peers and from the data folder', async () => {
+it("etalon doctor detects another network's genesis, both from the peers and from the data folder", async () => {
   const network = await RealNetwork.create(4)
   const at = (...names: string[]) => join(network.folder, 'network', ...names)
   const config = at('utility', 'config.json')
@@ -173,7 +173,7 @@ it('notices the genesis of another network, from the peers and from the data fol
   }
 })
 
-it('counts the members of the current view, not those of the genesis', async () => {
+it('etalon doctor counts the members of the current view, not those of the genesis', async () => {
   const ports = await freePorts(10)
   const pairs = [0, 1, 2, 3, 4].map((id) => ({ p2p: ports[id] ?? 0, api: ports[id + 5] ?? 0 }))
   await createDevelopmentNetwork({ folder: at('five'), replicas: 5, ports: pairs, createdMs: Date.now() })
@@ -189,7 +189,7 @@ it('counts the members of the current view, not those of the genesis', async () 
   expect([isGood, text]).toEqual([false, expect.stringMatching(/^2 of 4 peers answer \(3 needed\); no answer from/)])
 })
 
-it('reports that a process has locked the data folder if the replica does not respond', async () => {
+it('etalon doctor reports that a process has locked the data folder if the replica does not respond', async () => {
   const files = await RealNode.create()
   const ledger = await openConfiguredLedger(readConfig(files.path('config.json')))
   try {

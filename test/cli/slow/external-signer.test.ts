@@ -95,7 +95,7 @@ describe('a signature with a high s', () => {
   })
 })
 
-describe('the command of ETALON_SIGNER', () => {
+describe('the ETALON_SIGNER command', () => {
   function submit(command: string, key = at('public.json')) {
     vi.stubEnv('ETALON_SIGNER', command)
     onTestFinished(() => void vi.stubEnv('ETALON_SIGNER', undefined))
@@ -126,12 +126,12 @@ describe('the command of ETALON_SIGNER', () => {
     expect(readFileSync(at('attempts'), 'utf8')).toBe('tried\n')
   })
 
-  it('is not used for a file with a secret', async () => {
+  it('is not used for a key file that contains the secret key', async () => {
     expect(lastJson(await submit('exit 1', cluster.adminKeyFile('nmi')))).toMatchObject({ status: 'done' })
   })
 })
 
-it.skipIf(!hasSoftHsm)('keep-a-key-in-an-hsm.md keeps a key in SoftHSM', async () => {
+it.skipIf(!hasSoftHsm)('the steps in keep-a-key-in-an-hsm.md work with SoftHSM', async () => {
   const shell = new Shell(at(), {})
   onTestFinished(() => shell.close())
   await shell.run(`etalon() { '${process.execPath}' '${BUILT}' "$@"; }`)

@@ -112,7 +112,7 @@ describe('`etalon fuel pool`', () => {
     ])
   })
 
-  it('writes a statement with the flags and the levels, and nothing that names the driver', async () => {
+  it('writes a statement with the flags and the levels, but nothing that identifies the driver', async () => {
     const { out, text } = await pool({
       'surname/export.csv': fuelio(ROWS),
       'surname/obd/2026-01-15 07-55-00.csv': trip(8),
@@ -171,7 +171,7 @@ describe('`etalon fuel pool`', () => {
     expect((await pool(files, '--product', 'a=diesel')).rows[0].product).toBe('diesel')
   })
 
-  it('numbers the members by their first refuel, because the order of the folders gives away their names', async () => {
+  it('numbers the members by their first refuel, because folder order would reveal their names', async () => {
     const from = (day) => fuelio([`2026-01-${day} 08:00,1500,40,1,,,,,0,110`])
     const { rows, stdout } = await pool({ 'adams/a.csv': from(20), 'baker/a.csv': from(30), 'clark/a.csv': from(10) })
     expect(rows.map(({ member, date }) => `${member} ${date.slice(8, 10)}`)).toEqual(['m1 10', 'm2 20', 'm3 30'])
@@ -227,7 +227,7 @@ describe('`etalon fuel pool`', () => {
     ['Finnish', ['15-lokak.-2026', '15-marrask.-2026']],
     ['Russian', ['15-окт.-2026', '15-нояб.-2026']],
     ['Japanese', ['15-10月-2026', '15-11月-2026']],
-  ])('reads the months of %s, also from one log per trip', async (_, days) => {
+  ])('reads the months of %s, even with one log per trip', async (_, days) => {
     const { rows } = await pool({ 'a/a.csv': AUTUMN, 'a/1.csv': torque(days[0]), 'a/2.csv': torque(days[1]) })
     expect(rows.map((it) => it['level after'])).toEqual(['90', '90'])
   })
@@ -241,12 +241,12 @@ describe('`etalon fuel pool`', () => {
     [{ 'a/trip.csv': trip(8) }, /a\/trip.csv: the log has no date/],
     [{ 'a/backup.zip': 'PK\x03\x04' }, /backup.zip: it is damaged/],
     [{ 'a/backup.json': '{}' }, /backup.json \(not a CSV/],
-  ])('pools the rest, and tells the member what it could not read, case %#', async (files, lacks) => {
+  ])('pools the readable data, and tells the member what could not be read (case %#)', async (files, lacks) => {
     const outcome = await pool({ 'a/a.csv': AUTUMN, ...files }, '--json')
     expect([outcome.exit, outcome.rows.length > 1, lacksOf(outcome)]).toEqual([0, true, expect.stringMatching(lacks)])
   })
 
-  it('reads the only table in a backup, and leaves out a backup with two, and a folder with two cars', async () => {
+  it('reads the only table in a backup, but skips a backup with two tables and a folder with two cars', async () => {
     const { rows, stderr } = await pool({
       'a/backup.zip': zipOf({ 'sync.csv': fuelio(ROWS), 'pictures.data': 'x', 'info.txt': 'x' }),
       'b/backup.zip': zipOf({ '1.csv': AUTUMN, '2.csv': AUTUMN }),
@@ -288,7 +288,7 @@ describe('`etalon fuel pool`', () => {
     [{ 'a/1.csv': 'Date,Fuel (L)\n2026-01-01 08:00,30\n2026-01-09 09:00,41\n' }, /a\/1.csv: it has neither/],
     [{ 'a/1.csv': fuelio(['03/04/2026,1500,40,1,,,,,0,110']) }, /a\/1.csv: "03\/04\/2026" is ambiguous/],
     [{ 'a/1.csv': fuelio(['46037,1500,40,1,,,,,0,110']) }, /line 6: "46037" is not a date/],
-  ])('stops, names the folder and writes nothing, case %#', async (files, cause) => {
+  ])('stops, names the faulty folder, and writes nothing (case %#)', async (files, cause) => {
     const { exit, stderr, text } = await pool(files)
     expect([exit, stderr, text]).toEqual([2, expect.stringMatching(cause), undefined])
   })
@@ -313,7 +313,7 @@ describe("a club's survey", () => {
     expect(await resultOf(members(6, 0.1))).toMatchObject({ verdict: 'lead', vehicles: 6, refuels: 24 })
   })
 
-  it('counts four refuels of each member, with a noise of 4 %', async () => {
+  it('counts at most four refuels per member, and assumes 4 % noise', async () => {
     const many = trips({ days: 800 }).filter(({ vehicle }) => vehicle <= '106')
     // Four members remain, so the uncertainty is at least 4 % / sqrt(4 * 4).
     expect((await resultOf(many)).uncertaintyPpm).toSatisfy((ppm) => ppm > 10_000 && ppm < 14_000)

@@ -58,7 +58,7 @@ afterAll(async () => {
   await network?.close(false)
 })
 
-it('repeats a report that needs per-file options, after its files were renamed', async () => {
+it('a report that needs per-file options can be repeated after its files are renamed', async () => {
   await list('joined')
   const all = trips({ startMs: monthsAgoMs(4), days: 90, shortage: 0.1 })
   const own = all.filter(({ vehicle }) => vehicle === '101')
@@ -79,7 +79,7 @@ it('repeats a report that needs per-file options, after its files were renamed',
 })
 
 describe('a station that bills 30 L and delivers 27 L', () => {
-  it('is found although its owner never registers it, or registers it and declares what it delivers', async () => {
+  it('is detected whether its owner never registers it, or registers it and declares the volume actually delivered', async () => {
     await list('town')
     const [nmi, owner] = [network.client(0, 0), network.client(0, 7)]
     await nmi.submit('fuel', 'openRegion', { region: 'town', country: 'br' })
@@ -149,14 +149,14 @@ describe('etalon fuel import', () => {
     expect(former).toMatchObject({ name: 'Beta', finding: null })
   })
 
-  it('fails for the list of another authority', async () => {
+  it("fails for another authority's list", async () => {
     const { exit, stderr } = await by('nmi', 'import', file(registerText(STATIONS)), '--region', 'it')
     expect([exit, stderr]).toEqual([1, expect.stringContaining('fuel/foreign-register: utility keeps the list of it')])
   })
 })
 
 describe('etalon fuel report', () => {
-  it('shows exactly what it publishes, and sends nothing without --submit or twice', async () => {
+  it('shows exactly what it will publish, sends nothing without --submit, and never sends a result twice', async () => {
     await list('a')
     const path = file(statement())
     const shown = lastJson(await report('nmi', 'a', path))
@@ -214,7 +214,7 @@ describe('etalon fuel report', () => {
     expect(await repeat(at('d-nmi.json'), path)).toEqual([0, null])
   })
 
-  it("warns before it replaces stronger evidence, or another reporter's", async () => {
+  it("warns before replacing stronger evidence or another reporter's evidence", async () => {
     await list('e')
     await report('nmi', 'e', file(statement()), '--submit')
     const warnings = async (fleet: string, text: string, ...more: string[]) =>
@@ -239,7 +239,7 @@ describe('etalon fuel report', () => {
     expect(readFileSync(at('e-matches.csv'), 'utf8').match(/Lone Lane|Comet Airport"/g)).toEqual(['Comet Airport"'])
   })
 
-  it('overwrites no other table, and names a period that cannot be reported', async () => {
+  it('does not overwrite an unrelated table, and explains why a period cannot be reported', async () => {
     const path = file(statement())
     expect((await report('nmi', 'b', path, '--matches', path)).stderr).toContain(
       'this is not a table of station matches',
@@ -301,7 +301,7 @@ describe('etalon fuel repeat', () => {
   })
 })
 
-it('after all these reports, no plate, driver or time of a refuel occurs in the bytes of the ledger', async () => {
+it("after all these reports, the ledger's bytes contain no licence plate, driver or refuel time", async () => {
   await network.cluster.stop()
   const folder = join(network.cluster.folder, 'nmi', 'data')
   const parts: Buffer[] = []

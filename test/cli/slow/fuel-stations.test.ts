@@ -57,7 +57,7 @@ it.each([
   [-700, '1 to 2'],
   [-2_303, '1 to 10'],
   [14_000_000, 'over 1,000,000 to 1'],
-])('evidence of %i thousandths has odds of %s', (milli, text) => {
+])('evidence of %i thousandths is shown as odds of %s', (milli, text) => {
   expect(oddsText(milli)).toBe(text)
 })
 
@@ -75,7 +75,7 @@ describe('etalon fuel ranking', () => {
     )
   })
 
-  it('selects a place, and says when it stops at the limit', async () => {
+  it('filters by place, and reports when it stops at the limit', async () => {
     const { stations, ...rest } = lastJson(await fuel('ranking', 'sp', '--place', 'campinas', '--json'))
     expect(stations).toMatchObject([{ station: 'sp/hilly', stationVerdict: 'lead' }])
     expect(rest).toMatchObject({ analysis: null, dispensers: [], register: { stations: 7 }, complete: true })
@@ -84,20 +84,20 @@ describe('etalon fuel ranking', () => {
     expect((await fuel('ranking', '--place', 'Rio')).exit).toBe(2)
   })
 
-  it('says when the replica could not search all stations', async () => {
+  it('reports when the replica could not search all stations', async () => {
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
     const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockResolvedValueOnce(value as never)
     const { stdout } = await fuel('ranking', 'sp').finally(() => spy.mockRestore())
     expect(stdout).toContain('NOT COMPLETE')
   })
 
-  it('lists all regions, and refuses an unknown one as before', async () => {
+  it('lists all regions, and still refuses an unknown region', async () => {
     expect((await fuel('ranking')).stdout).toBe('north\nsp\n')
     expect(lastJson(await fuel('ranking', '--json'))).toEqual({ regions: ['north'], registers: ['sp'] })
     expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
   })
 
-  it('shows the dispensers of a region, after its stations if it has both', async () => {
+  it("shows a region's dispensers, listed after its stations if it has both", async () => {
     const dispensers = (await fuel('ranking', 'north')).stdout
     expect(dispensers).toMatch(/^north: 0 suspect of \d/)
     expect((await fuel('ranking', 'north', '--place', 'Rio')).stderr).toContain('fuel/unknown-register')
@@ -118,7 +118,7 @@ describe('the evidence on a station', () => {
     expect(await verifyEvidence(readFileSync(path), { genesis: network.cluster.genesis })).toMatchObject(expected)
   })
 
-  it('says which station, which verdict, how much, on what evidence, and what is not proven', async () => {
+  it('states the station, the verdict, the shortage, the supporting evidence, and what is not proven', async () => {
     const text = oneLine((await inProcess('verify', await evidenceOn('sp/short'))).stdout)
     expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets report about 9\.0 % less/)
     expect(text).toMatch(/holds until \d{4}-\d\d-01.* as of \d{4}-.*Z, the time of block \d+/)
@@ -135,11 +135,11 @@ describe('the evidence on a station', () => {
     ],
     ['sp/fair', /is inconclusive: the results do not show a shortage/],
     ['sp/unknown', /is inconclusive: nobody has surveyed or inspected it/],
-  ])('claims no more than is proven of %s', async (station, words) => {
+  ])('claims no more than is proven about %s', async (station, words) => {
     expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
   })
 
-  it.each(['sp/accused', 'sp/visited'])('escapes the strings of %s, in a terminal and on a page', async (station) => {
+  it.each(['sp/accused', 'sp/visited'])('escapes the strings from %s, in a terminal and on a page', async (station) => {
     const page = at(`page-${++files}.html`)
     const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
     expect(oneLine(stdout)).toContain(SHOWN_NAME)
@@ -166,16 +166,25 @@ describe('the evidence on a station', () => {
 })
 
 describe('the evidence on a dispenser', () => {
-  it.each(['p1', 'p3'])('starts with %s, in a file that has the standard state file fields', async (dispenser) => {
-    const path = await evidenceOn(dispenser)
-    const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
-    const sentence = `The last analysis of the region north found the dispenser ${dispenser} inconclusive.`
-    expect(stdout.split('\n').slice(0, 2)).toEqual(['valid', sentence])
-    expect(readFileSync(`${path}.html`, 'utf8')).toContain(`<h1>${sentence}</h1>`)
-    expect(Object.keys(JSON.parse(readFileSync(path, 'utf8')))).toEqual(['format', 'network', 'key', 'answer', 'views'])
-  })
+  it.each(['p1', 'p3'])(
+    'for %s starts with its verdict, and is saved with the standard state file fields',
+    async (dispenser) => {
+      const path = await evidenceOn(dispenser)
+      const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
+      const sentence = `The last analysis of the region north found the dispenser ${dispenser} inconclusive.`
+      expect(stdout.split('\n').slice(0, 2)).toEqual(['valid', sentence])
+      expect(readFileSync(`${path}.html`, 'utf8')).toContain(`<h1>${sentence}</h1>`)
+      expect(Object.keys(JSON.parse(readFileSync(path, 'utf8')))).toEqual([
+        'format',
+        'network',
+        'key',
+        'answer',
+        'views',
+      ])
+    },
+  )
 
-  it('says by how much a suspect is short, and lists it first', () => {
+  it("states a suspect's shortage, and lists the suspect first", () => {
     const short = { ...emptyFinding('p2', 0), verdict: 'suspect', errorPpm: -52_000, deviationPpm: 9_000 } as const
     const all = [emptyFinding('p1', 0), short]
     expect(dispenserReport('north', short, all).sentence).toContain('p2 SUSPECT: vehicles measured about 5.20 % less')
@@ -192,7 +201,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it('shows all dispensers in a file from an earlier release that does not select one', async () => {
+  it('shows all dispensers if the file comes from an earlier release and selects none', async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')
@@ -201,7 +210,7 @@ describe('the evidence on a dispenser', () => {
   })
 })
 
-describe('the commands that submit', () => {
+describe('the commands that submit transactions', () => {
   it('record an inspection, and keep the suspicion visible', async () => {
     const { stdout } = await by('utility', 'inspect', 'sp/short', '--failed', '--note', 'pump 2')
     expect(stdout).toMatch(/^sp\/short failed; .*the earlier verdict suspect stays visible/)
@@ -229,12 +238,12 @@ describe('the commands that submit', () => {
     'inspect sp/fair --passed --date 2026-02-30',
     'withdraw fair',
     `withdraw ${Array.from({ length: 17 }, (_, i) => `sp/${i}`).join(' ')}`,
-  ])('refuse wrong usage: %s', async (line) => {
+  ])('refuse invalid usage: %s', async (line) => {
     expect(await by('nmi', ...line.split(' '))).toMatchObject({ exit: 2, stderr: expect.stringContaining('cli/usage') })
   })
 })
 
-it('ranks and proves the dispensers of a network that runs fuel 1.0.0', async () => {
+it('the CLI ranks and proves dispensers on a network that runs fuel 1.0.0', async () => {
   const old = copy('1e5742b')
   await resume(old, 'network', async (client, urls) => {
     const run = (line: string) => etalon(old, `${line} G ${urls.map((url) => `--url ${url}`).join(' ')}`)

@@ -109,7 +109,7 @@ describe('a survey', () => {
     expect(winterOnly?.deviationPpm).toBeGreaterThan(-50_000)
   })
 
-  it('gives ethanol a baseline of its own', async () => {
+  it('gives ethanol its own baseline', async () => {
     const text = withRows(statement({ ...ODOMETER, ...HONEST }), (cells) =>
       ['1001', '1002', '1003'].includes(cells[3] ?? '')
         ? cells.with(7, 'ETANOL').with(8, (1.4 * Number(cells[8])).toFixed(2))
@@ -124,7 +124,7 @@ describe('a survey', () => {
     expect(leads(await survey(text))).toEqual([])
   })
 
-  it('tells the stations of a chain apart, although they share an id', async () => {
+  it('distinguishes the stations of a chain, even if they share an id', async () => {
     const { stations } = await survey(withRows(statement(), (cells) => cells.with(3, 'H390')))
     expect([stations.length, stations[0]?.station, stations[0]?.address]).toEqual([16, 'H390', '4 Airport Road'])
   })
@@ -133,16 +133,19 @@ describe('a survey', () => {
     ['weekends', (timeMs: number) => new Date(timeMs).getUTCDay() % 6 === 0, null],
     ['since', (timeMs: number) => timeMs >= monthsAgoMs(2), new Date(monthsAgoMs(2)).toISOString().slice(0, 7)],
     ['before', (timeMs: number) => timeMs < monthsAgoMs(4), new Date(monthsAgoMs(4)).toISOString().slice(0, 7)],
-  ])('compares a station with itself: %s', async (when, isCheated, month) => {
-    const text = statement({
-      vehicles: 80,
-      shortage: ({ id }, timeMs) => (id === SHORT && isCheated(timeMs) ? 0.12 : 0),
-    })
-    const found = await survey(text)
-    expect([leads(found), found.stations[0]?.contrast]).toMatchObject([[SHORT], { when, month }])
-  })
+  ])(
+    'detects a shortage limited to certain times by comparing a station with itself: %s',
+    async (when, isCheated, month) => {
+      const text = statement({
+        vehicles: 80,
+        shortage: ({ id }, timeMs) => (id === SHORT && isCheated(timeMs) ? 0.12 : 0),
+      })
+      const found = await survey(text)
+      expect([leads(found), found.stations[0]?.contrast]).toMatchObject([[SHORT], { when, month }])
+    },
+  )
 
-  it('accuses no station of a weekend effect that all share, or of over-delivering at weekends', async () => {
+  it('does not accuse a station because of a weekend effect that all stations share, or because it over-delivers at weekends', async () => {
     const shortage = ({ id }, timeMs: number) => (new Date(timeMs).getUTCDay() % 6 > 0 ? 0 : id === SHORT ? -0.05 : 0.1)
     expect(leads(await survey(statement({ vehicles: 80, shortage })))).toEqual([])
   })
@@ -219,7 +222,7 @@ describe('the same refuels in another file', () => {
     expect(repeats).toMatchObject([{ count: 300 }])
   })
 
-  it('are read with options that name columns, product and order of dates', async () => {
+  it('are read with options that specify the columns, the product and the date order', async () => {
     const other = table(
       'Unit,When,Where,Qty,Km',
       (it) => `${it.vehicle},${it.month}/${it.day}/${it.year} ${it.time},${it.id},${it.litres},${it.km}`,
@@ -286,7 +289,7 @@ describe('several files', () => {
     })
   })
 
-  it('take a named column from the file that has it, and need volumes and a measurement', async () => {
+  it('supply a named column from whichever file has it, and together must include volumes and a measurement', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
@@ -304,7 +307,7 @@ describe('several files', () => {
   })
 })
 
-describe('rows that cannot be used', () => {
+describe('unusable rows', () => {
   it('are each listed with their reason, and all others are compared', async () => {
     // Row i is line i + 2, and the first 24 rows are those of one vehicle.
     const changes: Record<number, (cells: string[]) => string[]> = {
@@ -371,7 +374,7 @@ describe('a file that cannot be surveyed', () => {
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], 'invalid --product "water"'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], 'invalid --from "2026-13"'],
     [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
-  ])('gets a message that names the cause, case %#', async (content, options, cause) => {
+  ])('gets a message that names the cause (case %#)', async (content, options, cause) => {
     const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)
     expect([exit, stderr]).toEqual([2, expect.stringContaining(cause)])
   })
@@ -386,7 +389,7 @@ describe('a file that cannot be surveyed', () => {
   })
 })
 
-describe('the page of a survey', () => {
+describe('the survey page', () => {
   it('plots each station, escapes names, and contains no licence plate or driver', async () => {
     const text = withRows(statement(), (cells) => (cells[3] === SHORT ? cells.with(4, '<script>\u001b[2J') : undefined))
     const { stdout } = await inProcess('fuel', 'survey', file(text), '--page', at('page.html'))

@@ -11,11 +11,11 @@ async function expectNoFile(blocks, path, command) {
   expect((await inProcess(...command, path)).exit).toBe(0)
 }
 
-it('leaves no partial key file, so that the command can be repeated', async () => {
+it('a full disk leaves no partial key file, so the command can be repeated', async () => {
   await expectNoFile(0, at('key'), ['keys', 'member', '--organization', 'nmi', '--name', 'clerk', '--out'])
 })
 
-it('leaves no partial proof or snapshot, even if only the last bytes do not fit', async () => {
+it('a full disk leaves no partial proof or snapshot, even if only the last bytes do not fit', async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   const node = await files.start()

@@ -35,7 +35,7 @@ function passphraseFile(text) {
   return at(text)
 }
 
-it.skipIf(!hasScript)('asks forevery new passphrase twice, and a typo changes nothing', async () => {
+it.skipIf(!hasScript)('the CLI asks for every new passphrase twice, and changes nothing after a typo', async () => {
   await newAdmin('typed', 'typed.json')
   const before = readFileSync(at('typed'), 'utf8')
   const encrypt = (...lines) => typing(lines, 'keys', 'encrypt', at('typed'))
@@ -46,7 +46,7 @@ it.skipIf(!hasScript)('asks forevery new passphrase twice, and a typo changes no
   expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
 })
 
-it("encrypts a replica's keys only while it is stopped, and never reverts a changed passphrase", async () => {
+it("the CLI encrypts a replica's keys only while the replica is stopped, and never reverts a changed passphrase", async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ data: at('elsewhere') })
@@ -64,41 +64,44 @@ it("encrypts a replica's keys only while it is stopped, and never reverts a chan
   expect(readReplicaKeys(path)).toEqual(keys)
 })
 
-it.skipIf(!hasScript)('warns and asks before it gives the only admin a key that it cannot check', async () => {
-  const node = await RealNode.create()
-  onTestFinished(() => node.close())
-  const { url, replica } = await node.start()
-  for (const [out, part] of [
-    ['a', 'a.json'],
-    ['b', 'b.json'],
-    ['c.key.json', 'c.json'],
-  ])
-    await newAdmin(out, part)
-  const rotate = (part, key, ...more) => [
-    'org',
-    'rotate',
-    'admin',
-    '--public',
-    at(part),
-    '--key',
-    key,
-    '--url',
-    url,
-    '--genesis',
-    node.genesisPath,
-    ...more,
-  ]
-  const first = node.path('admin.key.json')
-  expect(await typing([''], ...rotate('a.json', first))).toMatchObject({
-    exit: 1,
-    shown: expect.stringContaining('is the only admin'),
-  })
-  expect((await inProcess(...rotate('a.json', first, '--new-key', at('b')))).stderr).toContain('org/bad-public')
-  expect(replica.status().finalized).toBe(0)
-  expect(await inProcess(...rotate('a.json', first))).toMatchObject({
-    exit: 0,
-    stderr: expect.stringContaining('is the only admin'),
-  })
-  for (const args of [rotate('b.json', at('a'), '--new-key', at('b')), rotate('c.json', at('b'))])
-    expect(await inProcess(...args)).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('warning') })
-})
+it.skipIf(!hasScript)(
+  'the CLI warns and asks for confirmation before rotating the only admin to a key that it cannot check',
+  async () => {
+    const node = await RealNode.create()
+    onTestFinished(() => node.close())
+    const { url, replica } = await node.start()
+    for (const [out, part] of [
+      ['a', 'a.json'],
+      ['b', 'b.json'],
+      ['c.key.json', 'c.json'],
+    ])
+      await newAdmin(out, part)
+    const rotate = (part, key, ...more) => [
+      'org',
+      'rotate',
+      'admin',
+      '--public',
+      at(part),
+      '--key',
+      key,
+      '--url',
+      url,
+      '--genesis',
+      node.genesisPath,
+      ...more,
+    ]
+    const first = node.path('admin.key.json')
+    expect(await typing([''], ...rotate('a.json', first))).toMatchObject({
+      exit: 1,
+      shown: expect.stringContaining('is the only admin'),
+    })
+    expect((await inProcess(...rotate('a.json', first, '--new-key', at('b')))).stderr).toContain('org/bad-public')
+    expect(replica.status().finalized).toBe(0)
+    expect(await inProcess(...rotate('a.json', first))).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining('is the only admin'),
+    })
+    for (const args of [rotate('b.json', at('a'), '--new-key', at('b')), rotate('c.json', at('b'))])
+      expect(await inProcess(...args)).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('warning') })
+  },
+)

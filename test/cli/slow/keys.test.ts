@@ -20,7 +20,7 @@ function expectNoSecrets(text: string, path: string): void {
 }
 
 describe('etalon keys encrypt', () => {
-  it('hides the keys from everyone without the passphrase, even after the replica has changed them', async () => {
+  it('hides the keys from everyone without the passphrase, even after the replica has rotated them', async () => {
     await inProcess('keys', 'replica', '--out', at('secret.json'))
     const before = readReplicaKeys(at('secret.json'))
     writeFileSync(at('passphrase'), 'correct horse\n')
@@ -85,7 +85,7 @@ describe('etalon keys replica', () => {
     expect(() => statSync(at('never.json'))).toThrow('ENOENT')
   })
 
-  it('reports errors of the operating system', async () => {
+  it('reports operating system errors', async () => {
     const refused = await inProcess('keys', 'replica', '--out', at('no-folder', 'keys.json'))
     expect(refused.exit).toBe(1)
     expect(refused.stderr).toContain('error system/refused: ENOENT')
@@ -149,7 +149,7 @@ describe('etalon keys show', () => {
     expect(lastJson(refused)).toMatchObject({ error: { code } })
   })
 
-  it('rejects a key file that is readable by others, and one whose halves do not match', async () => {
+  it('rejects a key file that is readable by others, and one whose public and secret parts do not match', async () => {
     await inProcess('keys', 'member', '--organization', 'o', '--name', 'n', '--out', at('open.json'))
     chmodSync(at('open.json'), 0o644)
     const open = await inProcess('keys', 'show', at('open.json'))

@@ -71,7 +71,7 @@ describe('a ledger whose code was replaced and retired', () => {
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true, oldest: 5, replayed: false })
   })
 
-  it('reports a damaged record of the deployments as a problem', async () => {
+  it('is reported as having a problem if its deployment record is damaged', async () => {
     const databases = await storageOf({ path: files.path('data', 'ledger') }).open()
     await databases.main.put(stateKey('governance/deployments/tally'), Buffer.from('damaged row'))
     await databases.close()
@@ -80,7 +80,7 @@ describe('a ledger whose code was replaced and retired', () => {
   })
 })
 
-it('rejects a certified header that names the code of an earlier height', async () => {
+it('ledger verification rejects a certified header that names the code of an earlier height', async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   let forgedAt: number | undefined

@@ -59,7 +59,7 @@ describe('etalon log list', () => {
   })
 
   it.each([[[]], [['--subject', 'a', '--category', 'b']], [['--subject', 'a', '--from', 'yesterday']]])(
-    'rejects wrong usage: %j',
+    'rejects invalid usage: %j',
     async (args) => {
       expect(await log('list', ...args)).toMatchObject({ exit: 2, stderr: expect.stringContaining('cli/usage') })
     },
@@ -67,7 +67,7 @@ describe('etalon log list', () => {
 })
 
 describe('etalon log append', () => {
-  it('records the hash of a file, and references', async () => {
+  it("records a file's hash and the entry's references", async () => {
     const file = at('note.txt')
     writeFileSync(file, 'abc')
     const done = await log(
@@ -91,7 +91,7 @@ describe('etalon log append', () => {
     })
   })
 
-  it('describes the entry in words, and so does the verifier', async () => {
+  it('describes the entry in plain language, as the verifier does', async () => {
     const first = await log('append', 'sealing', 'pump-1', 'abc', '--key', key)
     expect(first.stdout).toMatch(/entry +number 1 about this subject\n +number 1 in this category\n/)
     const [, id] = /transaction (\w+)/.exec(first.stdout) ?? []
@@ -117,7 +117,7 @@ describe('etalon log append', () => {
   })
 
   it.each([[['text', '--file', 'x']], [['--quantities', '[]', '--unlisted']]])(
-    'rejects wrong usage: %j',
+    'rejects invalid usage: %j',
     async (args) => {
       expect(await log('append', 'a', 'b', ...args, '--key', key)).toMatchObject({ exit: 2 })
     },
@@ -162,7 +162,7 @@ describe('etalon log export', () => {
     expect((JSON.parse(text) as Document).receipts.length).toBeGreaterThan(entriesOf(read).length - 1)
   })
 
-  it('says which entries are complete, and up to which height', async () => {
+  it('states which entries are complete, and up to which height', async () => {
     const [newest] = entriesOf(await log('list', '--subject', 'scale', '--json'))
     const shown = await verify(await exported('--to', '2020-01-01'))
     expect(lastJson(shown)).toMatchObject({ period: { from: null, to: '2020-01-01T23:59:59.999Z' }, entries: [] })
@@ -204,7 +204,7 @@ describe('etalon log export', () => {
       'a changed proof of the end',
       ({ end }) => Object.assign((end as { answer: object }).answer, { value: 'bnVsbA==' }),
     ],
-  ])('is invalid with %s', async (_, edit) => {
+  ])('writes a file that becomes invalid with %s', async (_, edit) => {
     const refused = await verify(edited(await exported(), edit))
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('error log/not-proven')])
   })
@@ -280,7 +280,7 @@ describe('etalon log dcc', () => {
     expect([told.exit, told.stdout]).toEqual([1, expect.stringContaining('no trusted signature was found')])
   })
 
-  it('compares the file with a schema and those that it imports', async () => {
+  it('validates the file against a schema and the schemas that it imports', async () => {
     const root = (version: string): string => `<xs:schema xmlns:xs="http://www.w3.org/2001/XMLSchema"
       xmlns:v="urn:version" targetNamespace="https://ptb.de/dcc">
       <xs:import namespace="urn:version" schemaLocation="https://example.org/v1/version.xsd"/>

@@ -68,7 +68,7 @@ describe('device parameters', () => {
     expect(await as('maker', ...scale(...options))).toMatchObject({ exit: 2, stderr: expect.stringContaining(message) })
   })
 
-  it("are proposed, shown and approved with each vector's values", async () => {
+  it('are proposed, shown and approved, with separate values for each test vector', async () => {
     const values = ['--device-values', '{"tare":200}', '--device-values', '{"tare":50}']
     const options = [...RANGE, '--vector', at('vector'), ...values, ...net('100')]
     expect((await as('maker', ...scale(...options, ...net('100')))).stderr).toContain('"250" instead of "100"')
@@ -80,7 +80,7 @@ describe('device parameters', () => {
     expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
   })
 
-  it('use the values that applied at the time, in results, logs and recomputations', async () => {
+  it('are taken as of the time of the measurement in results, logs and recomputations', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
     const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
@@ -139,7 +139,7 @@ describe('device parameters', () => {
   })
 })
 
-describe('the instrument behind a result', () => {
+describe('the instrument that produced a result', () => {
   const verify = (receipt: string, ...more: readonly string[]) => inProcess('verify', at(receipt), '--up', up, ...more)
   const expired = "scale 1.0.0: none, but the instrument's verification had expired"
 
@@ -156,7 +156,7 @@ describe('the instrument behind a result', () => {
     expect((await done('nmi', 'measure', 'reevaluate', at('net-1.json'))).stdout).toContain(expired)
   })
 
-  it('makes the result invalid once a revocation dates back before it, online and with a saved proof', async () => {
+  it('invalidates the result if a revocation is backdated to before it, both online and with a saved proof', async () => {
     const { time } = lastJson(await verify('net-10.json', '--json'))
     await done('nmi', 'meter', 'revoke', 's-1', '--since', time, '--reason', 'key was read out')
     await done('nmi', 'meter', 'proof', 's-1', '--out', at('s-1.json'))
@@ -278,7 +278,7 @@ describe('a profile', () => {
     expect(lastJson(await offline('net-2.json'))).toMatchObject({ same: true, approval: null })
   })
 
-  it("comes with the program's diagnostics if a vector fails", async () => {
+  it("does not hide the program's log and backtrace if a test vector fails", async () => {
     const stderrOf = async (vector: string) => (await as('maker', ...proposal('x', '1.0.0', 'sum.wasm', vector))).stderr
     expect(await stderrOf('Tcold\x1b[2J')).toMatch(/log:\n {2}\| cold\\.*\nbacktrace:\n {2}\| +at /)
     expect(await stderrOf('E{"value":nan}')).toContain('output:\n  | {"value":nan}')
@@ -295,7 +295,7 @@ describe('a withdrawal', () => {
     )
   })
 
-  it('is open to the manufacturer of a pending proposal', async () => {
+  it('of a pending proposal can be made by its manufacturer', async () => {
     await done('maker', ...proposal('scale', '4.0.0', 'sum.wasm', '1'))
     await done('maker', 'measure', 'withdraw', 'scale', '4.0.0')
   })

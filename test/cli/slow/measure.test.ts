@@ -108,7 +108,7 @@ describe('etalon measure', () => {
     expect([other.exit, other.stderr]).toEqual([1, expect.stringContaining('error receipt/not-proven')])
   })
 
-  it('bills a table, and computes the result again from the table and from its JSON', async () => {
+  it('bills a table, and recomputes the result from the table and from its JSON', async () => {
     const parameters = JSON.stringify({ energy: ENERGY_PARAMETERS })
     await measure('propose', 'bill', '1.0.0', parameters, '--algorithm', 'energy-1', '--certificate', 'X', '--key', key)
     await measure('approve', 'bill', '1.0.0', '--key', cluster.adminKeyFile('notified'))
@@ -129,7 +129,7 @@ describe('etalon measure', () => {
     expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('require a table')
   })
 
-  it('approves only the file that was examined, and computes again only with the recorded code and parameters', async () => {
+  it('approves only the file that was examined, and recomputes only with the recorded code and parameters', async () => {
     const [file, other, saved, parameters, receipt] = [
       at('net.js'),
       at('other.js'),
@@ -178,7 +178,7 @@ describe('etalon measure', () => {
     expect(await offline('--parameters', parameters, '--code', saved)).toContain('the parameters have hash')
   })
 
-  it('neither uploads nor approves an algorithm with parameters that it rejects', async () => {
+  it('neither uploads nor approves an algorithm that rejects its parameters', async () => {
     const [file, tariff] = [at('taximeter.js'), '@examples/taximeter/tariff.json']
     const built = await inProcess('code', 'build', 'examples/taximeter/algorithm.ts', '--out', file, '--json')
     const hash = String(lastJson(built).hash)
@@ -202,7 +202,7 @@ describe('etalon measure', () => {
     expect(lastJson(await measure('show', 'fare', '1.1.0', '--json'))).toMatchObject({ approvals: [] })
   })
 
-  it('cannot propose a built-in algorithm with parameters that it rejects', async () => {
+  it('cannot propose a built-in algorithm that rejects its parameters', async () => {
     const terms = ['--algorithm', 'energy-1', '--certificate', 'X', '--key', key]
     const refused = await measure('propose', 'mixed', '1.0.0', PARAMETERS, ...terms)
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('measuring/bad-parameters')])

@@ -51,14 +51,14 @@ it.each([
   expect(await run('--token-file', at('token'))).toMatchObject({ exit: 0 })
 })
 
-it('diff and keys show read with a key', async () => {
+it('etalon diff and etalon keys show authenticate their reads with a key', async () => {
   const diff = await inProcess('diff', url, url, '--genesis', node.genesisPath, ...key())
   expect(diff.stdout).toContain('equal up to height')
   const shown = await inProcess('keys', 'show', node.path(node.config().keys), ...network(), ...key())
   expect(shown.stdout).toContain('votes as replica 0')
 })
 
-it("uses the context's key for reads, and opens it only if a replica requires it", async () => {
+it("the CLI uses the context's key for reads, and opens the key file only if a replica requires it", async () => {
   vi.stubEnv('XDG_CONFIG_HOME', at('config'))
   const use = async (genesis: string, address: string, keyFile: string) => {
     const name = `context-${files++}`

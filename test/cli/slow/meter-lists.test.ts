@@ -98,7 +98,7 @@ describe('meter import', () => {
     })
   })
 
-  it('takes every field from its column, and the options for empty cells', async () => {
+  it('reads every field from its column, and falls back to the options for empty cells', async () => {
     const [one, two] = [makeMeter('007'), makeMeter('b-2')]
     const list = file(
       'Delivery 17',
@@ -167,7 +167,7 @@ describe('meter import', () => {
     ['m-1,KEY,,03/04/2099', 'the day or the month first'],
     ['m-1,KEY', 'the row is incomplete'],
     ['m-1,KEY,,,more', 'the row has 5 cells and the header 4'],
-  ])('names what is wrong with %s', async (row, reason) => {
+  ])('reports what is wrong with %s', async (row, reason) => {
     const list = file('instrument,public-key,serial,valid-until', row.replace('KEY', hexKey()))
     expect(await net.json('maker', 'import', list, ...TYPE, '--curve', 'p256')).toMatchObject({
       exit: 1,
@@ -175,7 +175,7 @@ describe('meter import', () => {
     })
   })
 
-  it('holds back a row whose id is also in a row that cannot be read', async () => {
+  it('holds back a row whose id also appears in an unreadable row', async () => {
     const list = file('instrument,public-key', rowOf(makeMeter('u-1')), 'u-1,04ab')
     expect(codesOf(await net.json('maker', 'import', list, ...TYPE))).toEqual({
       2: 'list/duplicate',
@@ -276,7 +276,7 @@ describe('meter import', () => {
   })
 })
 
-describe('events for a list', () => {
+describe('life cycle events for a list of meters', () => {
   async function active(prefix: string): Promise<string> {
     const list = listOf(meters(prefix, 2))
     await net.json('maker', 'import', list, ...TYPE)
@@ -288,14 +288,14 @@ describe('events for a list', () => {
     ['suspend', 'nmi', ['--reason', 'recall'], 'suspended'],
     ['retire', 'maker', [], 'retired'],
     ['revoke', 'nmi', ['--reason', 'leak', '--since', '2020-01-01T00:00:00Z'], 'revoked'],
-  ])('%s takes bare ids, and does nothing in a second run', async (name, by, options, status) => {
+  ])('%s accepts bare ids, and does nothing on a second run', async (name, by, options, status) => {
     const args = [name, '--list', await active(name), ...options]
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, rows: 2, done: 2 })
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, already: 2 })
     expect((await net.shown(`${name}-0`)).status).toBe(status)
   })
 
-  it('refuses in a dry run what the real run refuses', async () => {
+  it('a dry run refuses the same rows as a real run', async () => {
     const ids = await active('r')
     await active('s')
     const [past, future] = ['2020-01-01T00:00:00Z', '2999-01-01T00:00:00Z']
@@ -322,7 +322,7 @@ describe('events for a list', () => {
     }
   })
 
-  it('does not count a partly completed row as done', async () => {
+  it('a partly completed row is not counted as done', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
     const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')
@@ -331,7 +331,7 @@ describe('events for a list', () => {
     expect([(await net.shown('k-0')).status, (await net.shown('k-1')).status]).toEqual(['active', 'suspended'])
   })
 
-  it('does not revoke the successor of a revoked key in a second run', async () => {
+  it('a second run does not revoke the successor of a revoked key', async () => {
     await active('l')
     const args = ['revoke', '--list', file('instrument;since;reason', 'l-0;2020-01-01T00:00:00Z;leak')]
     expect(await net.json('nmi', ...args)).toMatchObject({ done: 1 })
@@ -352,7 +352,7 @@ describe('events for a list', () => {
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],
     ['import LIST --attest hearsay', 'invalid --attest'],
-  ])('rejects the invalid usage %s', async (line, message) => {
+  ])('invalid usage is rejected: %s', async (line, message) => {
     const args = line.split(' ').map((it) => (it === 'LIST' ? file('instrument', 'm-1') : it))
     expect(await net.json('nmi', ...args)).toMatchObject({
       exit: 2,

@@ -152,7 +152,7 @@ describe("a key's life cycle", () => {
     expect([refused.exit, refused.stdout]).toEqual([2, expect.stringContaining('RSA keys cannot be registered')])
   })
 
-  it('rejects proofs that were changed or belong to another network, and files that are not proofs', async () => {
+  it("cannot be proven by a modified proof, another network's proof, or a file that is not a proof", async () => {
     const key = instrumentKey('prover', 'P-256')
     await alive('m-proof', key)
     const out = at('good.proof.json')
@@ -184,7 +184,7 @@ describe("a key's life cycle", () => {
     expect(lastJson(await meter('check', at('absent.json'), '--json'))).toMatchObject({ status: 'unknown', key: 0 })
   })
 
-  it('accepts signatures made elsewhere', async () => {
+  it('can use signatures that were made elsewhere', async () => {
     instrumentKey('outside', 'secp384r1')
     const shown = await meter('statement', 'possession', 'm-out', at('outside.pub'), '--organization', 'maker')
     expect(shown.stdout).toMatch(/^etalon pki possession 2\nmaker\nm-out\n04[0-9a-f]{192}$/)
@@ -225,7 +225,7 @@ describe("a key's life cycle", () => {
     ['an invalid counter', ['sign', 'm', 'x', '--counter', '-1']],
     ['no counter', ['sign', 'm', 'x', '--instrument-key', 'there.pem']],
     ['a second signature for OCMF', ['sign', 'm', 'x', '--format', 'ocmf', '--instrument-key', 'there.pem']],
-  ])('rejects %s as wrong usage', async (_, args) => {
+  ])('commands reject %s as invalid usage', async (_, args) => {
     instrumentKey('there', 'P-256')
     const named = args.map((arg) => (arg.startsWith('there.') ? at(arg) : arg))
     const signed = ['propose', 'revoke', 'endorse'].includes(args[0] ?? '') ? ['--key', keyFile('maker')] : []
@@ -233,7 +233,7 @@ describe("a key's life cycle", () => {
     expect([outcome.exit, outcome.stderr]).toEqual([2, expect.stringContaining('error cli/usage')])
   })
 
-  it('rejects files without a key', async () => {
+  it('cannot begin with a file that contains no key', async () => {
     writeFileSync(at('garbage.pem'), 'garbage', { mode: 0o600 })
     const pem = await by('maker', 'propose', 'm', '--type', 't', '--instrument-key', at('garbage.pem'))
     expect([pem.exit, pem.stderr]).toEqual([1, expect.stringContaining('error keys/invalid')])
@@ -312,7 +312,7 @@ describe('records', () => {
     expect((await meter('readings', 'm-3', '--register', 'energy')).exit).toBe(2)
   })
 
-  it('of a batch are extracted with their proof', async () => {
+  it('in a batch are extracted with their proof', async () => {
     const key = instrumentKey('many', 'P-256')
     await alive('m-4', key)
     const lines: string[] = []
@@ -406,7 +406,7 @@ describe('records', () => {
     expect((await meter('check-record', at('honest-3'))).stdout).toMatch(/^valid: record 3 of 3 of m-5\n/)
   })
 
-  it('are not valid if the key was revoked as of an earlier time, once the proof knows it', async () => {
+  it('are not valid if a newer proof shows a backdated revocation of the key', async () => {
     const key = instrumentKey('stolen', 'P-256')
     await alive('m-6', key)
     const before = iso()
@@ -429,7 +429,7 @@ describe('records', () => {
       expect.objectContaining({ valid: false, legal: expect.objectContaining({ status: 'revoked' }) }),
     ])
   })
-  it('are not judged by a proof from before they were anchored', async () => {
+  it('are not checked against a proof that predates their anchoring', async () => {
     const key = instrumentKey('tampered', 'P-256')
     await alive('m-8', key)
     const [old, receipt, honest] = [at('m-8.old'), at('m-8.receipt'), at('m-8.honest')]
@@ -523,7 +523,7 @@ describe('records', () => {
   })
 })
 
-describe('meters in the field', () => {
+describe('etalon meter with meters in the field', () => {
   const since = ['--since', '2026-01-01T00:00:00Z']
 
   it("registers a charger from its record, and detects the record's format when anchoring", async () => {
@@ -544,7 +544,7 @@ describe('meters in the field', () => {
     })
   })
 
-  it('calls a reading undecided if its key was not entitled in every time zone', async () => {
+  it('reports a reading as undecided if its key was not entitled in every time zone', async () => {
     const key = testKey('secp192r1', 72)
     writeFileSync(at('edl.pub'), key.key)
     await done('maker', 'propose', 'edl', '--type', 'charger', '--public-key', at('edl.pub'), '--curve', 'secp192r1')

@@ -80,7 +80,7 @@ function edited(path: string, name: string, edit: (document: Record<string, unkn
 }
 
 describe('members', () => {
-  it('are enrolled, replace their own key, and are retired', async () => {
+  it('can be enrolled, can replace their own key, and can be retired', async () => {
     const first = await member('maker', 'anna', 'anna')
     await done('maker', 'enroll', 'anna', '--public', first.public, '--kind', 'operator')
     expect(await append(first.key)).toMatchObject({ exit: 0 })
@@ -104,7 +104,7 @@ describe('members', () => {
     await done('maker', 'enroll', 'carl', '--public', at('carl-shown.json'), '--kind', 'client')
   })
 
-  it('are rejected with an invalid public part, or that of another member', async () => {
+  it('are rejected if the public key file is invalid or belongs to another member', async () => {
     const files = await member('maker', 'bert', 'bert')
     const enroll = (organization: string, name: string, path: string, kind = 'operator') =>
       by(organization, 'enroll', name, '--public', path, '--kind', kind)
@@ -181,7 +181,7 @@ describe('organizations', () => {
     expectRefused(await by('maker', 'propose', 'expel', 'nmi'), 1, 'governance/no-view')
   })
 
-  it('have known roles only', async () => {
+  it('can have only known roles', async () => {
     expectRefused(await by('maker', 'propose', 'roles', 'utility', 'emperor'), 2, 'there is no role emperor')
   })
 })
@@ -207,7 +207,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it('are removed and get new keys by their id', async () => {
+  it('can be removed or given new keys by id', async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'the replica id cannot be nmi')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -301,7 +301,7 @@ describe('votes', () => {
     })
   })
 
-  it('do not approve a contract version that this release lacks by accident', async () => {
+  it('do not accidentally approve a contract version that this release lacks', async () => {
     const unseen = ['contract', 'privacy', '9.0.0', '--from', '99999999', '--code', '0'.repeat(64)]
     const id = await proposed('maker', ...unseen)
     expectRefused(await by('nmi', 'vote', id, '--approve'), 1, 'org/version-unseen')
@@ -311,7 +311,7 @@ describe('votes', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('can undo a switch that would stop the network, which `status` shows until then', async () => {
+  it('can undo a switch that would stop the network, and `status` shows the switch until then', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
@@ -323,7 +323,7 @@ describe('votes', () => {
     expect((await inProcess('status')).stdout).not.toContain('privacy')
   })
 
-  it('give an organization a new admin, which every tool shows, and cancel that', async () => {
+  it('can give an organization a new admin, which every tool shows, and can cancel that takeover', async () => {
     const files = ['--out', at('new.key.json'), '--public', at('new.json')]
     const { publicKey } = lastJson(await inProcess('keys', 'admin', '--organization', 'utility', ...files, '--json'))
     const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)
@@ -382,7 +382,7 @@ describe('records', () => {
     expectRefused(await org('audit', 'logbook'), 2, 'there is no log of logbook')
   })
 
-  it('contain DIDs, found by their full form or by names', async () => {
+  it('contain DIDs, which can be looked up in full or by name', async () => {
     const { did } = lastJson(await org('show', 'maker', '--json')) as { did: string }
     const full = lastJson(await org('did', `${did}:admin`, '--json'))
     expect(full).toMatchObject({ didDocument: { controller: did }, didDocumentMetadata: { deactivated: false } })

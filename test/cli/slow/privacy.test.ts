@@ -34,7 +34,7 @@ const privacy = (...args: readonly string[]) => inProcess('privacy', ...args, '-
 const fails = (code: string, exit = 1) => ({ exit, stderr: expect.stringContaining(`error ${code}`) })
 
 describe('etalon privacy, sums', () => {
-  it('creates a key of full length with mode 0600', async () => {
+  it('creates a full-length key with mode 0600', async () => {
     const out = at('new.key.json')
     const made = await inProcess('privacy', 'keygen', '--out', out, '--json')
     const { n } = lastJson(made) as { n: string }
@@ -61,7 +61,7 @@ describe('etalon privacy, sums', () => {
     expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')
   })
 
-  it('rejects wrong names, values and keys', async () => {
+  it('rejects invalid names, values and keys', async () => {
     const meterKey = at('meter.pem')
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     writeFileSync(meterKey, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })
@@ -123,7 +123,7 @@ describe('etalon privacy, documents', () => {
     expect([read.exit, read.stderr]).toEqual([1, expect.stringContaining('the ledger contains a DIFFERENT document')])
   })
 
-  it('rejects wrong usage and wrong files', async () => {
+  it('rejects invalid usage and invalid files', async () => {
     const target = ['--envelope', at('x.json')] as const
     expect(await seal('d-2', '{"a":1}', ...target)).toMatchObject(fails('cli/usage', 2))
     expect(await seal('d-2', '{}', ...target)).toMatchObject(fails('cli/usage', 2))

@@ -44,7 +44,7 @@ async function replayOn(cores: number): Promise<Record<string, unknown>> {
 }
 
 describe('etalon ledger verify --replay', () => {
-  it('gives the same report with a worker as without', async () => {
+  it('gives the same report with and without a worker', async () => {
     await fillBlock('pki', 'propose', (i) => proposal('maker', makeMeter(`meter-${i}`)))
     const alone = await replayOn(1)
     expect(alone).toMatchObject({ exit: 0, holds: true, replayed: true })

@@ -100,7 +100,7 @@ describe('etalon start', () => {
     expect([wiped.exit, wiped.stderr]).toEqual([1, expect.stringContaining('error node/votes-lost')])
   })
 
-  it('makes the data readable only by its own user', () => {
+  it('makes the data readable only by the user who runs it', () => {
     const data = at('up', 'nmi', 'data')
     const paths = ['.', 'ledger', ...filesIn(data)]
     expect(paths).toContain('wal')
@@ -161,7 +161,7 @@ describe('etalon ledger verify', () => {
     expect(await verify()).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^ +log +none/m) })
   })
 
-  it('finds a single damaged bit and its location', async () => {
+  it('detects and locates a single flipped bit', async () => {
     cpSync(at('up', 'nmi', 'data'), at('damaged'), { recursive: true })
     await flipBit(at('damaged', 'ledger'))
     const damaged = await inProcess('ledger', 'verify', '--data', at('damaged'), '--genesis', genesis)

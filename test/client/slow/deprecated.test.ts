@@ -48,7 +48,7 @@ describe('the entry point `etalon`', () => {
     expect(maker).toBeInstanceOf(client.EtalonClient)
   })
 
-  it('makes editors mark a deprecated name, but not the same name from `etalon/client`', () => {
+  it('makes editors flag a name as deprecated, unlike the same name imported from `etalon/client`', () => {
     const path = resolve('program.ts')
     const text = "import { Channel, type Sync, createNode } from 'etalon'\nimport { LightClient } from 'etalon/client'"
     const options = { module: ts.ModuleKind.NodeNext, types: [], noLib: true }
@@ -73,7 +73,7 @@ describe('a transaction that a program stored as id and bytes', () => {
     expect(await maker.submitEncoded({ id, bytes })).toMatchObject({ transaction: id, status: 'done' })
   })
 
-  it('has its expiry in the error if the outcome is unknown', async () => {
+  it('reports its expiry in the error if the outcome is unknown', async () => {
     const { id, bytes, validUntilMs } = await maker.encode('logbook', 'append', ENTRY)
     const server = createServer((request) => request.resume().on('end', () => request.socket.destroy()))
     await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -181,7 +181,7 @@ describe('`etalon org propose rotate-replica`', () => {
   }
   const consensusKey = etalon.ed25519Signer(new Uint8Array(32).fill(7)).publicKey
 
-  it('proposes the key of --consensus-key', async () => {
+  it('proposes the key given by --consensus-key', async () => {
     expect(await propose('--consensus-key', consensusKey)).toMatchObject({ exit: 0 })
     const { changes } = await maker.query('governance', 'proposal', { id: 0 })
     expect(changes).toEqual([{ kind: 'rotate', replica: 0, consensusKey }])
@@ -197,7 +197,7 @@ describe('`etalon org propose rotate-replica`', () => {
 })
 
 describe('`etalon/contracts`', () => {
-  it('has the built-in contracts by name, with their settings as `parameters`', () => {
+  it('exports the built-in contracts by name, with their settings as `parameters`', () => {
     expect(contracts.BUILT_IN_CONTRACTS).toContain(contracts.fuel)
     expect(contracts.fuel.parameters.defaults).toBe(contracts.fuel.settings.defaults)
   })
@@ -208,7 +208,7 @@ describe('`etalon/contracts`', () => {
     )
   })
 
-  it('runs a contract with TypeBox schemas, `parameters`, and texts for refusals', async () => {
+  it('runs a contract with TypeBox schemas, `parameters`, and refusal messages', async () => {
     const closed = { additionalProperties: false }
     const grams = TypeBox.Object({ gram: TypeBox.Integer({ minimum: 0, maximum: 1_000 }) }, closed)
     const weigh = contracts.defineQuery({

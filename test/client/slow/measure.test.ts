@@ -79,7 +79,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-it('reports a missing calibration, and then asks a voter of neither the operator nor the manufacturer', async () => {
+it('the client reports a missing calibration, and then asks a voter independent of the operator and the manufacturer', async () => {
   await expect(operatorOf([0, 1, 2, 3]).measure()).rejects.toMatchObject({ code: 'measuring/not-calibrated' })
   await calibrate('maker', 2)
   const { measure, saw } = operatorOf([3, 2, 1, 0])
@@ -87,7 +87,7 @@ it('reports a missing calibration, and then asks a voter of neither the operator
   expect((await operatorOf([3, 2]).measure()).receipt.result.attestation.independent).toBe(false)
 })
 
-it("does not mistake the operator's voter for an independent one when it replays an old state", async () => {
+it("the client does not mistake the operator's voter for an independent one when that voter replays an old state", async () => {
   for (const url of urls) await clientOf('nmi', { urls: [url] }).state('measuring/logs/flat', { minHeight })
   const client = clientOf('utility', {
     urls: urls.toReversed(),
@@ -100,7 +100,7 @@ it("does not mistake the operator's voter for an independent one when it replays
   expect(receipt.result.attestation.independent).toBe(true)
 })
 
-it('records a result even if a recalibration happens while it is computed', async () => {
+it('the client records a result even if a recalibration happens during the computation', async () => {
   const { client, measure } = operatorOf([0, 1, 2, 3])
   const codes: string[] = []
   const overtaken = async (args) => {
@@ -113,7 +113,7 @@ it('records a result even if a recalibration happens while it is computed', asyn
   expect([codes, receipt.result.calibration.values]).toEqual([['measuring/not-attested', ''], { gain: 3 }])
 })
 
-it('asks the same voters again, and reports no dissent, if a recalibration comes between their runs', async () => {
+it('the client asks the same voters again, and reports no dissent, if a recalibration comes between their runs', async () => {
   let recalibrated: () => void
   const between = new Promise<void>((resolve) => {
     recalibrated = resolve
@@ -136,7 +136,7 @@ it.each([
   ['its queue', { waiting: 3 }, 1_530_000],
   ['the highest limit if it is of 0.6.0', { timeMsMax: undefined }, 1_230_000],
   ['an hour at most', { waiting: 1e9 }, 3_600_000],
-])('waits for a replica according to %s', async (_, claim, expectedMs) => {
+])('the client waits for a replica according to %s', async (_, claim, expectedMs) => {
   const timers: number[] = []
   const client = clientOf('utility', {
     clock: {
@@ -156,7 +156,7 @@ it.each([
   expect(Math.max(...timers)).toBe(expectedMs)
 })
 
-it('sends no raw data without the independent voter that the network demands', async () => {
+it('the client sends no raw data if the network requires an independent voter and none is available', async () => {
   const values = JSON.stringify({ attestersMin: 1, independentAttester: true })
   const changes = [{ kind: 'parameters', contract: 'measuring', values }]
   const expiresMs = Date.now() + 3_600_000

@@ -49,15 +49,18 @@ async function expired(client: EtalonClient) {
 }
 
 describe('the outcome of an expired transaction', () => {
-  it.each([1, 4])('is proven in an idle network, which creates one block for it: %i addresses', async (count) => {
-    const client = clientOf({ urls: urls.slice(0, count) })
-    const transaction = await expired(client)
-    expect(await client.outcome(transaction)).toBeUndefined()
-    const { time, transactions } = await client.block(await client.height())
-    expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
-    expect(transactions).toEqual([])
-    await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
-  })
+  it.each([1, 4])(
+    'is proven in an idle network, which creates one block for the purpose (%i addresses)',
+    async (count) => {
+      const client = clientOf({ urls: urls.slice(0, count) })
+      const transaction = await expired(client)
+      expect(await client.outcome(transaction)).toBeUndefined()
+      const { time, transactions } = await client.block(await client.height())
+      expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
+      expect(transactions).toEqual([])
+      await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
+    },
+  )
 
   it('stays unknown while no later block is proven, whatever the replica claims', async () => {
     const refusing: Lie = (path, honest) => (path.includes('settle') ? refusal('transaction/expired') : honest())
@@ -65,7 +68,7 @@ describe('the outcome of an expired transaction', () => {
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it("is not reported as unexecuted on one replica's word if the blocks contain it", async () => {
+  it("is not reported as unexecuted on one replica's word if a block contains the transaction", async () => {
     const honest = clientOf()
     const transaction = await honest.encode('logbook', 'append', entry())
     const { height } = await honest.submitEncoded(transaction)
@@ -135,16 +138,22 @@ describe('reads', () => {
     expect(asked).toBe(1)
   })
 
-  it.each([1, 1e9])('take the newest height from proofs, although the first replica names %i', async (finalized) => {
-    const { height } = await clientOf().submit('logbook', 'append', entry())
-    await until(() => [0, 1, 2, 3].every((id) => network.get(id).replica.status().finalized === height), 'all have it')
-    const lie = firstLies(forging('/v1/status', { finalized, oldest: finalized + 1 }))
-    expect(await clientOf({ fetch: lie }).height()).toBe(height)
-    expect(await new BlockReader(network.genesis, urls, { fetch: lie }).range()).toEqual({
-      oldest: 1,
-      finalized: height,
-    })
-  })
+  it.each([1, 1e9])(
+    'take the newest height from proofs, even if the first replica claims height %i',
+    async (finalized) => {
+      const { height } = await clientOf().submit('logbook', 'append', entry())
+      await until(
+        () => [0, 1, 2, 3].every((id) => network.get(id).replica.status().finalized === height),
+        'all have it',
+      )
+      const lie = firstLies(forging('/v1/status', { finalized, oldest: finalized + 1 }))
+      expect(await clientOf({ fetch: lie }).height()).toBe(height)
+      expect(await new BlockReader(network.genesis, urls, { fetch: lie }).range()).toEqual({
+        oldest: 1,
+        finalized: height,
+      })
+    },
+  )
 
   it('confirm a query with f + 1 replicas', async () => {
     const lie = firstLies(forging('/v1/query', { value: 'forged' }))
@@ -161,7 +170,7 @@ describe('reads', () => {
     await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
   })
 
-  it('by CLI commands are confirmed, or say that they are not', async () => {
+  it('made by CLI commands are confirmed, or are marked as unconfirmed', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
     const run = (count: number, ...words: string[]) =>
       inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
@@ -193,7 +202,7 @@ describe('reads', () => {
   })
 })
 
-describe('the time of the network', () => {
+describe('the network time', () => {
   const MINUTE_MS = 60_000
 
   it('cannot be decided by a single replica', async () => {
@@ -212,7 +221,7 @@ describe('the time of the network', () => {
     },
   )
 
-  it('is measured again when the clock of the client jumps', async () => {
+  it("is measured again when the client's clock jumps", async () => {
     let errorMs = 0
     const client = clientOf({ clock: { ...machineClock, nowMs: () => Date.now() + errorMs } })
     for (errorMs of [-60 * MINUTE_MS, 0, 60 * MINUTE_MS]) {

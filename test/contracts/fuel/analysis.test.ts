@@ -45,7 +45,7 @@ function analysed(errors: Readonly<Record<string, number>>): Forecourt {
 }
 
 describe('analyse', () => {
-  it('returns a verdict with its evidence forevery dispenser, and the producer', async () => {
+  it('returns a verdict with evidence for every dispenser, and identifies the code and parameters that produced it', async () => {
     const field = analysed({ d7: -83_382 })
     const result = field.analyse()
     expect(result.value).toMatchObject({
@@ -126,7 +126,7 @@ describe('analyse', () => {
     expect(first).toBeGreaterThan(0)
   })
 
-  it('is equal on two replicas, and does not depend on earlier analyses', () => {
+  it('gives the same state on two replicas, and does not depend on earlier analyses', () => {
     const [one, two] = [analysed({ d7: -51_293 }), analysed({ d7: -51_293 })]
     one.analyse()
     two.analyse()
@@ -144,7 +144,7 @@ describe('analyse', () => {
     expect(field.analyse().value).toMatchObject({ readings: 11 * VEHICLES + PAGES_MAX * PAGE_READINGS_MAX })
   })
 
-  it('fits into a transaction for the largest region: few keys, each far below the largest value', () => {
+  it('fits into one transaction for the largest region, using few keys with values far below the size limit', () => {
     const ids = Array.from({ length: REGION_DISPENSERS_MAX }, (_, i) =>
       `dispenser-with-a-long-name-${i}`.padEnd(64, 'x'),
     )

@@ -34,7 +34,7 @@ import { cases } from '../../support/search.js'
 
 const volume = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER })
 
-describe('integers', () => {
+describe('integer arithmetic', () => {
   it('lnRatioPpm has an error below 1 ppm: half from rounding, nearly nothing from the series', () => {
     fc.assert(
       fc.property(volume, volume, (a, b) => {
@@ -210,7 +210,7 @@ describe('the sequential test', () => {
     expect(naive / 400).toBeGreaterThan(0.3)
   })
 
-  it('is the largest likelihood ratio of the grid, minus the logarithm of its size', () => {
+  it('uses the largest log likelihood ratio on the grid, minus the logarithm of the grid size', () => {
     const score = scoreOf(estimate(-53_005, 8_000), MPE)
     const exact = Math.max(
       ...SHORTAGES_PPM.map(
@@ -225,7 +225,7 @@ describe('the sequential test', () => {
     expect(soundMilli(estimate(-20_000, 4_000), 20_000)).toBe(-12_500)
   })
 
-  it('with CUSUM finds fraud that starts after a long honest time earlier than with all readings together (Page 1954)', () => {
+  it('detects fraud that starts after a long honest period sooner with CUSUM than by pooling all readings (Page 1954)', () => {
     const random = new Random(5)
     let [sum, cusum] = [0, 0]
     let before: Score = { score: 0, information: 0 }
@@ -243,7 +243,7 @@ describe('the sequential test', () => {
     expect(found.all).toBeGreaterThan(found.cusum + 20)
   })
 
-  it('with CUSUM is reset at zero, and ignores an analysis without new information', () => {
+  it('resets the CUSUM at zero, and ignores an analysis without new information', () => {
     const score: Score = { score: -1_000_000, information: 1_000_000 }
     expect(cusumMilli(0, { score: 0, information: 0 }, score, MPE)).toBe(0)
     expect(cusumMilli(700, score, { ...score, score: 5_000_000 }, MPE)).toBe(700)

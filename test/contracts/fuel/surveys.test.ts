@@ -52,7 +52,7 @@ describe('the verdict on a station', () => {
     })
   })
 
-  it('names an organization that accuses alone, however often it reports', async () => {
+  it('names an organization that is the sole accuser, however often it reports', async () => {
     const chain = accused(['bus', 'bus', 'bus'], { deviationPpm: -1_000_000, uncertaintyPpm: 1 })
     chain.report('bus', [result('a', -50, { product: 'gasoline' }), result('a', -50, { product: 'ethanol' })])
     const { stationVerdict, finding, results } = await chain.verdict('a')
@@ -88,7 +88,7 @@ describe('the verdict on a station', () => {
     expect(await chain.order({ timeMs: endMs })).toEqual([])
   })
 
-  it('loses a result that its fleet withdraws or replaces, and no other', async () => {
+  it('drops only the result that a fleet withdraws or replaces', async () => {
     const chain = accused(['bus', 'cab', 'van'])
     chain.must('withdrawResults', 'bus', { stations: ['sp/a'] })
     expect((await chain.verdict('a')).finding?.organizations).toBe(2)
@@ -240,7 +240,7 @@ describe('a report in several calls', () => {
   })
 })
 
-describe('refusals', () => {
+describe('a survey call', () => {
   const reporting =
     (changes: object, from = 'bus') =>
     (chain: SurveyChain) =>
@@ -260,13 +260,13 @@ describe('refusals', () => {
     ['runtime/invalid-arguments', calling('listStations', 'watch', { ...list, stations: [{ id: 'a', name: 'a\nb' }] })],
     ['identity/not-authorized', calling('inspectStation', 'body', { station: 'sp/a', passed: true })],
     ['fuel/no-result', calling('withdrawResults', 'oil', { stations: ['sp/a'] })],
-  ])('%s, case %#', async (code, produce) => {
+  ])('is refused with %s (case %#)', async (code, produce) => {
     const chain = accused()
     expect(await produce(chain)).toBe(code)
     expect(chain.faults).toEqual([])
   })
 
-  it('lets another authority take over the list of an expelled one', () => {
+  it("lets another authority take over an expelled authority's list", () => {
     const chain = new SurveyChain()
     chain.decide({ kind: 'expel', organization: 'watch' })
     expect(chain.do('listStations', 'inmetro', list).code).toBe('')

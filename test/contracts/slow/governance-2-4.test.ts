@@ -140,7 +140,7 @@ describe('deployed code', () => {
     expect(proposed.code).toBe('governance/bad-version')
   })
 
-  it('must be proposed as its file declares, once per proposal, and with a higher version', () => {
+  it('must be proposed exactly as its file declares, at most once per proposal, and with a higher version', () => {
     const { upload, propose } = start(counter())
     const [next, again] = [counter({ version: '1.1.0' }), counter({}, 1)]
     const detailOf = (...changes: object[]) => propose(...changes).detail
@@ -201,7 +201,7 @@ describe('deployed code', () => {
 })
 
 describe('an upload', () => {
-  it('is refused out of order or under another hash, and nobody else can disturb it', async () => {
+  it('is refused if it is out of order or does not match its hash, and cannot be disrupted by another organization', async () => {
     const { govern, has } = start()
     const file = counter({}, 50_000)
     const [first, second, third] = uploadCalls(file, hashOf(file))

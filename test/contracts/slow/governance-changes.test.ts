@@ -104,7 +104,7 @@ describe('organizations', () => {
     expect(decide(start(), admission, own).value).toMatchObject({ status: 'approved' })
   })
 
-  it('cannot act after they are expelled, signed or vouched, and their id cannot be reused', () => {
+  it('cannot act after they are expelled, whether by signed or vouched calls, and their id cannot be reused', () => {
     const chain = start()
     expect(decide(chain, { kind: 'expel', organization: 'grid' }).value).toMatchObject({ status: 'approved' })
     const args = { category: 'a', subject: 'b', payload: 'c' }
@@ -132,7 +132,7 @@ describe('organizations', () => {
     )
   })
 
-  it('are changed by a whole proposal or not at all: one impossible change makes it void', async () => {
+  it('are changed by a whole proposal or not at all: one impossible change voids the proposal', async () => {
     const chain = start(OLD)
     const both = [{ kind: 'parameters', contract: 'dial', values: '{"limit":5}' }, admission]
     const args = { title: 'two', changes: both, expiresMs: chain.timeMs + 1_000_000 }
@@ -171,12 +171,12 @@ describe('parameters', () => {
   })
 })
 
-describe('bounds of a proposal', () => {
+describe('the bounds on a block proposal', () => {
   const FOUNDING = { transactionsMax: 2_048, bytesMax: 2 * 1024 * 1024, costMax: 4_096 }
   const bounds = (changes: object) => ({ kind: 'bounds', ...changes })
   const newest = async (chain: Chain) => (await chain.ask('governance.view')) as unknown as { value: object }
 
-  it('change with a view of the same replicas, a window after the vote', async () => {
+  it('change through a new view with the same replicas, one window after the vote', async () => {
     const chain = start()
     expect(await newest(chain)).toMatchObject({ value: { id: 0, bounds: FOUNDING } })
     expect(decide(chain, bounds({ costMax: 50 })).value).toMatchObject({ status: 'approved' })
@@ -196,7 +196,7 @@ describe('bounds of a proposal', () => {
     })
   })
 
-  it('change together with the replicas in one view, and the last change of a bound wins', async () => {
+  it('change together with the replicas in one view, and the last change to a bound wins', async () => {
     const chain = start()
     decide(chain, bounds({ costMax: 50, bytesMax: 600_000 }), { kind: 'remove', replica: 2 }, bounds({ costMax: 60 }))
     expect(await newest(chain)).toMatchObject({
@@ -224,7 +224,7 @@ describe('bounds of a proposal', () => {
   })
 })
 
-describe('versions of contracts', () => {
+describe('contract versions', () => {
   const code = (contract: Contract): string => String(say(start({ ...contract })).value.code)
   const approval = (contract: Contract, from = 0) => ({
     kind: 'contract',
@@ -261,7 +261,7 @@ describe('versions of contracts', () => {
     })
   })
 
-  it('check transactions again that were admitted under the previous version', () => {
+  it('cause transactions admitted under the previous version to be checked again', () => {
     const chain = start(OLD, NEW)
     const kept = transaction('dial.say', { from: 'grid', client: 'c' })
     expect(chain.runtime.admit(kept, chain.state, 1)).toBeUndefined()
@@ -273,7 +273,7 @@ describe('versions of contracts', () => {
   it.each<[string, readonly Contract[], object]>([
     ['missing in this release', [OLD], {}],
     ['with other code in this release', [OLD, NEW], { code: '0'.repeat(64) }],
-  ])('stop a replica exactly at their height if they are %s', (_, contracts, changes) => {
+  ])('stop a replica exactly at their activation height if they are %s', (_, contracts, changes) => {
     const chain = start(...contracts)
     decide(chain, { ...approval(NEW), ...changes })
     for (let i = 0; i < WINDOW; i++) chain.block()
@@ -304,7 +304,7 @@ describe('versions of contracts', () => {
   })
 })
 
-describe('room for proposals', () => {
+describe('the proposal limit', () => {
   const LATE_KEY = 200
   const admitted = (count: number): Chain => {
     const chain = start()
@@ -323,7 +323,7 @@ describe('room for proposals', () => {
     return chain.send('governance.propose', { from, args, authentication }).code
   }
 
-  it('is reserved for voters, regardless of the proposals of others', () => {
+  it("reserves room for voters, regardless of other organizations' proposals", () => {
     const chain = admitted(8)
     const roles = [{ kind: 'roles', organization: 'grid', roles: ['utility'] }]
     const four = (from: string) => Array.from({ length: 4 }, () => propose(chain, from, roles))
@@ -336,7 +336,7 @@ describe('room for proposals', () => {
     }
   })
 
-  it('limits pending replica additions, so that their list fits into one state value', () => {
+  it('caps pending replica additions, so that their list fits into one state value', () => {
     const chain = admitted(13)
     const adding = (count: number) =>
       Array.from({ length: count }, (_, i) => ({
@@ -380,7 +380,7 @@ describe('a rotated key', () => {
     ({ from: 'maker', authentication: { mode: 'signed', keyType: 'ed25519', publicKey: ed25519Key(seed) } }) as const
   const entry = { category: 'a', subject: 'b', payload: 'c' }
 
-  it('can act immediately, and the old one never again', () => {
+  it('can act immediately, and the old key can never act again', () => {
     const chain = start()
     const member = { name: 'robot', keyType: 'ed25519', publicKey: ed25519Key(82), kind: 'operator' }
     chain.send('identity.enroll', { from: 'maker', args: member })
@@ -393,7 +393,7 @@ describe('a rotated key', () => {
   })
 })
 
-it('asserts that contracts declare the foreign state that they write', () => {
+it('the runtime asserts that contracts declare any foreign state that they write', () => {
   const thief: Contract = {
     ...OLD,
     methods: {

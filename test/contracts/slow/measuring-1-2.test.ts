@@ -77,7 +77,7 @@ describe('an attested result', () => {
     expect([code, receipt.detail]).toEqual(['measuring/not-attested', expect.stringContaining(detail)])
   })
 
-  it('counts only voters of the view that orders its block, not candidates or future or former voters', () => {
+  it('counts only voters in the view that orders its block, not candidates, future voters or former voters', () => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance(governanceKeys.candidates, [{ proposal: 0, replica: voter(4) }])
     const outcome = (replicas: readonly number[], view: number) => {
@@ -136,7 +136,7 @@ describe('an attested result', () => {
 })
 
 describe('the files of a program', () => {
-  it('may have 4 MiB and arrive in any order, and removing such a file fits into one transaction', () => {
+  it('may be up to 4 MiB and arrive in any order, and removing such a file fits into one transaction', () => {
     const bench = new ProgramBench()
     const large = wasiProgram({ padding: 4 * MIB - PROGRAM.length - 3 })
     expect(large.length).toBe(4 * MIB)
@@ -161,7 +161,7 @@ describe('the files of a program', () => {
     expect(bench.value(`file-parts/maker/${sha256(PROGRAM)}/0`)).toBe(Buffer.from(PROGRAM).toString('base64'))
   })
 
-  it('must be complete, the test vectors too', () => {
+  it('must be complete, including the test vectors', () => {
     const bench = new ProgramBench()
     bench.uploadParts(utf8('wrong'), OTHER)
     expect(bench.proposeProgram({ vectors: [{ rawData: OTHER, result: RESULT }] }).code).toBe('measuring/unknown-code')
@@ -169,7 +169,7 @@ describe('the files of a program', () => {
     expect(bench.uploadFile(new Uint8Array()).code).toBe('')
   })
 
-  it('are kept and counted once, from their approval on', async () => {
+  it('are retained and counted once, starting from their approval', async () => {
     const bench = new DeviceBench().switchTo('1.2.0')
     const proposed = bench.proposeProgram()
     bench.evictFiles()

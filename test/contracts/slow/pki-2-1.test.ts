@@ -62,13 +62,13 @@ describe('findings within a record', () => {
       ['time-backwards'],
     ],
     ['an end before a begin that has no value', [{ at: 180 }, END], ['time-backwards'], ['time-backwards']],
-  ])('%s', (_, readings, released, current) => {
+  ])('are as expected in 2.0.0 and 2.1.0 for %s', (_, readings, released, current) => {
     expect(new StationChain('2.0.0').findings('T1', readings)).toEqual(released)
     expect(new StationChain('2.1.0').findings('T1', readings)).toEqual(current)
   })
 })
 
-describe('findings between records', () => {
+describe('the comparison of consecutive records', () => {
   const findingsOf = (...records: readonly (readonly [string, readonly Given[]])[]) => {
     const chain = new StationChain('2.1.0')
     return records.map(([page, readings]) => chain.findings(page, readings).join())
@@ -85,7 +85,7 @@ describe('findings between records', () => {
     expect(findingsOf(...records)).toEqual(['', '', '', 'counter-gap,begin-missing'])
   })
 
-  it('reports a decrease within the transaction of a register that restarts', () => {
+  it('reports a decrease within a transaction, even for a register that restarts', () => {
     const records = [
       { at: 60, value: '0' },
       { at: 90, value: '5', reason: 'C' },
@@ -102,7 +102,7 @@ describe('findings between records', () => {
     expect(findingsOf(['T1', session(60, '0', '12')], ['T2', session(300, '5', '6')])).toEqual(['', 'value-decreasing'])
   })
 
-  it('reports a decrease between records without the name of the register', () => {
+  it('reports a decrease between records that do not name the register', () => {
     const end = of(undefined, { ...END, value: '99' })
     expect(findingsOf(['T1', of(undefined, BEGIN)], ['T2', end])).toEqual(['', 'value-decreasing'])
   })
@@ -140,7 +140,7 @@ describe('findings between records', () => {
   })
 })
 
-describe('meters in the field', () => {
+describe('pki 2.1.0 with meters in the field', () => {
   const HOUR_MS = 3_600_000
   const [weak, strong] = [testKey('secp192r1', 1), testKey('p256', 2)]
   const FORMATS = [
@@ -172,7 +172,7 @@ describe('meters in the field', () => {
   const findings = (result: Result) => (result.value.quality as { findings: string[] }).findings
 
   it.each(FORMATS)(
-    'registers a meter by a record in the format %s, and anchors it once',
+    'registers a meter from a record in the format %s, and anchors it once',
     async (format, key, message, counter, value, expected) => {
       const chain = chainWith(key, { possession: undefined, record: { format, message } })
       const verdicts = {
@@ -190,10 +190,13 @@ describe('meters in the field', () => {
     },
   )
 
-  it.each(FORMATS)('refuses the format %s by another key, and in pki 2.0.0', (format, key, message) => {
-    expect(anchor(chainWith(testKey(key.curve, 9)), format, message).code).toBe('pki/bad-signature')
-    expect(anchor(chainWith(key, {}, '2.0.0'), format, message).code).toBe('runtime/invalid-arguments')
-  })
+  it.each(FORMATS)(
+    'refuses a record in the format %s if another key signed it, or if pki 2.0.0 is active',
+    (format, key, message) => {
+      expect(anchor(chainWith(testKey(key.curve, 9)), format, message).code).toBe('pki/bad-signature')
+      expect(anchor(chainWith(key, {}, '2.0.0'), format, message).code).toBe('runtime/invalid-arguments')
+    },
+  )
 
   it('refuses an SML file without a signature', () => {
     const { code, receipt } = anchor(chainWith(weak), 'sml', householdSml())
@@ -220,7 +223,7 @@ describe('meters in the field', () => {
     expect(next(333_000, [40, 41], 332_000, 3)).toEqual(['counter-not-new'])
   })
 
-  it('lets a local time go back by the hour of daylight saving time, and no more', () => {
+  it('lets a local time go back by one hour for daylight saving, but no further', () => {
     const chain = chainWith(weak)
     const at = (pagination: number, seconds: number) =>
       findings(anchor(chain, 'sml', edl40Sml(weak, { pagination, seconds: LOCAL_2026 + seconds })))
@@ -235,7 +238,7 @@ describe('meters in the field', () => {
     [5, 'undecided', ''],
     [13, 'entitled', ''],
   ])(
-    'judges a record without a signed zone whose key is suspended %i hours after its local time',
+    "evaluates a record without a signed time zone if its key is suspended %i hours after the record's local time",
     (hours, verdict, code) => {
       const chain = chainWith(weak)
       chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + hours * HOUR_MS })
@@ -244,7 +247,7 @@ describe('meters in the field', () => {
     },
   )
 
-  it('lets a client judge such a record again, by a suspension that was recorded later', () => {
+  it('lets a client re-evaluate a record without a signed time zone against a suspension that was recorded later', () => {
     const chain = chainWith(weak)
     const { value: result, events } = anchor(chain, 'sml', edl40Sml(weak))
     const receipt = { result, events, height: chain.height, timeMs: chain.timeMs }

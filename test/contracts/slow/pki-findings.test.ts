@@ -47,7 +47,7 @@ describe.each(VERSIONS)('within a record, pki %s', (version) => {
 })
 
 describe.each(VERSIONS)('between records, pki %s', (version) => {
-  it("reports a value that is lower than the transaction's start, or than the previous transaction", () => {
+  it("reports a value that is lower than at the transaction's start or in the previous transaction", () => {
     const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     expect(chain.findings('T2', [{ ...END, value: '90.0' }])).toEqual(['value-decreasing'])
@@ -62,7 +62,7 @@ describe.each(VERSIONS)('between records, pki %s', (version) => {
     expect(chain.findings('T2', [{ at: 180, value: '0.0' }].map(register))).toEqual([])
   })
 
-  it('does not compare with values that the meter declared as wrong', () => {
+  it('does not compare with values that the meter flagged as invalid', () => {
     const chain = new StationChain(version)
     const wrong = { ...BEGIN, value: '999', more: { EF: 'E' } }
     expect(chain.findings('T1', [wrong])).toEqual(['meter-not-good'])

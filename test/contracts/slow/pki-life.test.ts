@@ -35,7 +35,7 @@ async function shown(chain: MeterChain, instrument = 'meter'): Promise<Shown> {
 
 const statuses = async (chain: MeterChain) => (await shown(chain)).keys.map(({ status }) => status)
 
-describe('keys of every curve', () => {
+describe('keys on every curve', () => {
   it.each(KEY_CURVES)('can be registered, endorsed, and used to sign: %s', async (curve) => {
     const chain = new MeterChain()
     const key = testKey(curve, 310)
@@ -49,7 +49,7 @@ describe('keys of every curve', () => {
     if (did !== undefined) expect(await chain.ask('pki.keyOwner', { publicKey: did })).toMatchObject(owner)
   })
 
-  it('are accepted as PEM, point or did:key, which are the same key', () => {
+  it('are accepted as PEM, a point or a did:key, and all three forms denote the same key', () => {
     const chain = new MeterChain()
     const did = didKeyOf({ curve: 'p256', compressed: one.compressed })
     expect(chain.register('a', one, { publicKey: did, curve: undefined }).code).toBe('')
@@ -92,7 +92,7 @@ describe('type approval', () => {
 })
 
 describe('suspension', () => {
-  it('stops a key until it is resumed, and only authorities can end it', async () => {
+  it('disables a key until it is resumed, and can be lifted only by an authority', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.suspend('meter', {}, 'maker').code).toBe('identity/not-authorized')
@@ -106,7 +106,7 @@ describe('suspension', () => {
     expect(chain.own('meter', one, 1).code).toBe('')
   })
 
-  it('of a key and of the instrument are independent', async () => {
+  it("of a key is independent of the instrument's suspension", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     chain.suspend('meter', { key: 1 })
@@ -117,7 +117,7 @@ describe('suspension', () => {
     expect(await statuses(chain)).toEqual(['active'])
   })
 
-  it('can start in the past, and then records in between are judged as not entitled', async () => {
+  it('can be backdated, so that records made since that time are treated as not entitled', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     const since = chain.timeMs + 500
@@ -184,7 +184,7 @@ describe('rotation', () => {
     ).toBe('pki/bad-co-signature')
   })
 
-  it('in an emergency needs the authority instead of the old key, which is revoked from a given time', async () => {
+  it('in an emergency needs an authority instead of the old key, and revokes that key from a given time', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.emergencyRotate('meter', two, 0, {}, 'body').code).toBe('identity/not-authorized')
@@ -196,7 +196,7 @@ describe('rotation', () => {
     expect(chain.own('meter', two, 1).code).toBe('')
   })
 
-  it('in an emergency is possible after the revocation', () => {
+  it('in an emergency is possible even after the key was revoked', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     chain.withdraw('meter', 4_200)
@@ -206,7 +206,7 @@ describe('rotation', () => {
   })
 })
 
-describe('usages', () => {
+describe('key usages', () => {
   it('belong to one key at a time, and only a measuring key signs records', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
@@ -282,7 +282,7 @@ describe('a full history', () => {
   })
 })
 
-it('allows a proposed key to be retired, which can never become active then', async () => {
+it('a proposed key can be retired, and can then never become active', async () => {
   const chain = new MeterChain()
   chain.register('meter', one)
   chain.retire('meter')
@@ -291,7 +291,7 @@ it('allows a proposed key to be retired, which can never become active then', as
   expect(await statuses(chain)).toEqual(['retired', 'proposed'])
 })
 
-it('fits into a value of the state even for the largest record', () => {
+it('even the largest record fits into one state value', () => {
   const [name, text] = ['o'.repeat(64), '\u{1f50f}'.repeat(128)]
   const many = <T>(count: number, value: T): readonly T[] => Array.from({ length: count }, () => value)
   const last = Number.MAX_SAFE_INTEGER
@@ -327,7 +327,7 @@ it('fits into a value of the state even for the largest record', () => {
   expect(encodeCanonical(record).length).toBeLessThan(STATE_VALUE_LENGTH_MAX)
 })
 
-it('refuses vouched calls where a member must sign', () => {
+it("a vouched call is refused if the method requires a member's signature", () => {
   const chain = new MeterChain()
   chain.enliven('meter', one)
   const calls: readonly (readonly [string, string, object])[] = [

@@ -317,7 +317,7 @@ const RUNTIME_CASES: Readonly<Record<string, Case>> = {
   'identity/not-authorized': (chain) => chain.endorse('meter', 'grid').code,
 }
 
-describe('refusals', () => {
+describe('the refusal suite', () => {
   const { contracts, refusals } = new Chain().runtime.describe()
   const documented = contracts.flatMap(({ name, methods, queries }) =>
     [...methods, ...queries].flatMap((it) => it.refusals.map((refusal) => `${name}.${it.name} ${refusal.code}`)),
@@ -334,13 +334,13 @@ describe('refusals', () => {
     for (const { code: name, text } of all) expect(text, name).toMatch(/^[A-Z].{10,}\.$/)
   })
 
-  it.each(Object.entries(CASES))('%s', async (name, produce) => {
+  it.each(Object.entries(CASES))('produces %s', async (name, produce) => {
     const chain = new MeterChain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(await produce(chain)).toBe(name.split(' ')[1])
     expect(chain.faults).toEqual([])
   })
 
-  it.each(Object.entries(RUNTIME_CASES))('runtime: %s', async (name, produce) => {
+  it.each(Object.entries(RUNTIME_CASES))('produces the runtime refusal %s', async (name, produce) => {
     expect(await produce(new Chain([...BUILT_IN_CONTRACTS, faulty]))).toBe(name)
   })
 

@@ -120,7 +120,7 @@ test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async ()
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a newcomer runs the commands of the tour, and changes the receipt', async () => {
+test.skipIf(!isInstalled)("a newcomer runs the tour's commands, and tampers with the receipt", async () => {
   expect([COMMANDS.length, VERDICTS.length]).toEqual([2, 2])
   const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.cluster.folder])
   const appended = await inProcess(...append)
@@ -159,7 +159,7 @@ test.skipIf(!isInstalled)('the list of blocks is short on a phone, and its pages
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its way', async () => {
+test.skipIf(!isInstalled)('the browser rejects a receipt that was modified in transit', async () => {
   const page = await open('instruments')
   await page.route('**/v1/transactions/*', async (route) => {
     const response = await route.fetch()
@@ -334,36 +334,39 @@ async function computeAgain(page: Page): Promise<string | null> {
 
 const upload = (content: string | Uint8Array) => ({ name: 'file', mimeType: '', buffer: Buffer.from(content) })
 
-test.skipIf(!isInstalled)('a program shows its hashes and test vectors, and its results their attesters', async () => {
-  const { wasi, version, genesis } = await programs()
-  const page = await open('measuring?system=tank')
-  await page.getByRole('link', { name: 'program:wasi' }).click()
-  const program = page.getByRole('region', { name: 'Program volume 1.0.0' })
-  await program.waitFor()
-  expect(await program.getByRole('definition').allTextContents()).toEqual([
-    ...['WebAssembly (WASI)', version.codeHash, version.sourceHash, '1'],
-    ...[version.vectors[0].rawData, expect.stringMatching(/^0/)],
-  ])
-  const row = page.getByRole('row').filter({ has: page.locator(`a[href$="transaction/${wasi.transaction}"]`) })
-  expect(await row.locator('[data-label=Computation]').textContent()).toBe(
-    'attested by replica 0 of nmiAn independent voter signed.',
-  )
+test.skipIf(!isInstalled)(
+  "a program's page shows its hashes and test vectors, and each result shows its attesters",
+  async () => {
+    const { wasi, version, genesis } = await programs()
+    const page = await open('measuring?system=tank')
+    await page.getByRole('link', { name: 'program:wasi' }).click()
+    const program = page.getByRole('region', { name: 'Program volume 1.0.0' })
+    await program.waitFor()
+    expect(await program.getByRole('definition').allTextContents()).toEqual([
+      ...['WebAssembly (WASI)', version.codeHash, version.sourceHash, '1'],
+      ...[version.vectors[0].rawData, expect.stringMatching(/^0/)],
+    ])
+    const row = page.getByRole('row').filter({ has: page.locator(`a[href$="transaction/${wasi.transaction}"]`) })
+    expect(await row.locator('[data-label=Computation]').textContent()).toBe(
+      'attested by replica 0 of nmiAn independent voter signed.',
+    )
 
-  const attested =
-    'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
-  await row.getByRole('link', { name: 'Proof' }).click()
-  await page.getByText(attested).waitFor()
-  await page.goto(`${processes.url(0)}/verify.html`)
-  await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
-  await page.getByText(attested).waitFor()
-  await page.getByText('without running the program').waitFor()
-  expect(await page.getByText(/replicas computed|computed by/).count()).toBe(0)
-  await page.setViewportSize(PHONE)
-  expect(await overflowing(page)).toEqual([])
-  await close(page)
-})
+    const attested =
+      'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
+    await row.getByRole('link', { name: 'Proof' }).click()
+    await page.getByText(attested).waitFor()
+    await page.goto(`${processes.url(0)}/verify.html`)
+    await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
+    await page.getByText(attested).waitFor()
+    await page.getByText('without running the program').waitFor()
+    expect(await page.getByText(/replicas computed|computed by/).count()).toBe(0)
+    await page.setViewportSize(PHONE)
+    expect(await overflowing(page)).toEqual([])
+    await close(page)
+  },
+)
 
-test.skipIf(!isInstalled)('the browser runs a program, also a withdrawn one, and sends no raw data', async () => {
+test.skipIf(!isInstalled)('the browser runs a program, even a withdrawn one, and sends no raw data', async () => {
   const { wasi, js, secret } = await programs()
   const page = await open('api')
   const requests: string[] = []
@@ -546,7 +549,7 @@ test.skipIf(!isInstalled)('a restarted demo resumes without repeating transactio
 })
 
 test.skipIf(!isInstalled)(
-  'an instrument shows a chart of the readings of a period, and findings in words',
+  "an instrument's page charts the readings for a period, and describes findings in plain language",
   async () => {
     const page = await open('instruments')
     await page.getByRole('link', { name: /^meter-.*-4$/ }).click()
@@ -573,7 +576,7 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filters by them', async () => {
+test.skipIf(!isInstalled)('the explorer shows the instrument and the submitter, and filters by them', async () => {
   // The last scene proposes the meters of houses, at a height that depends on the speed of the machine.
   const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
   let below = 1
@@ -615,7 +618,7 @@ test.skipIf(!isInstalled)('a table applies a filter that is typed while it is lo
   await close(page)
 })
 
-test.skipIf(!isInstalled)('no page stays green while its replica does not answer', async () => {
+test.skipIf(!isInstalled)('no page stays green while its replica is not responding', async () => {
   const page = await open('overview')
   const green = () =>
     page.evaluate(() => {
@@ -676,7 +679,7 @@ async function pretendMembers(page: Page, count: number): Promise<void> {
 }
 
 test.skipIf(!isInstalled)(
-  'the overview shows the round trips between all replicas, and since when one is silent',
+  'the overview shows the round-trip times between all replicas, and how long a replica has been silent',
   async () => {
     for (const [count, colorScheme] of [
       [4, 'light'],
@@ -725,7 +728,7 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the overview shows the figures of its replica, and why the leader changed', async () => {
+test.skipIf(!isInstalled)("the overview shows its replica's statistics, and why the leader changed", async () => {
   const page = await open('blocks')
   let leaderChanges: readonly object[] = []
   await page.route('**/v1/status', async (route) => {
@@ -838,7 +841,7 @@ test('the pages stay small', () => {
   expect(bytes).toBeLessThan(BUNDLE_BYTES_MAX)
 })
 
-test('the pages come with the licenses of the packages in them', () => {
+test('the pages include the licenses of their bundled packages', () => {
   for (const name of ['licenses.txt', 'verify.html']) {
     const text = readFileSync(new URL(`../../../dist/dashboard/${name}`, import.meta.url), 'utf8')
     const licensed = Array.from(text.matchAll(/(?:^|>)(\S+) [0-9.]+ \(.*MIT.*\)$/gm), ([, part]) => part)

@@ -121,7 +121,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     for (const text of shown) expect(printed).toContain(text)
   })
 
-  it('is judged by a newer proof of its meter', async () => {
+  it('is checked against a newer proof for its meter', async () => {
     await open(GOOD)
     const meter = household(0).event('revoked', 0, { key: 1 })
     writeFileSync(at('state.json'), stateFile(`pki/instruments/${meter.id}`, meter.state, 2_000, Date.UTC(2026, 5)))
@@ -139,7 +139,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^large.json is larger than 32 MiB/)
   })
 
-  it('needs only the series on a published page, which supports German and rejects other genesis files', async () => {
+  it('is the only input needed on a published page, which supports German and rejects other genesis files', async () => {
     await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
     await page?.close()
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
-  it('fits a phone on the page that the command writes', async () => {
+  it('fits a phone screen on the page that the command writes', async () => {
     await open(withGap())
     await verify('--billed', '30 kWh', '--page', at('page.html'))
     await page.goto(pathToFileURL(at('page.html')).href)

@@ -38,7 +38,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     return oneLine((await card.allInnerTexts()).join())
   }
 
-  test('leads with the ranking, and shows the result of each organization at a station', async () => {
+  test('shows the ranking first, and shows the result of each organization at a station', async () => {
     const page = await open('#/fuel')
     const first = cardOf(page, 'Station sp/short')
     expect(await shownIn(first)).toMatch(/suspect.* nmi .*-10\.00 ± 1\.00 %.* utility .*-9\.00 ± 1\.80 %/)
@@ -82,7 +82,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(readFileSync(await (await download).path(), 'utf8')).toContain(`"sp/accused","'=1+1 <img`)
   })
 
-  test('says when the ranking is not complete', async () => {
+  test('indicates when the ranking is incomplete', async () => {
     const page = await open('#/blocks')
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
     await page.route('**/v1/query/fuel/stationRanking', (route) => route.fulfill({ json: { height: 1, value } }))
@@ -95,13 +95,13 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
   test.each([
     ['de', 'Tankstelle sp/short', 'verdächtig'],
     ['pt', 'Posto sp/short', 'suspeita'],
-  ])('fits a phone in the language %s', async (locale, title, verdict) => {
+  ])('fits a phone screen in the locale %s', async (locale, title, verdict) => {
     const page = await open('#/fuel', locale, 360)
     expect(await cardOf(page, title).textContent()).toContain(verdict)
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
   })
 
-  test('verifies a file of evidence, and gives the verdict at the time of its block', async () => {
+  test('verifies an evidence file, and gives the verdict at the time of its block', async () => {
     const page = await open('verify.html')
     await page.clock.setFixedTime(Date.now() + 1_000 * 86_400_000)
     const files = [

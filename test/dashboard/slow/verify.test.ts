@@ -134,7 +134,7 @@ async function openAlone(proof: string, state?: string): Promise<void> {
   await page.goto(pathToFileURL(file).href)
 }
 
-test.skipIf(!isInstalled)('a page without a server says whether its receipt is valid', async () => {
+test.skipIf(!isInstalled)('a page without a server shows whether its receipt is valid', async () => {
   await openAlone(files.note)
   await says(/^Valid: the receipt is genuine/)
   await openAlone(files.note.replace('"height": ', '"height": 1'))
@@ -176,7 +176,7 @@ test.skipIf(!isInstalled)('the page recognizes each file that a reader chooses',
   await says(/^letter.json is not a receipt/)
 })
 
-test.skipIf(!isInstalled)('the page verifies a single record of a batch', async () => {
+test.skipIf(!isInstalled)('the page verifies a single record from a batch', async () => {
   await page.goto(`${processes.url(0)}/verify.html`)
   const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
   await choose('genesis', 'record')
@@ -197,17 +197,20 @@ test.skipIf(!isInstalled)('a page without a server verifies the record that it c
   await says(/^NOT VALID: the key was not entitled/)
 })
 
-test.skipIf(!isInstalled)('the page says that the counter of a record of a fleet batch was not checked', async () => {
-  await openAlone(files.fleet)
-  await says(/^Valid: this is a record of meter-7.*did not check its counter/)
-  await page.getByText('That none of the instrument’s records were replayed or omitted').waitFor()
-  await page.getByText('2 (not checked by the ledger)').waitFor()
-  await openAlone(JSON.stringify({ ...JSON.parse(files.fleet), state: undefined }))
-  await says(/^This record of meter-7 is in the batch, but its signature was not checked.*did not check its counter/)
-})
+test.skipIf(!isInstalled)(
+  'the page states that the counter was not checked for a record from a fleet batch',
+  async () => {
+    await openAlone(files.fleet)
+    await says(/^Valid: this is a record of meter-7.*did not check its counter/)
+    await page.getByText('That none of the instrument’s records were replayed or omitted').waitFor()
+    await page.getByText('2 (not checked by the ledger)').waitFor()
+    await openAlone(JSON.stringify({ ...JSON.parse(files.fleet), state: undefined }))
+    await says(/^This record of meter-7 is in the batch, but its signature was not checked.*did not check its counter/)
+  },
+)
 
 test.skipIf(!isInstalled)(
-  'the page rejects a record of a fleet batch that was changed or whose key is revoked',
+  'the page rejects a record from a fleet batch if it was modified or its key is revoked',
   async () => {
     await openAlone(files.fleet.replace('12.5', '92.5'))
     await says(/^The record is not proven: the record is not in the batch/)
@@ -254,7 +257,7 @@ test.skipIf(!isInstalled)('the page names the same sole signers as the command',
   }
 })
 
-test.skipIf(!isInstalled)('the page shows when a record of a batch was measured', async () => {
+test.skipIf(!isInstalled)('the page shows when a record from a batch was measured', async () => {
   const measured = page.locator('dt:text-is("Measured") + dd')
   await openAlone(files.record)
   expect(await measured.textContent()).toBe('no signed time')
@@ -262,27 +265,30 @@ test.skipIf(!isInstalled)('the page shows when a record of a batch was measured'
   expect(await measured.locator('time').getAttribute('datetime')).toBe(new Date(MEASURED_MS).toISOString())
 })
 
-test.skipIf(!isInstalled)('the page judges each of several files, by the newest state of its instrument', async () => {
-  writeFileSync(path('changed'), files.fleet.replace('12.5', '92.5'))
-  writeFileSync(path('text'), 'Dear inspector')
-  const verdicts = async () => (await page.locator('.file h3').allTextContents()).map((text) => text.split(':')[0])
-  await page.goto(ALONE)
-  await chooseFiles(...['changed', 'genesis', 'text', 'record'].map(path))
-  await says(/^Not all files are valid/)
-  await page.getByText('Valid: 1. Not valid: 2. Not decided: 0.').waitFor()
-  expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json', 'text.json'])
-  expect(await verdicts()).toEqual([
-    'The record is not proven',
-    'Valid',
-    expect.stringMatching(/^text.json is not a receipt/),
-  ])
-  expect(await violations(page)).toEqual([])
-  await chooseFiles(...['reading', 'fleet'].map(path))
-  await says(/^All 2 files are valid/)
-  await chooseFiles(...['reading', 'fleet', 'note', 'newer', 'old'].map(path))
-  await page.getByText('Valid: 3. Not valid: 2. Not decided: 0.').waitFor()
-  expect(await verdicts()).toEqual(['NOT VALID', 'NOT VALID', 'Valid', 'Valid', 'Valid'])
-})
+test.skipIf(!isInstalled)(
+  'the page checks each of several files against the newest state of its instrument',
+  async () => {
+    writeFileSync(path('changed'), files.fleet.replace('12.5', '92.5'))
+    writeFileSync(path('text'), 'Dear inspector')
+    const verdicts = async () => (await page.locator('.file h3').allTextContents()).map((text) => text.split(':')[0])
+    await page.goto(ALONE)
+    await chooseFiles(...['changed', 'genesis', 'text', 'record'].map(path))
+    await says(/^Not all files are valid/)
+    await page.getByText('Valid: 1. Not valid: 2. Not decided: 0.').waitFor()
+    expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json', 'text.json'])
+    expect(await verdicts()).toEqual([
+      'The record is not proven',
+      'Valid',
+      expect.stringMatching(/^text.json is not a receipt/),
+    ])
+    expect(await violations(page)).toEqual([])
+    await chooseFiles(...['reading', 'fleet'].map(path))
+    await says(/^All 2 files are valid/)
+    await chooseFiles(...['reading', 'fleet', 'note', 'newer', 'old'].map(path))
+    await page.getByText('Valid: 3. Not valid: 2. Not decided: 0.').waitFor()
+    expect(await verdicts()).toEqual(['NOT VALID', 'NOT VALID', 'Valid', 'Valid', 'Valid'])
+  },
+)
 
 test.skipIf(!isInstalled)(
   'the page rejects a file if another file contains the recovery that discarded its block',
@@ -323,7 +329,7 @@ test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it',
   await says(/^No readable QR code was found in empty.png/)
 })
 
-test.skipIf(!isInstalled)('a printed receipt says if its proof is too long for a QR code', async () => {
+test.skipIf(!isInstalled)('a printed receipt states when its proof is too long for a QR code', async () => {
   const printed = await browser.newPage()
   await printed.addInitScript(() => {
     class Expanding extends TransformStream {
@@ -427,7 +433,7 @@ async function show(address: string): Promise<void> {
   await page.goto(`${processes.url(0)}/#/${address}`)
 }
 
-test.skipIf(!isInstalled)('each command that a page shows works on the files that it saves', async () => {
+test.skipIf(!isInstalled)('each command that a page shows works on the files that the page saves', async () => {
   for (const [open, verdicts] of [
     [() => show(`transaction/${reading}`), ['0 valid', '1 NOT VALID']],
     [() => show(`transaction/${ofBatch}`), ['0 valid']],

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../cli/support.js'
 const run = promisify(execFile)
 const at = temporaryFolder()
 
-it('the accounts example continues after crashes with no payment or row lost or doubled', async () => {
+it('the accounts example resumes after crashes without losing or duplicating a payment or row', async () => {
   writeFileSync(at('package.json'), '{ "type": "module" }')
   mkdirSync(at('node_modules'))
   symlinkSync(resolve('.'), at('node_modules', 'etalon'))

@@ -143,7 +143,7 @@ function networkWith(...contracts: readonly (Contract | string)[]): TestNetwork 
   return network
 }
 
-it('covers every file that defines an example contract', () => {
+it('every file that defines an example contract is covered by these tests', () => {
   const search = ['grep', '-l', '-F', 'defineContract({', '--', 'README.md', 'docs', 'examples']
   expect(execFileSync('git', search).toString().trim().split('\n').sort()).toEqual(Object.keys(EXAMPLES).sort())
 })
@@ -225,7 +225,7 @@ describe('the migration loop of examples/own-contract/README.md', () => {
   })
 })
 
-it('the taximeter computes its longest trip in the sandbox as in Node', async () => {
+it('the taximeter computes the same result for its longest trip in the sandbox and in Node', async () => {
   const tariff = JSON.parse(readFileSync('examples/taximeter/tariff.json', 'utf8'))
   const trip = { sections: Array.from({ length: 200 }, (_, i) => ({ pulses: 9_999_991 - i, seconds: 86_399 - i })) }
   const run = runAlgorithm(await fileOf('examples/taximeter/algorithm.ts'), trip, tariff)

@@ -92,7 +92,7 @@ describe('a contract that is not built in', () => {
     expect([0, 1, 2].map((id) => network.get(id).replica.status().health)).toEqual(['running', 'running', 'running'])
   })
 
-  it('lets no block become final if half of the replicas lack it', async () => {
+  it('prevents blocks from becoming final if half of the replicas lack it', async () => {
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, id < 2 ? { contracts } : {})))
     network.append(0, 'never final').catch(() => undefined)
     const advice = (id: number) => network.get(id).replica.network().advice ?? ''
@@ -101,7 +101,7 @@ describe('a contract that is not built in', () => {
   })
 })
 
-it('the next version of the example migrates the records of the first one by ordinary calls', async () => {
+it("the example's next version migrates the first version's records through ordinary calls", async () => {
   const inMemory = new TestNetwork([weightRegistry, weightRegistry11], { versions: { weights: '1.0.0' } })
   const register = (id: string) =>
     inMemory.submit('maker', 'weights', 'register', { id, nominalGram: 100, accuracyClass: 'F1' })

@@ -32,8 +32,8 @@ const textsOf = (container: string): unknown => {
 const values = (...contents: readonly string[]): string =>
   `<?xml version="1.0"?><values>${contents.map((it) => `<value>${it}</value>`).join('\n')}</values>`
 
-describe('the XML of the transparency software', () => {
-  it('contains records in any encoding, whatever its attributes say', () => {
+describe("the transparency software's XML", () => {
+  it('contains records in any encoding, regardless of its attributes', () => {
     const xml = signedMeterValue(strong)
     const contents = [ocmf, base64(ocmf), alfen, base64(alfen), sml, toBase64(bytesOf(sml)), xml]
     const container = values(
@@ -91,7 +91,7 @@ describe('messages', () => {
       },
       [alfen, alfen].map((text) => ({ format: 'alfen eichrecht', text, publicKey: undefined })),
     ],
-  ])('of %s contain records', (_, message, records) => {
+  ])('from %s contain records', (_, message, records) => {
     expect(readContainer(JSON.stringify(message))).toEqual(records)
   })
 
@@ -109,7 +109,7 @@ describe('messages', () => {
 })
 
 describe('readContainer', () => {
-  it('reads records of one line each', () => {
+  it('reads one record per line', () => {
     expect(textsOf(`${alfen}\r\n${alfen}\n`)).toEqual([alfen, alfen])
   })
 

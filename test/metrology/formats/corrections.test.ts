@@ -16,7 +16,7 @@ it.each([
   ['2026-03-01T00:01:00.123999+0000 S', TIME_MS + 123],
   ['2026-03-01T00:01:00,000 S', null],
   ['2026-03-01T00:01:00,000+15:00 S', null],
-])('reads the time %s offline and in pki 2.2.0, while the released contracts still do not', async (TM, timeMs) => {
+])('the time %s is read offline and in pki 2.2.0, but not in 2.0.0 or 2.1.0', async (TM, timeMs) => {
   const message = recordAt(TM)
   expect(await verifyEvidence(message, { publicKey: key.key })).toMatchObject({
     records: [{ cryptographic: { verdict: 'good' }, quality: { timeMs } }],

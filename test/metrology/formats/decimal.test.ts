@@ -26,7 +26,7 @@ const decimals = fc
   .tuple(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), fc.integer({ min: 0, max: 20 }))
   .map(([unscaled, places]) => decimalOf(unscaled, places))
 
-describe('decimal numbers', () => {
+describe('the decimal library', () => {
   it.each([
     ['0.50', '0.50'],
     ['-12.500', '-12.500'],
@@ -58,7 +58,7 @@ describe('decimal numbers', () => {
     expect(parseDecimal(text)).toBeUndefined()
   })
 
-  it('formatted numbers are parsed again unchanged, including trailing zeros', () => {
+  it('round-trips formatted numbers, including trailing zeros', () => {
     fc.assert(
       fc.property(decimals, (a) => {
         expect(read(formatDecimal(a))).toEqual(a)
@@ -89,7 +89,7 @@ describe('decimal numbers', () => {
     expect(given.map((text) => formatDecimal(roundDecimal(read(text), 0, rounding)))).toEqual(expected)
   })
 
-  it('a rounded quotient is within half a unit of the last place', () => {
+  it('rounds a quotient to within half a unit in the last place', () => {
     fc.assert(
       fc.property(decimals, decimals, fc.integer({ min: 0, max: 10 }), (a, b, places) => {
         fc.pre(b.unscaled !== 0n)
@@ -107,7 +107,7 @@ describe('decimal numbers', () => {
     )
   })
 
-  it('rounds integer quotients by their sign', () => {
+  it('rounds integer quotients according to their sign', () => {
     expect([divideRounded(-7n, 2n, 'down'), divideRounded(7n, -2n, 'up'), divideRounded(6n, 3n, 'up')]).toEqual([
       -3n,
       -4n,

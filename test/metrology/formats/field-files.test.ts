@@ -87,7 +87,7 @@ describe('a file of records', () => {
     expect(textsOf(file)).toEqual(both)
   })
 
-  it('may have records of several lines, and of several formats', () => {
+  it('may contain multi-line records, and records in several formats', () => {
     const records = [multiLine(1), multiLine(2), alfenRecord(weak), edl40Sml(weak), pcdfRecord(strong)]
     const elements = [signedMeterValue(strong), mennekesXml(weak)].map((it) => it.replace(/^<\?.*?\?>/, '').trim())
     expect(textsOf([...records, ...elements].join('\n\n'))).toEqual([...records, ...elements])
@@ -120,7 +120,7 @@ describe('a file of records', () => {
   })
 })
 
-describe('a damaged record beside a good one', () => {
+describe('a damaged record next to a valid one', () => {
   it.each<[string, string]>([
     ['cut off', `${second.slice(0, 25)}\n${first}`],
     ['cut off in base64', `${base64(alfenRecord(weak)).slice(0, 101)}\n\n${base64(first)}`],
@@ -152,10 +152,10 @@ describe('a damaged record beside a good one', () => {
   })
 })
 
-describe('the JSON of chargeIT', () => {
+describe("chargeIT's JSON", () => {
   const file = (...signedMeterValues: readonly object[]): string => JSON.stringify({ signedMeterValues })
 
-  it('has values of EMH meters and records of Alfen', () => {
+  it('may contain EMH meter values and Alfen records', () => {
     const verdicts = verifyContainer(file(chargeItValue(weak), { payload: alfenRecord(weak) }), undefined)
     expect(verdicts).toMatchObject([
       { cryptographic: { verdict: 'good' }, counter: 26, readings: [{ value: '11676.5', obis: '1-0:1.17.0*255' }] },
@@ -170,19 +170,19 @@ describe('the JSON of chargeIT', () => {
     ['"scale":-1', '"scale":255', 'malformed'],
     ['"116765"', `"${2n ** 64n + 116_765n}"`, 'malformed'],
     ['"signature"', '"seal"', 'malformed'],
-  ])('does not pass with %s changed to %s', (signed, changed, verdict) => {
+  ])('fails verification if %s is changed to %s', (signed, changed, verdict) => {
     expect(verdictsOf(file(chargeItValue(weak)).replace(signed, changed))).toEqual([verdict])
   })
 })
 
 describe('the limits of a container', () => {
-  it('hold for records within records', () => {
+  it('apply to nested records', () => {
     const many = Array.from({ length: CONTAINER_RECORDS_MAX + 1 }, () => first).join('\n')
     const problem = `the container has more than ${CONTAINER_RECORDS_MAX} records`
     expect([many, values(many)].map(readContainer)).toEqual([{ problem }, { problem }])
   })
 
-  it('hold for encodings around a record', () => {
+  it('apply to the encodings wrapped around a record', () => {
     const nested = (levels: number): string => (levels === 0 ? first : base64(nested(levels - 1)))
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 1))).toEqual([first])
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 2))).toBeUndefined()

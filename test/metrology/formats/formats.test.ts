@@ -14,7 +14,7 @@ import { quantityOf } from '../../../src/metrology/rules/pki/record-quantity.js'
 import { checkSignature } from '../../../src/metrology/rules/pki/signed-record.js'
 import { toBase64Url } from '../../support/encodings.js'
 
-describe('OBIS codes (IEC 62056-6-1)', () => {
+describe('the OBIS code parser (IEC 62056-6-1)', () => {
   it.each([
     ['1-0:1.8.0*255', '1-0:1.8.0*255'],
     ['1-0:1.8.0', '1-0:1.8.0*255'],
@@ -25,7 +25,7 @@ describe('OBIS codes (IEC 62056-6-1)', () => {
     ['1-0:98.8.0.FF', '1-0:98.8.0*255'],
     ['1-0:1.8.0*198', '1-0:1.8.0*198'],
     ['7-20:99.53.12*5', '7-20:99.53.12*5'],
-  ])('%s is %s', (text, canonical) => {
+  ])('normalizes %s to %s', (text, canonical) => {
     const code = parseObis(text)
     if ('problem' in code) throw new Error(code.problem)
     expect(formatObis(code)).toBe(canonical)
@@ -47,7 +47,7 @@ describe('OBIS codes (IEC 62056-6-1)', () => {
     `1-0:1.8.0${' '.repeat(30)}`,
   ])('refuses %j', (text) => expect(parseObis(text)).toHaveProperty('problem'))
 
-  it('round-trips', () => {
+  it('round-trips codes', () => {
     const group = fc.nat(255)
     const open = fc.option(group, { nil: null })
     fc.assert(
@@ -81,7 +81,7 @@ describe('OBIS codes (IEC 62056-6-1)', () => {
   })
 })
 
-describe('times of OCMF', () => {
+describe('OCMF times', () => {
   it('follow the Gregorian calendar', () => {
     const pad = (value: number, width = 2) => String(Math.abs(value)).padStart(width, '0')
     const date = fc.date({ min: new Date(Date.UTC(1971, 0)), max: new Date(Date.UTC(9999, 0)), noInvalidDate: true })
@@ -101,7 +101,7 @@ describe('times of OCMF', () => {
     '1970-01-01T00:00:00,000+0000',
     '1970-01-01T00:30:00,000+0100',
     '1904-02-29T12:00:00,000-0300',
-  ])('%s', (text) => {
+  ])('are parsed correctly: %s', (text) => {
     const iso = text.replace(',', '.').replace(/(\d\d)$/, ':$1')
     expect(parseOcmfTime(text)).toEqual({ timeMs: Date.parse(iso) })
   })
@@ -115,10 +115,10 @@ describe('times of OCMF', () => {
     '2024-01-10T00:00:00,000+1500',
     '2024-01-10T00:00:00,000+0160',
     '2024-01-10 00:00:00,000+0100',
-  ])('refuses %s', (text) => expect(parseOcmfTime(text)).toHaveProperty('problem'))
+  ])('are refused: %s', (text) => expect(parseOcmfTime(text)).toHaveProperty('problem'))
 })
 
-describe('JWS', () => {
+describe('the JWS parser', () => {
   interface Vector {
     readonly alg: string
     readonly curve: PublicKey['curve']
@@ -142,7 +142,7 @@ describe('JWS', () => {
     signedByNode('EdDSA', 'a payload that is not JSON'),
   ]
 
-  it.each(vectors)('of $alg, vector %#', ({ curve, publicKey, jws: text }) => {
+  it.each(vectors)('reads a verifiable $alg signature (vector %#)', ({ curve, publicKey, jws: text }) => {
     const jws = parseJws(text)
     const key = curve === 'rsa' ? parsePublicKey(publicKey) : parsePublicKey(publicKey, curve)
     if ('problem' in jws || 'problem' in key) throw new Error('a good one')
@@ -155,7 +155,7 @@ describe('JWS', () => {
     }
   })
 
-  it('exposes its counter, subject and time', () => {
+  it('exposes the counter, subject and time', () => {
     expect(parseJws(vectors[0]?.jws ?? '')).toMatchObject({
       counter: 12,
       subject: 'meter-jws',
@@ -233,7 +233,7 @@ describe('base64url', () => {
   })
 })
 
-describe('quantities that messages state', () => {
+describe('quantities stated in messages', () => {
   it('have a unit, an uncertainty and an OBIS code, with every digit kept', () => {
     const message = JSON.stringify({
       obis: '1-0:1.8.0',

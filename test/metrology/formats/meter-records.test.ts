@@ -58,7 +58,7 @@ describe('signed records', () => {
     ['mennekes', weak, mennekesXml(weak), '33000.0', '1-0:1.17.0*255', 34, '1TST0000000042'],
     ['signed-meter-value', weak, signedMeterValue(weak), '32750.0', '1-0:1.17.0*255', 33, '1TST0000000042'],
     ['signed-meter-value', strong, signedMeterValue(strong), '32750.0', '1-0:1.17.0*255', 33, '1TST0000000042'],
-  ] as const)('of %s are recognised, read and verified', (format, key, text, value, obis, counter, serial) => {
+  ] as const)('in %s format are recognised, read and verified', (format, key, text, value, obis, counter, serial) => {
     expect(meterFormatOf(text)).toBe(format)
     const record = read(text)
     expect(record.readings.at(-1)).toMatchObject({ value, obis })
@@ -79,7 +79,7 @@ describe('signed records', () => {
     expect(read(edl40Sml(weak)).publicKey).toBeUndefined()
   })
 
-  it('keep time and unit', () => {
+  it('preserve their time and unit', () => {
     const timeMs = Date.UTC(2026, 2, 1, 10)
     expect(read(alfenRecord(weak)).readings).toMatchObject([
       { timeMs, unit: WATT_HOUR, accumulating: true, meter: 'G' },
@@ -115,7 +115,7 @@ describe('signed records', () => {
     ])
   })
 
-  it('report errors of the meter, and values that may not be billed', () => {
+  it('report meter errors, and values that may not be billed', () => {
     const meterOf = (text: string) => read(text).readings.at(-1)?.meter
     expect([meterOf(alfenRecord(weak, { status: 2 })), meterOf(alfenRecord(weak, { status: 256 }))]).toEqual(['E', 'G'])
     expect(meterOf(pcdfRecord(strong, { BV: '0' }))).toBe('E')
@@ -127,13 +127,13 @@ describe('signed records', () => {
     expect([meterFormatOf(text), ...verdicts(read(text), strong)]).toEqual(['pcdf', 'good', 'good'])
   })
 
-  it('of another major version are marked', () => {
+  it('with a different major version are flagged', () => {
     expect(read(alfenRecord(weak, { version: '4' })).isVersionKnown).toBe(false)
   })
 })
 
 describe('compensated meters', () => {
-  it('sign both values, and the compensated one is the reading', () => {
+  it('sign both values, and the compensated value is used as the reading', () => {
     const record = read(edl40Sml(strong, { value: 330_000, compensated: 329_000 }))
     expect(record.readings).toMatchObject([{ value: '32900.0' }])
     expect(verdicts(record, strong)).toEqual(['good', 'good'])
@@ -157,7 +157,7 @@ describe('a changed value', () => {
 })
 
 describe('SML', () => {
-  it('without a signature is read, and says that nothing was checked', () => {
+  it('without a signature is read, with a note that nothing was checked', () => {
     const record = read(householdSml())
     expect([record.seals, record.unchecked]).toEqual([[], 'the SML file contains no signature'])
     expect(record.readings).toMatchObject([
@@ -172,12 +172,12 @@ describe('SML', () => {
     for (const text of [spaced, toBase64(bytesOf(file))]) expect(verdicts(read(text), weak)).toEqual(['good', 'good'])
   })
 
-  it('has a zone within 14 hours of UTC, because the signature covers only the local time', () => {
+  it('has no usable time if its zone is more than 14 hours from UTC, because the signature covers only the local time', () => {
     const file = edl40Sml(weak).replaceAll('53003c', '537000')
     expect(read(file)).toMatchObject({ seals: [], readings: [{ timeMs: undefined }] })
   })
 
-  it('with a wrong checksum is read and noted', () => {
+  it('with a wrong checksum is read, with a note', () => {
     const file = householdSml()
     expect(read(file).notes).toEqual([])
     expect(read(`${file.slice(0, -4)}0000`).notes).toEqual(['the checksum of the SML file is wrong'])

@@ -33,26 +33,29 @@ const read = (text: string) => {
 const algorithmOf = (text: string) => /"SA":"([^"]+)"/.exec(text)?.[1]
 
 describe('records signed by OpenSSL', () => {
-  it.each(VECTORS)('of $curve, counter $counter', ({ curve, publicKey, record: text, counter, timeMs }) => {
-    const record = read(text)
-    const key = parsePublicKey(publicKey)
-    if ('problem' in key) throw new Error(key.problem)
-    expect(record.scheme).toEqual({ curve, hash: 'sha256', encoding: 'der' })
-    expect(record.counter).toBe(counter)
-    expect(record.readings.at(-1)?.timeMs).toBe(timeMs)
-    expect(timeMs).toBe(
-      counter === 7 && record.context === 'F' ? Date.UTC(2026, 2, 1) : Date.UTC(2026, 2, 1, 7, 30, 0, 250),
-    )
-    for (const suite of [nativeSuite, nobleSuite]) {
-      const verify = (payload: string) =>
-        suite.verifyEcdsa(record.scheme, fromHex(key.key) as Uint8Array, utf8(payload), record.signature)
-      expect(verify(record.payload)).toBe(true)
-      expect(verify(record.payload.replace('"M-', '"N-'))).toBe(false)
-      expect(verify(` ${record.payload}`)).toBe(false)
-    }
-  })
+  it.each(VECTORS)(
+    'are parsed and verified on $curve, with counter $counter',
+    ({ curve, publicKey, record: text, counter, timeMs }) => {
+      const record = read(text)
+      const key = parsePublicKey(publicKey)
+      if ('problem' in key) throw new Error(key.problem)
+      expect(record.scheme).toEqual({ curve, hash: 'sha256', encoding: 'der' })
+      expect(record.counter).toBe(counter)
+      expect(record.readings.at(-1)?.timeMs).toBe(timeMs)
+      expect(timeMs).toBe(
+        counter === 7 && record.context === 'F' ? Date.UTC(2026, 2, 1) : Date.UTC(2026, 2, 1, 7, 30, 0, 250),
+      )
+      for (const suite of [nativeSuite, nobleSuite]) {
+        const verify = (payload: string) =>
+          suite.verifyEcdsa(record.scheme, fromHex(key.key) as Uint8Array, utf8(payload), record.signature)
+        expect(verify(record.payload)).toBe(true)
+        expect(verify(record.payload.replace('"M-', '"N-'))).toBe(false)
+        expect(verify(` ${record.payload}`)).toBe(false)
+      }
+    },
+  )
 
-  it.each(VECTORS)('of $curve, counter $counter, also verify with r || s', ({ record: text }) => {
+  it.each(VECTORS)('also verify in r || s form on $curve, with counter $counter', ({ record: text }) => {
     const record = read(text)
     const compact = signatureFromDer(record.scheme.curve, record.signature) as Uint8Array
     const raw = read(`OCMF|${record.payload}|${JSON.stringify({ SA: algorithmOf(text), SD: toHex(compact) })}`)
@@ -72,7 +75,7 @@ describe('records signed by OpenSSL', () => {
     expect([verify(record.payload), verify(`${record.payload} `)]).toEqual([true, false])
   })
 
-  it('keep the digits of a value, and pass missing fields on to later readings', () => {
+  it("preserve a value's digits, and let later readings inherit the fields that they omit", () => {
     const [begin, end] = read(VECTORS[0]?.record ?? '').readings
     expect(begin).toEqual({
       timeMs: Date.UTC(2026, 2, 1, 7),
@@ -102,7 +105,7 @@ const build = (payload: string, signature = '{"SD":"00"}') => `OCMF|${payload}|$
 const withReading = (reading: string) => build(`{"PG":"T1","RD":[${reading}]}`)
 const changed = (from: string, to: string) => withReading(READING.replace(from, to))
 
-it('the units of the format have a canonical D-SI form', () => {
+it('the known OCMF units have a canonical D-SI form', () => {
   for (const name of ['kWh', 'Wh', 'mOhm', 'uOhm']) {
     const unit = read(changed('kWh', name)).readings[0]?.unit ?? ''
     expect(parseUnit(unit)).toMatchObject({ canonical: unit })
@@ -139,7 +142,7 @@ describe('input that is not a record', () => {
     ['a signature that is not hexadecimal', build(`{"PG":"T1","RD":[${READING}]}`, '{"SD":"0g"}')],
     ['a signature that is not base64', build(`{"PG":"T1","RD":[${READING}]}`, '{"SE":"base64","SD":"?"}')],
     ['too long', build(`{"PG":"T1","X":"${'x'.repeat(RECORD_LENGTH_MAX)}","RD":[${READING}]}`)],
-  ])('%s', (_, text) => {
+  ])('is rejected: %s', (_, text) => {
     expect(parseOcmf(text)).toHaveProperty('problem')
   })
 
@@ -154,7 +157,7 @@ describe('input that is not a record', () => {
   })
 })
 
-describe('fields that cannot be interpreted, but do not prevent verification', () => {
+describe('an OCMF record with fields that cannot be interpreted', () => {
   it.each<[string, string, string]>([
     ['a payload that is not JSON', build('{PG}'), 'the payload cannot be read'],
     ['a payload that is a list', build('[]'), 'the payload cannot be read'],
@@ -185,13 +188,13 @@ describe('fields that cannot be interpreted, but do not prevent verification', (
     ['unknown error flags', changed('"ST":"G"', '"ST":"G","EF":"x"'), 'EF x'],
     ['a value that is no number', changed('1.5', '"many"'), 'RV'],
     ['an OBIS code that is none', changed('1-0:1.8.0', '1.8.0'), 'RI 1.8.0'],
-  ])('%s', (_, text, note) => {
+  ])('is still read, with a note: %s', (_, text, note) => {
     const { notes, payload } = read(text)
     expect(notes).toEqual([expect.stringContaining(note)])
     expect(text).toContain(`|${payload}|`)
   })
 
-  it('too many readings', () => {
+  it('is still read, with a note, if it has too many readings', () => {
     const readings = [READING, ...Array.from({ length: OCMF_READINGS_MAX }, () => '{}')].join(',')
     const record = read(build(`{"PG":"T1","RD":[${readings}]}`))
     expect(record.readings).toHaveLength(OCMF_READINGS_MAX)
@@ -204,15 +207,15 @@ describe('rare but valid input', () => {
     ['a value with an exponent', changed('1.5', '1.5e3'), { value: '1.5e3' }],
     ['a time before 1970 of a clock that was never set', changed('2018-07-24', '1969-12-31'), { timeMs: -45_476_000 }],
     ['a register as six bytes', changed('1-0:1.8.0', '0100010800FF'), { obis: '1-0:1.8.0*255', accumulating: true }],
-  ])('%s', (_, text, reading) => {
+  ])('is accepted: %s', (_, text, reading) => {
     expect(read(text)).toMatchObject({ notes: [], readings: [reading] })
   })
 
-  it('a vertical bar inside the payload', () => {
+  it('is accepted with a vertical bar inside the payload', () => {
     expect(read(build(`{"PG":"T1","X":"|","RD":[${READING}]}`))).toMatchObject({ notes: [], counter: 1 })
   })
 
-  it('another minor version; another major version is not compatible', () => {
+  it('may have a different minor version, but a different major version is flagged as unknown', () => {
     const versions = ['"1.4"', '"1"', '"9.0"', '"10.0"', '1']
     expect(versions.map((it) => read(build(`{"FV":${it}}`)).isVersionKnown)).toEqual([true, true, false, false, false])
   })
@@ -252,7 +255,7 @@ describe('signatures that are not strict DER', () => {
   })
 })
 
-describe('JSON with the original text of numbers', () => {
+describe('the JSON parser that preserves number literals', () => {
   const plain = (value: unknown): unknown => {
     if (value instanceof Map) return Object.fromEntries([...value].map(([name, member]) => [name, plain(member)]))
     if (Array.isArray(value)) return value.map(plain)

@@ -59,7 +59,7 @@ describe.each(Object.entries<Parser>(PARSERS))('the parser of %s', (_, { parse, 
   })
 })
 
-describe.each(Object.entries<Parser>(RECORD_PARSERS))('a changed record of %s', (_, { parse, samples }) => {
+describe.each(Object.entries<Parser>(RECORD_PARSERS))('a modified %s record', (_, { parse, samples }) => {
   /** The zone of a local time is not signed. */
   const shown = ({ readings, counter, serials }: MeterRecord) => ({
     counter,

@@ -32,25 +32,28 @@ const read = (text: string, curve?: KeyCurve): PublicKey => {
 }
 
 describe('SubjectPublicKeyInfo', () => {
-  it.each(CURVES)('of $curve in either form, as hexadecimal, base64 and PEM', ({ curve, spki, compressedSpki }) => {
-    const known = read(spki)
-    expect(known).toMatchObject({ algorithm: 'ecdsa', curve })
-    expect(spki.endsWith(known.key)).toBe(true)
-    expect(compressedSpki.endsWith(known.compressed)).toBe(true)
-    const base64 = Buffer.from(spki, 'hex').toString('base64')
-    const forms = [
-      compressedSpki,
-      spki.toUpperCase(),
-      (spki.match(/.{1,4}/g) ?? []).join(' '),
-      base64,
-      `-----BEGIN PUBLIC KEY-----\n${base64}\n-----END PUBLIC KEY-----\n`,
-    ]
-    for (const form of forms) expect(read(form)).toEqual(known)
-    expect(read(spki, curve)).toEqual(known)
-    expect(parsePublicKey(spki, 'ed25519')).toHaveProperty('problem')
-  })
+  it.each(CURVES)(
+    'is parsed for $curve, compressed or uncompressed, as hexadecimal, base64 and PEM',
+    ({ curve, spki, compressedSpki }) => {
+      const known = read(spki)
+      expect(known).toMatchObject({ algorithm: 'ecdsa', curve })
+      expect(spki.endsWith(known.key)).toBe(true)
+      expect(compressedSpki.endsWith(known.compressed)).toBe(true)
+      const base64 = Buffer.from(spki, 'hex').toString('base64')
+      const forms = [
+        compressedSpki,
+        spki.toUpperCase(),
+        (spki.match(/.{1,4}/g) ?? []).join(' '),
+        base64,
+        `-----BEGIN PUBLIC KEY-----\n${base64}\n-----END PUBLIC KEY-----\n`,
+      ]
+      for (const form of forms) expect(read(form)).toEqual(known)
+      expect(read(spki, curve)).toEqual(known)
+      expect(parsePublicKey(spki, 'ed25519')).toHaveProperty('problem')
+    },
+  )
 
-  it('with the prefix of OCPP, in base64url, and as a JWK', () => {
+  it('is parsed with the OCPP prefix, in base64url, and as a JWK', () => {
     const p256 = CURVES.find(({ curve }) => curve === 'p256') ?? expect.fail()
     const known = read(p256.spki)
     const bytes = Buffer.from(p256.spki, 'hex')
@@ -64,11 +67,11 @@ describe('SubjectPublicKeyInfo', () => {
     expect(parsePublicKey('{"kty"')).toHaveProperty('problem')
   })
 
-  it('of Ed25519 (RFC 8410)', () => {
+  it('is parsed for Ed25519 (RFC 8410)', () => {
     expect(read(ED25519_PEM)).toMatchObject({ algorithm: 'ed25519', curve: 'ed25519' })
   })
 
-  it.each(RSA)('of RSA, as PEM, hexadecimal and a JWK: $alg', ({ publicKey }) => {
+  it.each(RSA)('is parsed for RSA as PEM, hexadecimal and a JWK: $alg', ({ publicKey }) => {
     const known = read(publicKey)
     expect(known).toMatchObject({ algorithm: 'rsa', curve: 'rsa' })
     const object = createPublicKey(publicKey)
@@ -97,7 +100,7 @@ describe('SubjectPublicKeyInfo', () => {
     ['neither', body.join('')],
     ['blanks around', `  \n${pem}\n  `],
     ['short lines', `${lines[0]}\n${body.join('').replaceAll(/(.{10})/g, '$1\n')}\n${lines.at(-1)}`],
-  ])('in the form that the clients of fabpki send: %s', (_, text) => {
+  ])('is parsed in the form that fabpki clients send: %s', (_, text) => {
     expect(read(text)).toEqual(read(pem))
   })
 
@@ -129,13 +132,13 @@ describe('SubjectPublicKeyInfo', () => {
     ['half of a surrogate pair', '\ud800'],
     ['an RSA key of 512 bits', '305c300d06092a864886f70d0101010500034b003048024100'.padEnd(188, '7')],
     ['an Ed25519 key of small order', `302a300506032b6570032100${'0'.repeat(64)}`],
-  ])('rejects %s without throwing', (_, text) => {
+  ])('is rejected without an exception: %s', (_, text) => {
     expect(parsePublicKey(text)).toHaveProperty('problem')
   })
 })
 
 describe('bare points', () => {
-  it.each(CURVES)('of $curve, when the curve is given', ({ curve, spki }) => {
+  it.each(CURVES)('on $curve are parsed only if the curve is given', ({ curve, spki }) => {
     const known = read(spki)
     expect(read(known.key, curve)).toEqual(known)
     expect(read(known.compressed.toUpperCase(), curve)).toEqual(known)
@@ -156,7 +159,7 @@ describe('did:key', () => {
       'p521',
     ],
     ['did:key:z82Lm1MpAkeJcix9K8TMiLd5NMAhnwkjjCBeWHXyu3U4oT2MVJJKXkcVBgjGhnLBn2Kaau9', 'p384'],
-  ] as const)('%s', (did, curve) => {
+  ] as const)('round-trips %s', (did, curve) => {
     const known = read(did)
     expect(known.curve).toBe(curve)
     expect(didKeyOf(known)).toBe(did)
@@ -193,13 +196,13 @@ describe('base58', () => {
     )
   })
 
-  it('matches the values in the draft on base58 (draft-msporny-base58-03, section 5)', () => {
+  it('matches the test vectors in the base58 draft (draft-msporny-base58-03, section 5)', () => {
     expect(toBase58(new TextEncoder().encode('Hello World!'))).toBe('2NEpo7TZRRrLZSi2U')
     expect(toBase58(fromHex('0000287fb4cd') as Uint8Array)).toBe('11233QC4')
   })
 })
 
-it('never throws for any text', () => {
+it('parsing a public key never throws, whatever the text', () => {
   fc.assert(
     fc.property(
       fc.string({ unit: 'binary', maxLength: 300 }),

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { parseIsoTime, parseShortTime } from '../../../src/metrology/formats/frozen/record-time.js'
 
-describe('times of records', () => {
+describe('record times', () => {
   it.each([
     ['2026-03-01T10:00:00+01:00', 3_600_000],
     ['2026-03-01T10:00:00.250-03:30', -12_600_000],
     ['2026-03-01T10:00:00Z', 0],
-  ])('%s has a zone', (text, offsetMs) => {
+  ])('are read with their zone offset: %s', (text, offsetMs) => {
     expect(parseIsoTime(text)).toEqual({ timeMs: Date.parse(text), offsetMs })
   })
 
@@ -15,7 +15,7 @@ describe('times of records', () => {
   })
 
   it.each(['', '2026-03-01T10:00:00', '2026-02-30T10:00:00Z', '2026-03-01 10:00:00Z'])(
-    '%s is not a valid time',
+    'are rejected if invalid: %s',
     (text) => {
       expect(parseIsoTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })
       expect(parseShortTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })

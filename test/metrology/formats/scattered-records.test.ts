@@ -61,13 +61,13 @@ describe('an OCMF record split across two OCPI fields', () => {
   })
 })
 
-it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('reads a quoted record after %j', async (before) => {
+it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('a quoted record is read after %j', async (before) => {
   for (const quote of [cell, JSON.stringify]) {
     expect(await verdictsOf(`${spki}\n1,${quote(`${before}${record} `)}\n2,${quote(record)}`)).toBe('good,good')
   }
 })
 
-it('reports the record limit, and suggests splitting the file', async () => {
+it('exceeding the record limit is reported, with a suggestion to split the file', async () => {
   const xml = `<values>${`<value><signedData>${record}</signedData></value>`.repeat(1_002)}</values>`
   await expect(verifyEvidence(xml)).rejects.toMatchObject({
     message: 'the file is too large: the container has more than 1000 records',

@@ -34,7 +34,7 @@ const problemOf = (text: string): string => {
 /** Expressions that PTB's pattern rejects although the D-SI defines them, and expressions with too many factors. */
 const TAKEN_BESIDES = /\\(gram|bel)(?![a-z])/
 
-describe('parseUnit against the vectors of dsiUnits', () => {
+describe('parseUnit, checked against the dsiUnits test vectors,', () => {
   it('accepts every valid notation', () => {
     expect(vectors.valid.length).toBeGreaterThan(1_500)
     expect(vectors.valid.filter((text) => 'problem' in parseUnit(text))).toEqual([])
@@ -45,7 +45,7 @@ describe('parseUnit against the vectors of dsiUnits', () => {
     expect(vectors.invalid.filter((text) => !('problem' in parseUnit(text)) && !TAKEN_BESIDES.test(text))).toEqual([])
   })
 
-  it('has one canonical form with the same meaning', () => {
+  it('gives each unit one canonical form with the same meaning', () => {
     for (const text of vectors.valid) {
       const first = unit(text)
       const again = unit(first.canonical)
@@ -55,7 +55,7 @@ describe('parseUnit against the vectors of dsiUnits', () => {
     }
   })
 
-  it.each(vectors.factors)('%s in %s', (a, b, factor) => {
+  it.each(vectors.factors)('agrees on the conversion factor between %s and %s', (a, b, factor) => {
     const converted = convertUnit('1', unit(b), unit(a), 40, 'half-even')
     if (factor === null) {
       expect(converted).toBeUndefined()
@@ -81,11 +81,11 @@ describe('parseUnit', () => {
     ['\\one\\per\\percent', '\\one\\per\\percent', '1/%'],
     ['\\percent\\percent', '\\percent\\percent', '%²'],
     ['\\degreecelsius', '\\degreecelsius', '°C'],
-  ])('%s is %s', (text, canonical, symbol) => {
+  ])('normalizes %s to %s', (text, canonical, symbol) => {
     expect(unit(text)).toMatchObject({ canonical, symbol })
   })
 
-  it('returns the dimension in twelfths of the exponents of the base units', () => {
+  it('returns the dimension as base unit exponents, in twelfths', () => {
     const none = { second: 0, metre: 0, kilogram: 0, ampere: 0, kelvin: 0, mole: 0, candela: 0 }
     expect(unit('\\kilo\\watt\\hour').dimension).toEqual({ ...none, second: -24, metre: 24, kilogram: 12 })
     expect(unit('\\volt\\per\\hertz\\tothe{1_2}').dimension).toMatchObject({ second: -30, ampere: -12 })
@@ -170,7 +170,7 @@ describe('convertUnit', () => {
     ['36', '\\kilo\\metre\\per\\hour', '\\metre\\per\\second', 2, '10.00'],
     ['1', '\\knot', '\\metre\\per\\second', 6, '0.514444'],
     ['-0.5', '\\metre', '\\metre', 0, '0'],
-  ])('%s %s in %s', (value, from, to, places, expected) => {
+  ])('converts %s %s to %s', (value, from, to, places, expected) => {
     const converted = convertUnit(value, unit(from), unit(to), places, 'half-even')
     expect(converted && formatDecimal(converted)).toBe(expected)
   })
@@ -180,7 +180,7 @@ describe('convertUnit', () => {
     ['degrees Celsius, which are no multiple of the kelvin', '1', '\\degreecelsius', '\\kelvin'],
     ['a root of a prefixed unit', '1', '\\kilo\\hertz\\tothe{0.5}', '\\hertz\\tothe{0.5}'],
     ['what is no number', 'x', '\\metre', '\\metre'],
-  ])('is undefined for %s', (_, value, from, to) => {
+  ])('returns undefined for %s', (_, value, from, to) => {
     expect(convertUnit(value, unit(from), unit(to), 3, 'half-even')).toBeUndefined()
   })
 })

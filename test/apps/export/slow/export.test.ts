@@ -25,7 +25,7 @@ const whole = await run('whole')
 const expected = await tablesIn('whole')
 
 describe('etalon export --format', () => {
-  it('reads the ledger of release 1e5742b, with pki 2.0.0 and a change of the view', () => {
+  it('reads the ledger of release 1e5742b, with pki 2.0.0 and a view change', () => {
     const rows = {
       instruments: 1,
       readings: 1,
@@ -92,7 +92,7 @@ describe('etalon export --format', () => {
     expect(await run('none', PRUNED)).toMatchObject({ exit: 0, json: { from: late.json.from } })
   })
 
-  it('refuses a folder that it cannot continue', async () => {
+  it('refuses a folder whose export it cannot resume', async () => {
     await run('kept', `${ARCHIVE} --to 2`)
     const manifest = at('kept/tables.json')
     copyFileSync(manifest, at('good.json'))

@@ -65,8 +65,8 @@ afterAll(async () => {
   await network.close(false)
 })
 
-describe('the tables of a network', () => {
-  it('all have rows, and are the same in Parquet from the network and in CSV from its stopped folder', async () => {
+describe('the tables exported from a network', () => {
+  it("all have rows, and are identical whether exported as Parquet from the network or as CSV from a stopped replica's folder", async () => {
     const tables = await parquet.tables()
     expect(TABLE_NAMES.filter((name) => tables[name].length === 0)).toEqual([])
     expect(await csv.tables()).toEqual(tables)
@@ -124,7 +124,7 @@ describe('the tables of a network', () => {
     for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
   })
 
-  it('rank the fuel stations like the contract, even when results have expired since the last report', async () => {
+  it('rank the fuel stations as the contract does, even when results have expired since the last report', async () => {
     const [sql = ''] = questions('Rank the fuel stations')
     expect(DAYS.map((days) => rankings.get(days)?.[0]?.stationVerdict)).toEqual(['suspect', 'lead', undefined])
     for (const [days, stations] of rankings) {
@@ -163,7 +163,7 @@ describe('the tables of a network', () => {
     ])
   })
 
-  it("hold a program's versions and attesters, but not its file", async () => {
+  it("contain a program's versions and attesters, but not its file", async () => {
     const changes = `SELECT change, organization, member, algorithm, code_hash, source_hash, reason FROM measuring_versions
       WHERE software = 'heat' ORDER BY height, event_index`
     expect(await parquet.query(changes)).toEqual([
@@ -185,7 +185,7 @@ describe('the tables of a network', () => {
     expect(JSON.stringify(await parquet.tables())).not.toContain('BwcHBwcH')
   })
 
-  it("hold a program's profile and ranges, each calibration, and the values behind each result", async () => {
+  it("contain a program's profile and ranges, each calibration, and the values behind each result", async () => {
     expect(await parquet.query('SELECT software, version, profile FROM measuring_profiles')).toEqual([
       ['heat', '1.0.0', 1],
     ])
@@ -209,7 +209,7 @@ describe('the tables of a network', () => {
     ])
   })
 
-  it("hold each calibration's first counter, and the findings on the instrument behind each result", async () => {
+  it("contain each calibration's first counter, and the findings about the instrument that produced each result", async () => {
     const counters = 'SELECT revision, from_counter FROM measuring_calibration_counters ORDER BY height'
     expect(await parquet.query(counters)).toEqual([
       [1, 0],
@@ -227,7 +227,7 @@ describe('the tables of a network', () => {
     ['0.6.0', 5, DEVICE_TABLES],
     ['0.7.0', 6, NEWEST_TABLES],
   ])(
-    'gain the tables that %s lacked, with the rows of blocks that it had exported',
+    'gain the tables that release %s lacked, backfilled for the blocks that were already exported',
     async (older, schemaVersion, lacked) => {
       cpSync(at('stopped'), at(older), { recursive: true })
       const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
@@ -243,7 +243,7 @@ describe('the tables of a network', () => {
     },
   )
 
-  it('hold the histories of keys and certificates, attempts and refusals', async () => {
+  it('contain key and certificate histories, measurement attempts, and refused transactions', async () => {
     const ordered = (sql: string) => parquet.query(`${sql} ORDER BY height, transaction_index, event_index`)
     expect(
       await ordered("SELECT change, key_number, replaces FROM instrument_history WHERE instrument = 'opened'"),
@@ -281,7 +281,7 @@ describe('the tables of a network', () => {
   })
 })
 
-it('a replay of that network says which results it could not recompute', async () => {
+it('a ledger replay reports the attested results that it could not recompute', async () => {
   const config = join(network.cluster.folder, 'nmi/config.json')
   const { exit, stdout } = await inProcess('ledger', 'verify', '--replay', '--config', config)
   expect([exit, stdout]).toEqual([0, expect.stringMatching(/attested results +1; .* the programs were not run/)])

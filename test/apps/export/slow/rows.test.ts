@@ -47,7 +47,7 @@ describe('cells', () => {
     ['1e-19', null],
     ['1,5', null],
     [1.5, null],
-  ])('hold the decimal %s as %s', (value, cell) => {
+  ])('store the decimal %s as %s', (value, cell) => {
     expect(CELL_OF.decimal(value)).toBe(cell)
   })
 
@@ -64,7 +64,7 @@ describe('the schema', () => {
     expect(EVENTS.filter((name) => !known.includes(name))).toEqual([])
   })
 
-  it('takes the first and the last reading of a record with several', () => {
+  it('takes the first and last readings from a record that has several', () => {
     const [first, last] = ['1.10', '2.20'].map((value, timeMs) => ({ value, timeMs, unit: 'u', obis: 'o' }))
     const result = { quantity: null, readings: { count: 3, first, last } }
     const [row] = rowsOf(blockWith([{ name: 'pki/anchored', data: {}, result }])).readings
@@ -73,7 +73,7 @@ describe('the schema', () => {
   })
 })
 
-describe('files', () => {
+describe('exported files', () => {
   const pieces = fc.constantFrom(...'=+-@＝\'",;\t\r\n \u00a0\ufeff\v\0␀\\01.eE/a天😀')
   const texts = fc.sample(fc.string({ unit: pieces, maxLength: 6 }), { numRuns: 1_500, seed: 1 })
   const times = ['0001-01-01T00:00:00.000Z', '9999-12-31T23:59:59.999Z'].map(Date.parse)
@@ -105,7 +105,7 @@ describe('files', () => {
     ...values.map((value) => ({ name: 'logbook/recorded', data: { quantities: [{ value }] } })),
   ])
 
-  it.each(['parquet', 'csv'] as const)('in %s round-trip the rows of arbitrary events', async (format) => {
+  it.each(['parquet', 'csv'] as const)('in %s format round-trip the rows of arbitrary events', async (format) => {
     const folder = folderAt(format, format)
     folder.add(block)
     folder.close()
@@ -114,7 +114,7 @@ describe('files', () => {
   })
 
   it.each(['parquet', 'csv'] as const)(
-    'in %s can rebuild every event table without the original block',
+    'in %s format are sufficient to rebuild every event table without the original block',
     async (format) => {
       const folder = folderAt(`stored-${format}`, format)
       folder.add(block)
@@ -127,7 +127,7 @@ describe('files', () => {
     },
   )
 
-  it('in CSV escape formulas and numeric strings, but not negative numbers', () => {
+  it('in CSV format escape formulas and numeric strings, but not negative numbers', () => {
     const folder = folderAt('marks', 'csv')
     const data = { category: '=1+1;@a', subject: '007', quantities: [{ name: '', value: '-0.50' }] }
     folder.add(blockWith([{ name: 'logbook/recorded', data }]))
@@ -140,7 +140,7 @@ describe('files', () => {
     expect(text).toContain(`,"'=1+1;'@a","'007","",-0.5,"'-0.50",,`)
   })
 
-  it('are written as soon as the rows in memory reach their bound', () => {
+  it('are written as soon as the rows in memory reach the limit', () => {
     const folder = folderAt('large', 'csv')
     folder.add(blockWith(Array.from({ length: 48 }, () => ({ name: 'own/event', data: 'x'.repeat(2 ** 20) }))))
     expect(folder.manifest.tables.events).toEqual({ rows: 48, files: 1 })

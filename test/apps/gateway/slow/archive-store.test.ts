@@ -192,7 +192,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     return await task(opened).finally(opened.close)
   }
 
-  it('proves every chain and absence in each closing, as its tree grows into several shares', () =>
+  it('proves every chain and absence in each closing, as the tree grows to span several shares', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       const closings = [await close(archive)]
       for (const [records, instruments] of [
@@ -218,7 +218,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(await entriesOf(archive, 'm-0')).toMatchObject(Array.from({ length: 1_101 }, (_, i) => kept(0, i + 1)))
     }))
 
-  it('lists the closed and the open records of a period in pages', () =>
+  it("lists a period's closed and open records page by page", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(1, 3, 5_100), 1)
       await close(archive)

@@ -137,7 +137,7 @@ describe('an erasure', () => {
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 
-  it('ends at the present time, and finds a record without a signed time by its arrival', async () => {
+  it('is capped at the current time, and selects records without a signed time by their arrival time', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const untimed = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, PG: 'F1', RD: [] })

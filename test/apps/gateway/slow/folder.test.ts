@@ -29,7 +29,7 @@ describe('files in the input backlog', () => {
     ['whatever their times are', 1_000, (counter: number) => [`${counter}`, 100 - counter] as const],
     ['by their times if the backlog is full', 2, (counter: number) => [`${100 - counter}`, counter] as const],
     ['by their names if their times are equal', 2, (counter: number) => [`day-${counter}`, 1] as const],
-  ])('are anchored singly in the order of their counters, %s', async (_, backlogMax, fileOf) => {
+  ])('are anchored one by one in counter order, %s', async (_, backlogMax, fileOf) => {
     const meter = await world.enrol()
     const path = folderWith(upTo(11).map((it) => [fileOf(it)[0], reading(meter, it), fileOf(it)[1]]))
     const settled = Date.now() + 40
@@ -56,8 +56,8 @@ describe('files in the input backlog', () => {
   })
 })
 
-describe('the folder', () => {
-  it('keeps files whose long names differ only at the start, and moves those that 0.2.0 already read', async () => {
+describe('the input folder', () => {
+  it('keeps files whose long names differ only at the start, and moves files that 0.2.0 had already read', async () => {
     const texts = upTo(20).map((it) => `text ${it + 10}`)
     const path = folderWith(texts.map((text) => [`${text} ${'Зарядная станция '.repeat(6)}.ocmf`, text]))
     mkdirSync(join(path, 'taken'))
@@ -135,7 +135,7 @@ describe('a large container', () => {
     ],
     ['XML', values],
     ['XML in base64', (all) => base64(values(all))],
-  ])('of 2,000 meters gives all its records: %s', (_, write) => {
+  ])('with 2,000 meters yields all its records: %s', (_, write) => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 
@@ -148,7 +148,7 @@ describe('a large container', () => {
     expect(deliveries.slice(0, 1).flatMap(unpack)).toMatchObject([{ delivery: { publicKey: KEY } }])
   })
 
-  it('is quarantined if it has more pieces than it could have records', () => {
+  it('is quarantined if it splits into more pieces than the record limit allows', () => {
     expect(messagesOf([delivered('AP;0;3;\n'.repeat(33_000))])).toEqual(['it has more than 32768 records'])
   })
 })

@@ -21,14 +21,14 @@ function withOtherSignature(record: string): string {
   return record.replace(seal.SD, Buffer.from(other).toString('base64'))
 }
 
-it('closes its archive on a network that has no blocks yet', async () => {
+it('a gateway closes its archive on a network that has no blocks yet', async () => {
   expect(await world.client().height()).toBe(0)
   const gateway = await world.start()
   expect(await gateway.close()).toMatchObject({ archive: 1, records: 0 })
 })
 
 describe.each(MODES)('a gateway in %s mode', (mode) => {
-  it('anchors each record once, however it is encoded, and hands out proofs that verify offline', async () => {
+  it('anchors each record once, however it is encoded, and serves proofs that verify offline', async () => {
     const [one, two] = await Promise.all([world.enrol(), world.enrol()])
     const anchored = await world.counting()
     const options = { mode, data: world.newFolder(), batchSize: 3 }
@@ -130,7 +130,7 @@ describe('a batch', () => {
     expect(await world.verify(await gateway.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true, count: 2 })
   })
 
-  it('remembers the id of a deleted record that has no counter, so that it is not anchored again', async () => {
+  it('remembers the id of a deleted record that has no counter, so that the record is not anchored again', async () => {
     const { instrument, key } = await world.enrol()
     const gateway = await world.start({ keepMs: 1 })
     const record = jwsOf('ES256', key, JSON.stringify({ sub: instrument }))
@@ -143,8 +143,8 @@ describe('a batch', () => {
   })
 })
 
-describe('the instrument of a record', () => {
-  it('is found although the replicas have pruned the block that registered it', async () => {
+describe("a record's instrument", () => {
+  it('is found even if the replicas have pruned the block that registered it', async () => {
     const data = world.newFolder()
     const before = await world.start({ data })
     await before.healthy()
@@ -160,7 +160,7 @@ describe('the instrument of a record', () => {
     expect(await gateway.deliver(reading(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
   })
 
-  it('is found by serial number, key, subject or id, and the signature resolves ambiguous matches', async () => {
+  it('is found by serial number, key, subject or id, with ambiguous matches resolved by the signature', async () => {
     const alfen = newMeter({ key: testKey('secp192r1', 1) })
     const [one, twin, plain] = [newMeter({ serial: 'same' }), newMeter({ serial: 'same' }), newMeter()]
     await Promise.all([alfen, one, twin, plain].map((meter) => world.enrol(meter)))
@@ -203,7 +203,7 @@ describe('the instrument of a record', () => {
     expect(await gateway.aside()).toEqual([])
   })
 
-  it('is judged by the rotations and revocations before the arrival of the record', async () => {
+  it("is checked against the key rotations and revocations that preceded the record's arrival", async () => {
     const meter = await world.enrol()
     const { instrument } = meter
     const gateway = await world.start()
@@ -296,7 +296,7 @@ describe('a quarantined record', () => {
   })
 })
 
-describe('the folder', () => {
+describe('the input folder', () => {
   it("yields each record once, even if the file's writer pauses", async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
@@ -323,7 +323,7 @@ describe('the folder', () => {
     expect(await anchored()).toBe(3)
   })
 
-  it('keeps a file that is too large, and says why it was not read', async () => {
+  it('keeps a file that is too large, and reports why it was not read', async () => {
     const path = world.newFolder()
     mkdirSync(path)
     writeFileSync(join(path, 'large'), Buffer.alloc(DELIVERY_BYTES_MAX + 1))
@@ -346,7 +346,7 @@ describe('a full gateway', () => {
     expect(why).toBe('the disk has only 1000000 bytes free')
   })
 
-  it('refuses requests and leaves files until the replicas are back', async () => {
+  it('refuses requests and leaves input files in place until the replicas are reachable again', async () => {
     const meter = await world.enrol()
     let isAway = true
     const client = world.client(undefined, {

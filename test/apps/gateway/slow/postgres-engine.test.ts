@@ -85,7 +85,7 @@ async function copied(url: string, keys: readonly string[]) {
   return { counts: store.counts, texts }
 }
 
-describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
+describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
   it.each([
     ['off', 'on'],
     ['remote_apply', 'remote_apply'],
@@ -144,7 +144,7 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('row counts are missing')
   })
 
-  it('does not read more row versions when an old snapshot retains more of them', async () => {
+  it('reads no additional row versions when an old snapshot retains them', async () => {
     const { url } = await newDatabase()
     const database = connections(url)
     const store = await open(url)
@@ -177,7 +177,7 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
 })
 
 describe.skipIf(!hasPostgres)('a copy of an archive', () => {
-  it('has the newest counts, and no row that was deleted', async () => {
+  it('contains the latest counts, and no deleted rows', async () => {
     const { url } = await newDatabase()
     const store = await open(url)
     await put(store, REWRITTEN, '{}')
@@ -186,14 +186,14 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     expect(await copied(url, REWRITTEN)).toMatchObject({ counts: { instruments: 1 }, texts: [undefined, '{}', '{}'] })
   })
 
-  it('has all rows of a table that is read in several parts', async () => {
+  it('contains all rows of a table that is read in several chunks', async () => {
     const { url } = await newDatabase()
     const keys = Array.from({ length: 5_000 }, (_, index) => KEYS.instrument(`meter-${index}`))
     await put(await open(url), keys, '{}')
     expect((await copied(url, keys)).texts.filter((it) => it === '{}')).toHaveLength(keys.length)
   })
 
-  it('takes its snapshot only when it has locked the closings', async () => {
+  it('takes its snapshot only after locking the closings', async () => {
     const { name, url } = await newDatabase()
     await open(url)
     const client = await connected(url)
@@ -204,7 +204,7 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     expect(await copy).toBe('later')
   })
 
-  it('keeps the closings of its snapshot from being dropped', async () => {
+  it('prevents the closings in its snapshot from being dropped', async () => {
     const { url } = await newDatabase()
     const store = await open(url)
     await store.update((change) => change.put(KEYS.run(1, 'meter', 0), new Uint8Array(1)))
@@ -213,7 +213,7 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
   })
 })
 
-describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
+describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
   const dump = readFileSync(new URL('../../../fixtures/f2da1a4/archives/postgres/data.sql', import.meta.url), 'utf8')
 
   async function restored() {
@@ -255,7 +255,7 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
     expect(() => checkOwner(header, owner, MIGRATIONS.slice(0, 1))).toThrow('have version 2')
   })
 
-  it('are migrated however long that takes', async () => {
+  it('are migrated no matter how long the migration takes', async () => {
     const { name, url, client, owner, content } = await restored()
     await postgres.limitWorkToOneSecond(name)
     await client.query('BEGIN; LOCK etalon_gateway_counters')
@@ -282,7 +282,7 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
   })
 })
 
-describe.skipIf(!hasPostgres)('a VACUUM that outlasts the timeouts of the database', () => {
+describe.skipIf(!hasPostgres)("a VACUUM that exceeds the database's timeouts", () => {
   const ranges = [RANGES.records('')]
   const timeout = /VACUUM etalon_gateway_records: .*(statement|transaction) timeout/
 
@@ -317,16 +317,19 @@ describe.skipIf(!hasPostgres)('a VACUUM that outlasts the timeouts of the databa
     expect((await client.query('SHOW ALL')).rows).toEqual(before.rows)
   })
 
-  it.skipIf(!hasPgBouncer)('does not fail the closing that frees space behind PgBouncer', async () => {
+  it.skipIf(!hasPgBouncer)('does not make compaction fail behind PgBouncer', async () => {
     const { engine } = await open(await pooled((await withDeletedRows()).name))
     await expect(engine.compact(ranges)).resolves.toBeUndefined()
   })
 
-  it.skipIf(!hasPgBouncer)('changes no session behind PgBouncer, which other clients would inherit', async () => {
-    const { engine } = await open(await pooled((await withDeletedRows()).name))
-    const query = vi.spyOn(pg.Client.prototype, 'query')
-    onTestFinished(() => query.mockRestore())
-    for (let attempt = 0; attempt < 2; attempt++) await expect(engine.purge(ranges)).rejects.toThrow(timeout)
-    expect(query).not.toHaveBeenCalledWith(expect.stringMatching(/^SET /))
-  })
+  it.skipIf(!hasPgBouncer)(
+    'changes no session settings behind PgBouncer, because other clients would inherit them',
+    async () => {
+      const { engine } = await open(await pooled((await withDeletedRows()).name))
+      const query = vi.spyOn(pg.Client.prototype, 'query')
+      onTestFinished(() => query.mockRestore())
+      for (let attempt = 0; attempt < 2; attempt++) await expect(engine.purge(ranges)).rejects.toThrow(timeout)
+      expect(query).not.toHaveBeenCalledWith(expect.stringMatching(/^SET /))
+    },
+  )
 })

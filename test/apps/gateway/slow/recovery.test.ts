@@ -84,7 +84,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect([await anchored(), await after.aside()]).toEqual([2, []])
   })
 
-  it('gives each record a proof although a later one was in flight', async () => {
+  it('provides a proof for every record, even if a later record was in flight', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     let beforeSending: (() => Promise<void>) | undefined
     const client = world.client(undefined, {
@@ -124,7 +124,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(await world.start(options), meter, 1)).toEqual(['receipt'])
   })
 
-  it('proves a record whose batch has the same root as before, but other pages', async () => {
+  it('proves a record whose new batch has the same root as the lost batch, but different pages', async () => {
     const meter = await world.enrol()
     const count = GROUP_SIZE + 1
     const gateway = await world.start({ batchSize: count, waitMs: 3_600_000 })

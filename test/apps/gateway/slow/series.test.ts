@@ -23,7 +23,7 @@ function session(meter: Meter, counter: number, ID: string, TX: string, RV: numb
 
 describe('a series from a gateway', () => {
   it.each(['batch', 'single'] as const)(
-    'is complete across closings, and leaves proofs and duplicates as they were: %s',
+    'is complete across closings, which do not affect proofs or duplicate detection: %s',
     async (mode) => {
       const [meter, neighbour] = [await world.enrol(), await world.enrol()]
       const gateway = await start({ mode })
@@ -52,7 +52,7 @@ describe('a series from a gateway', () => {
     },
   )
 
-  it('reports a gap until the late records are closed, and a missing end until it arrives', async () => {
+  it('reports a gap until the late records are closed, and a missing end until the end record arrives', async () => {
     const meter = await world.enrol()
     const gateway = await start({ waitMs: 3_600_000 })
     await gateway.deliver(hourly(meter, 1, 3))
@@ -90,7 +90,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('shows a conflicting reading and a decreasing value, which the operator was told about first', async () => {
+  it('shows a conflicting reading and a decreasing value, both of which are reported to the operator first', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 3))
@@ -124,7 +124,7 @@ describe('a series from a gateway', () => {
     })
   }
 
-  it('shows no reading of an earlier tenant if the counter has wrapped', async () => {
+  it("does not show an earlier tenant's readings if the counter has wrapped around", async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const hours = Array.from({ length: 18 }, (_, i) => i + 1)
@@ -134,7 +134,7 @@ describe('a series from a gateway', () => {
     expect(series).toMatchObject({ complete: true, records: 4, energy: { kWh: '2' } })
   })
 
-  it('has the reading of each register at a boundary if they come in separate records', async () => {
+  it("includes each register's boundary reading if the registers are sent in separate records", async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const records = [1, 2, 3, 4, 5].flatMap((hour) => [
@@ -162,7 +162,7 @@ describe('a series from a gateway', () => {
     expect(after).toMatchObject({ complete: true, records: 21, energy: { kWh: '20' } })
   })
 
-  it('counts a charging session where it ends, and hides those of other drivers with their times', async () => {
+  it("counts a charging session in the period in which it ends, and hides other drivers' sessions and their times", async () => {
     const station = await world.enrol()
     const gateway = await start()
     const parts = [
@@ -190,7 +190,7 @@ describe('a series from a gateway', () => {
     expect(await world.series(gateway, `${path}&counters=5,6`)).toMatchObject({ records: 2, energy: { kWh: '8.5' } })
   })
 
-  it('is complete for a station that signs its register between the begin and the end of a session', async () => {
+  it('is complete for a station that signs its register between the start and end of a session', async () => {
     const station = await world.enrol()
     const gateway = await start()
     const parts = [
@@ -239,7 +239,7 @@ describe('a series from a gateway', () => {
   })
 })
 
-describe('the archive of a gateway', () => {
+describe("a gateway's archive", () => {
   it('closes automatically, and reports this in its health and metrics', async () => {
     const gateway = await start({ closeEveryMs: 200 })
     const closed = () => gateway.log.filter(({ message }) => message === 'closed the archive')
@@ -248,7 +248,7 @@ describe('the archive of a gateway', () => {
     expect(await gateway.health()).toMatchObject({ healthy: true, closing: { archive: 1 } })
   })
 
-  it('has each record in exactly one final closing, if it is killed before or after any write of one', async () => {
+  it('puts each record in exactly one final closing, even if the gateway is killed before or after any write of a closing', async () => {
     const meter = await world.enrol()
     const update = Store.prototype.update
     onTestFinished(() => {
@@ -290,7 +290,7 @@ describe('the archive of a gateway', () => {
     expect((await second.health()).healthy).toBe(true)
   })
 
-  it('submits its closings and closed records again after a recovery of the network', async () => {
+  it('resubmits its closings and closed records after a network recovery', async () => {
     const [meter, other] = [await world.enrol(), await world.enrol()]
     const recover = await world.backUp()
     for (const [mode, it] of [

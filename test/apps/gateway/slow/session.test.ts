@@ -43,7 +43,7 @@ async function releasedFolder(): Promise<{ data: string; id: string }> {
 }
 
 describe('the MQTT broker session', () => {
-  it('is reported when it is lost, whether the gateway runs or not', async () => {
+  it('is reported when it is lost, whether or not the gateway was running at the time', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     expect([await visit(broker, { data }), await visit(broker, { data })]).toEqual([{}, {}])
     broker.sessions.clear()
@@ -58,13 +58,13 @@ describe('the MQTT broker session', () => {
     expect(await visit(broker, released)).toHaveProperty('session-lost')
   })
 
-  it('is reported when the broker shortens it', async () => {
+  it('is reported if the broker shortens its lifetime', async () => {
     const broker = await Broker.start()
     broker.properties = { sessionExpiryInterval: 60 }
     expect(await (await start(broker)).warning('session-expires')).toContain('60 s')
   })
 
-  it('is subscribed again after a refusal, and keeps its old topics until then', async () => {
+  it('resubscribes after a refused subscription, and keeps its old topics until then', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     await visit(broker, { data, topics: ['old/#', 'both'] })
     broker.grants.push(1, 0, ...Array<number>(100_000).fill(0x97))
@@ -76,7 +76,7 @@ describe('the MQTT broker session', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('from 0.2.0 keeps its unknown subscriptions, and the gateway warns until the operator ends them', async () => {
+  it('created by 0.2.0 keeps its unknown subscriptions, and the gateway warns until the operator removes them', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
     broker.sessions.set(id, new Set(['site/+/records']))
     const gateway = await start(broker, { data })
@@ -96,7 +96,7 @@ describe('the MQTT broker session', () => {
 })
 
 describe('a PUBACK', () => {
-  it('is not sent on a later connection, where its id may stand for another message', async () => {
+  it('is not sent on a later connection, where its id may refer to a different message', async () => {
     const broker = await Broker.start()
     const gateway = await start(broker)
     await gateway.healthy()
@@ -156,7 +156,7 @@ describe('an UNSUBSCRIBE', () => {
     ['meters/#', SHARED],
     [SHARED, 'meters/#'],
     ['$share/other/meters/#', SHARED],
-  ])('for %s keeps %s subscribed on a broker that ignores the prefix', async (old, wanted) => {
+  ])('for %s leaves the subscription to %s intact on a broker that ignores the share prefix', async (old, wanted) => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     broker.ignoresPrefix = true
     await visit(broker, { data, topics: [old] })
@@ -175,7 +175,7 @@ describe('an UNSUBSCRIBE', () => {
   })
 
   it.each(['reason code', 'disconnect'] as const)(
-    'that is refused by a %s causes a warning, delays no other, and is repeated at the next start',
+    'that is refused by a %s causes a warning, does not delay the others, and is retried at the next start',
     async (refusal) => {
       const [broker, data] = [await Broker.start(), world.newFolder()]
       await visit(broker, { data, topics: ['refused/#', 'old/#'] })
@@ -190,7 +190,7 @@ describe('an UNSUBSCRIBE', () => {
 })
 
 describe('the client id', () => {
-  it('is the same for a replacement on an empty folder, and stays when the topics change', async () => {
+  it('is the same for a replacement gateway with an empty data folder, and does not change with the topics', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     await visit(broker, { topics: ['a', 'b'] })
     await visit(broker, { data, topics: ['b', 'a'] })
@@ -204,7 +204,7 @@ describe('the client id', () => {
   })
 
   describe.each([true, false])('with a broker that gives the reason: %s', (givesReason) => {
-    it('is named as the cause if two gateways have the same one', async () => {
+    it('is reported as the cause if two gateways share it', async () => {
       const broker = Object.assign(await Broker.start(), { givesReason })
       const pair = [await start(broker, { clientId: 'twin' }), await start(broker, { clientId: 'twin' })]
       const cause = /another client with the client id twin/

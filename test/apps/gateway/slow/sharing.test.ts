@@ -100,7 +100,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     },
   )
 
-  it('judge a record again if its instrument is enrolled while it is being refused', async () => {
+  it('re-evaluate a record if its instrument is enrolled while the record is being refused', async () => {
     const meter = newMeter()
     const gateway = await world.start(newPlace())
     await gateway.healthy()
@@ -240,7 +240,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('keep-differs' in (await hasty.health()).warnings), 'the end of the warning')
   })
 
-  it('close and hold while VACUUM fails after an erasure, and warn until it succeeds', async () => {
+  it('continue to create closings and holds while VACUUM fails after an erasure, and warn until it succeeds', async () => {
     const meter = await world.enrol()
     const gateway = await world.startArchive(newPlace())
     await gateway.deliver(hourly(meter, 1, 3))
@@ -274,7 +274,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(summaries.mock.calls.length).toBeLessThan(6)
   })
 
-  it('drop the partitions of old closings, and keep anchoring and erasing while a backup holds them', async () => {
+  it('drop the partitions of old closings, and keep anchoring and erasing while a backup locks those partitions', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     await before.deliver(hourly(meter, 1, 3))
@@ -366,7 +366,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     return store
   }
 
-  it('belong to one network and organization, and are migrated once, after which the earlier release refuses them', async () => {
+  it('belong to one network and organization, are migrated once, and are then refused by the earlier release', async () => {
     const { schema } = newPlace()
     const [store] = await Promise.all([open(schema), open(schema), open(schema)])
     await expect(open(schema, { network: 'bb' })).rejects.toMatchObject({ code: 'gateway/other-network' })

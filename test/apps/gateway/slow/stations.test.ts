@@ -68,7 +68,7 @@ describe('a bill that matches in the plain file', () => {
       '2500 Wh',
       (meter) => [ocmfSession(meter, 1, ['2026-03-01T10:00:00,000+0100 U', '2026-03-01T11:00:00,000+0100 R'])],
     ],
-  ])('also matches in a series, and for its single session: %s', async (_, traits, billed, recordsOf) => {
+  ])('also matches in a series, and when checked as a single session: %s', async (_, traits, billed, recordsOf) => {
     const meter = newMeter(traits)
     const records = recordsOf(meter)
     const plain = await verifyEvidence(records.join('\n'), { billed, publicKey: meter.key.key, curve: meter.key.curve })
@@ -80,8 +80,8 @@ describe('a bill that matches in the plain file', () => {
   })
 })
 
-describe('the series of a station', () => {
-  it('dates a session from 1970 by its arrival, and counts it once although it was sent twice', async () => {
+describe("a charging station's series", () => {
+  it('dates a session stamped 1970 by its arrival time, and counts it once although it was sent twice', async () => {
     const meter = newMeter()
     const record = ocmfSession(meter, 1, ['1970-01-01T00:08:51,000+0000 U', '1970-01-01T00:09:59,000+0000 R'])
     const ask = await wholeWay(meter, [record, record])
@@ -90,7 +90,7 @@ describe('the series of a station', () => {
     expect((await ask(today, { billed: '5 kWh', session: true })).bill?.verdict).toBe('differs')
   })
 
-  it("assumes the user's time zone if the meter signs none, and rejects no bill that another zone explains", async () => {
+  it("assumes the user's time zone if the meter signs none, and does not reject a bill that another zone would explain", async () => {
     const key = testKey('secp192r1', 5_104)
     const records = [
       edl40Sml(key, { pagination: 1, value: 1_000 }),
@@ -103,7 +103,7 @@ describe('the series of a station', () => {
     expect(await inZone(-3)).toMatchObject({ energy: { kWh: '0' }, bill: { verdict: 'undecided' } })
   })
 
-  it('reports a differing bill without a signed time zone only if no record is near a boundary', async () => {
+  it('without a signed time zone, reports a bill as differing only if no record is near a boundary', async () => {
     const key = testKey('secp192r1', 5_106)
     const onDay = (day: number, first: number) =>
       mennekesXml(key, 1_000 * (first + 2), [first, first + 1], 1_000 * first, 0, day)
@@ -113,7 +113,7 @@ describe('the series of a station', () => {
     expect((await ask(days(3, 8.9), { billed: '400 Wh' })).bill?.verdict).toBe('undecided')
   })
 
-  it('bills sessions without start and end markers at their end, and exactly only if both neighbours are present', async () => {
+  it('bills a session that lacks start and end markers at its end, with an exact amount only if both neighbouring sessions are present', async () => {
     const key = testKey('secp192r1', 5_105)
     const values = [
       [1, 0],
@@ -158,7 +158,7 @@ describe('the series of a station', () => {
   })
 })
 
-describe('the log of a backend', () => {
+describe("a backend's log", () => {
   const hours = (from: number) => [from, from + 1].map((it) => `2026-03-01T${it}:00:00,000+0000 S`)
   const line = (value: string) =>
     `10:00 received ${JSON.stringify([2, '1', 'MeterValues', { format: 'SignedData', value }])}`
@@ -174,7 +174,7 @@ describe('the log of a backend', () => {
     expect(await gateway.aside()).toMatchObject([{ detail: expect.stringContaining('line 2 begins a message') }])
   })
 
-  it('gives a verdict on each charge of a meter whose counter never moves, and shows no other driver', async () => {
+  it('gives a verdict on each charge from a meter whose counter never changes, and does not reveal other drivers', async () => {
     const meter = newMeter()
     const records = [1, 2, 3].map((it) => ocmfSession(meter, it, hours(10 + 2 * it), { PG: 'T1', ID: `card-${it}` }))
     const ask = await wholeWay(meter, records)
@@ -186,7 +186,7 @@ describe('the log of a backend', () => {
   it.each([
     ['counter-conflict', { ID: 'other' }],
     ['meter-error', { PG: 'F1', RD: undefined }],
-  ])("hides no %s from a driver's series", async (code, more) => {
+  ])("does not hide a %s from a driver's series", async (code, more) => {
     const meter = newMeter()
     const RD = [{ TM: '2026-03-01T10:30:00,000+0000 S', RV: 11, RU: 'kWh', RI: '1-b:1.8.0', ST: 'M' }]
     const against =
@@ -242,7 +242,7 @@ describe('a billing run', () => {
     return { gateway, meter, old }
   }
 
-  it('writes each series, and lists the bills that do not match with their causes', async () => {
+  it('writes each series, and lists each mismatched bill with the cause', async () => {
     const { gateway, meter, old } = await fleet()
     const id = meter.instrument
     const { exit, out, rows, ...printed } = await run(

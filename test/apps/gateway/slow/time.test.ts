@@ -92,7 +92,7 @@ describe('a clock that jumps', () => {
     expect(outcomes(await gateway.deliver(JSON.stringify(timeless)))).toEqual(['accepted'])
   })
 
-  it('does not end the watch on a file whose writer has paused', async () => {
+  it('does not stop the gateway from watching a file whose writer has paused', async () => {
     const meter = await world.enrol()
     const setClock = wrongClock()
     const path = world.newFolder()

@@ -173,7 +173,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     return { expected, own, psql: await psql }
   }
 
-  it.each(linesOf(LIKE_PSQL))('agree with psql: %s', async (line) => {
+  it.each(linesOf(LIKE_PSQL))('behave as in psql: %s', async (line) => {
     const { expected, own, psql } = await tryBoth(line)
     expect([own, psql]).toEqual([expected, expected.replace(/refused|away/, 'failed')])
   })
@@ -183,7 +183,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     expect([own, psql]).toEqual([expected, 'plain'])
   })
 
-  it('are opened on demand, and no more than the size of the pool', async () => {
+  it('are opened on demand, up to the pool size', async () => {
     const pool = poolOf(undefined, 2)
     let lent = 0
     const task = async (client: pg.Client) => {
@@ -194,7 +194,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     expect(new Set(await Promise.all(Array.from({ length: 9 }, () => pool.use(task, LONG_MS)))).size).toBe(2)
   })
 
-  it('are replaced after a task that failed or was late, and if they died', async () => {
+  it('are replaced if they die, or after a task fails or times out', async () => {
     const pool = poolOf()
     const seen = [await pool.use(backend, LONG_MS)]
     await expect(pool.use(cell('BEGIN; SELECT 1 / 0'), LONG_MS)).rejects.toSatisfy(isPermanent)

@@ -54,7 +54,7 @@ describe('a refuel that is missing from every statement', () => {
     expect(await leads(paths)).toEqual([])
   })
 
-  it('still accuses a station when a report of 0.5.0 is repeated', async () => {
+  it('still implicates a station when a report made by 0.5.0 is repeated', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 
@@ -63,7 +63,7 @@ describe('a refuel that is missing from every statement', () => {
     expect(await leads([file(billed(short), CARD), file(short, COUNTERS)])).toEqual([SHORT])
   })
 
-  it.each([3, 4, 7, 20])('accuses nobody if the telematics misses one refuel in %i', async (n) => {
+  it.each([3, 4, 7, 20])('implicates no station if the telematics misses one refuel in %i', async (n) => {
     const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
     const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
     expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
@@ -137,7 +137,7 @@ describe('a join', () => {
     ],
     [{ Date: shifted(24) }, /the times do not match/],
     [{ Date: shifted(24 * 365) }, /does not cover the same period/],
-  ])('stops and names the cause, unless it is forced, case %#', async (changes, cause) => {
+  ])('stops and names the cause, unless it is forced (case %#)', async (changes, cause) => {
     const paths = [file(ROWS, CARD), file(ROWS, { ...COUNTERS, ...changes })]
     await expect(readStatement(paths)).rejects.toThrow(cause)
     expect((await readStatement(paths, { forceJoin: true })).refuels).toHaveLength(720)
@@ -155,11 +155,14 @@ describe('a join', () => {
   })
 })
 
-it.each(['ULSD', 'ULSD #2', 'ULSD2'])('reads %s as diesel, except to repeat an older report', async (name) => {
-  const path = file(ROWS.slice(0, 3), { ...CARD, ...LEVELS, Product: () => name })
-  expect((await readStatement([path])).refuels[0].product).toBe('diesel')
-  await expect(readStatement([path], { reading: 2 })).rejects.toThrow(/unknown product/)
-})
+it.each(['ULSD', 'ULSD #2', 'ULSD2'])(
+  'the product %s is read as diesel, except when an older report is repeated',
+  async (name) => {
+    const path = file(ROWS.slice(0, 3), { ...CARD, ...LEVELS, Product: () => name })
+    expect((await readStatement([path])).refuels[0].product).toBe('diesel')
+    await expect(readStatement([path], { reading: 2 })).rejects.toThrow(/unknown product/)
+  },
+)
 
 describe('periodic samples', () => {
   const rows = trips({ days: 12 }).slice(0, 12)
@@ -256,11 +259,11 @@ describe('periodic samples', () => {
           ),
         ),
     ],
-  ])('give the rise of each refuel: %s', async (_, write) => {
+  ])('yield the level rise for each refuel: %s', async (_, write) => {
     expect(await rises([...write(), file(rows, CARD)])).toEqual(trueRises(rows))
   })
 
-  it('give no rise if the vehicle drove between them', async () => {
+  it('yield no level rise if the vehicle drove between them', async () => {
     const log = file(
       diagnostics((it) => metres(it) + (it.level === 90 ? 20_000 : 0)),
       GEOTAB,
@@ -268,7 +271,7 @@ describe('periodic samples', () => {
     expect(new Set(await rises([file(rows, CARD), log]))).toEqual(new Set(['NaN']))
   })
 
-  it('may be named as telematics, although their column "Units" is no volume', async () => {
+  it('can be declared as telematics, even though their "Units" column is not a volume', async () => {
     expect(await rises([file(rows, CARD)], { telematics: [file(diagnostics(metres), GEOTAB)] })).toEqual(
       trueRises(rows),
     )
@@ -286,7 +289,7 @@ describe('periodic samples', () => {
     expect(await gaps(paths)).not.toContain(true)
   })
 
-  it('get a warning if they are minutes apart', async () => {
+  it('cause a warning if they are minutes apart', async () => {
     const notes = async (stepMs) =>
       (await readStatement([file(rows, CARD), file(samplesOf(rows, stepMs), WIDE)])).files[1].notes
     expect([await notes(60_000), await notes(300_000)]).toEqual([[], [expect.stringContaining('only every 5 minutes')]])
@@ -300,11 +303,11 @@ describe('periodic samples', () => {
       /the unit "%" in .* and "L"/,
     ],
     [() => [file(samples, { ...WIDE, 'Fuel level 2 (%)': () => 9 })], /several columns may be the level/],
-  ])('are refused with the cause, case %#', async (write, cause) => {
+  ])('are refused with a message that names the cause (case %#)', async (write, cause) => {
     await expect(readStatement([file(rows, CARD), ...write()])).rejects.toThrow(cause)
   })
 
-  it('use the column that an option names', async () => {
+  it('are read from the column that an option specifies', async () => {
     const log = file(samples, { ...WIDE, 'Fuel level (%)': () => 9, io48: (it) => it.level })
     expect(await rises([file(rows, CARD), log], { column: ['level=io48'] })).toEqual(trueRises(rows))
   })

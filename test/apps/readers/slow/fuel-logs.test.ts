@@ -66,7 +66,7 @@ describe('a log of tank levels', () => {
       'samples while filling',
       plain([...times(9, 20.5), ...times(119, 0).map((_, i) => 21 + i / 2), ...times(9, 80.5)]),
     ],
-  ])('has its refuel found with %s', (_, text) => {
+  ])('yields its refuel when written with %s', (_, text) => {
     expect([committed(text), ...volumes(text)]).toEqual(times(2, 30_000_000))
   })
 
@@ -139,13 +139,13 @@ describe('a log of tank levels', () => {
     expect(readTankLog(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
   })
 
-  it('takes the column that is named, or the last one if rows are given', () => {
+  it('is read from the named column, or from the last column if only rows are given', () => {
     const text = logOf('a,b,c', (it, i) => `${i},${it},${it / 2}`)
     const options = [{ column: 'B' }, { column: '2' }, {}]
     expect(options.map((it) => committed(text, { ...ROWS, ...it }))).toEqual([30_000_000, 30_000_000, 15_000_000])
   })
 
-  it('treats unitless levels as percentages if they match OBD steps, and says so', () => {
+  it('treats unitless levels as percentages if they match OBD steps, and reports this', () => {
     const text = logOf('RUN_TIME (),FUEL_TANK ()', (_, i) => `${i}, ${i < 6 ? '25.098' : '85.49'},`)
     expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
@@ -164,7 +164,7 @@ describe('a log of tank levels', () => {
     expect(volumes(plain([...drive(20), ...times(40, 20), ...times(40, 80), ...drive(80)]))).toEqual([30_000_000])
   })
 
-  it('has ambiguous dates shown as written, unless their order is given', () => {
+  it('shows ambiguous dates as written, unless the date order is given', () => {
     const text = logOf('Data;Hora;Tanque (%)', (it, i) => `04/03/2026;10:${10 + i};${it}`)
     const timeIn = (dates?: string) => readTankLog(text, { dates }, TANK).refuels[0]?.time
     expect([timeIn(), timeIn('dmy'), timeIn('mdy')]).toEqual([null, '2026-03-04T10:16:00', '2026-04-03T10:16:00'])
@@ -247,7 +247,7 @@ describe('a tank log with additional columns', () => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
   })
 
-  it('rejects selected rows that are only a dip in the level, and names the bad lines', () => {
+  it('rejects selected rows that show only a dip in the level, and names the bad lines', () => {
     const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
     expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
@@ -265,32 +265,43 @@ describe('a tank log with additional columns', () => {
     expect(() => committed(text)).toThrow('drives at 130 km/h next to a pause of 14 minutes')
   })
 
-  it.each(['deviceId', 'IMEI', 'Unit ID', 'License plate', 'Fahrzeug-Nr.'])('refuses several values of %s', (title) => {
-    const text = logOf(`Vehicle,${title},Fuel (%)`, (it, i) => `van,${i < 6 ? 7 : 8},${it}`)
-    expect(() => volumes(text)).toThrow('several vehicles')
-  })
+  it.each(['deviceId', 'IMEI', 'Unit ID', 'License plate', 'Fahrzeug-Nr.'])(
+    'is refused if the column %s has several values',
+    (title) => {
+      const text = logOf(`Vehicle,${title},Fuel (%)`, (it, i) => `van,${i < 6 ? 7 : 8},${it}`)
+      expect(() => volumes(text)).toThrow('several vehicles')
+    },
+  )
 
   it.each([
     ['Unit', 'Van 1', 'Van 2', 0],
     ['Kostenstelle', '101', '102', 0],
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
-  ])('reports a refuel only if %s cannot refer to another vehicle', (title, before, after, count) => {
-    const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
-    const { refuels, dropped } = readTankLog(text, {}, TANK)
-    const doubts = dropped.filter(({ reason }) => reason.includes(`"${title}" changes from "${before}" to "${after}"`))
-    expect([refuels.length, doubts.length]).toEqual([count, 1 - count])
-  })
+  ])(
+    'reports a refuel only if a change in the column %s cannot indicate a different vehicle',
+    (title, before, after, count) => {
+      const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
+      const { refuels, dropped } = readTankLog(text, {}, TANK)
+      const doubts = dropped.filter(({ reason }) =>
+        reason.includes(`"${title}" changes from "${before}" to "${after}"`),
+      )
+      expect([refuels.length, doubts.length]).toEqual([count, 1 - count])
+    },
+  )
 
-  it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])('finds a long pause in dates with the month %s', (month) => {
-    const text = logOf(
-      'Device Time,Fuel (%)',
-      (it, i) => `17-${month}-2026 ${i < 6 ? '09' : 15}:00:${10 + i}.120,${it}`,
-    )
-    expect(() => committed(text)).toThrow('6 hours lie between')
-  })
+  it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])(
+    'detects a long pause when the month is written as %s',
+    (month) => {
+      const text = logOf(
+        'Device Time,Fuel (%)',
+        (it, i) => `17-${month}-2026 ${i < 6 ? '09' : 15}:00:${10 + i}.120,${it}`,
+      )
+      expect(() => committed(text)).toThrow('6 hours lie between')
+    },
+  )
 
-  it('says that it cannot read the times', () => {
+  it('reports timestamps that cannot be read', () => {
     const { notes } = readTankLog(logOf('Time,Fuel (%)', (it, i) => `day 3 at ${i} h,${it}`))
     expect(notes).toContainEqual(expect.stringContaining('"day 3 at 0 h" cannot be read'))
   })
@@ -309,7 +320,7 @@ describe('a tank log with additional columns', () => {
 })
 
 describe('etalon fuel read', () => {
-  it('prints column, unit, refuels and dropped lines', async () => {
+  it('prints the column, the unit, the refuels and the dropped lines', async () => {
     writeFileSync(at('trip.csv'), `Car 7\n${plain()}12,-\n13`)
     const { stdout } = await inProcess('fuel', 'read', at('trip.csv'), '--tank-litres', '50', '--json')
     expect(JSON.parse(stdout)).toEqual({

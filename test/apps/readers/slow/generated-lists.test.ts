@@ -112,7 +112,7 @@ async function rowsIn(content: Buffer | string, options: MeterListOptions): Prom
   return rows
 }
 
-it('parses a generated list into the expected meters, and gives the right reason for a damaged row', {
+it('a generated list is parsed into the expected meters, and a damaged row is reported with the right reason', {
   timeout: 900_000,
 }, async () => {
   for (let seed = 0; seed < FILES; seed += 1) {
@@ -138,12 +138,12 @@ it('parses a generated list into the expected meters, and gives the right reason
   }
 })
 
-it('does not mistake a damaged row whose operator is named `total` for a totals row', async () => {
+it('a damaged row whose operator is named `total` is not mistaken for a totals row', async () => {
   const rows = await rowsIn('operator;id;key\ntotal;m-1;#REF!\nTotal;;', { type: 't' })
   expect(rows).toEqual([{ line: 2, problem: expect.stringContaining('#REF!') }])
 })
 
-it('accepts a name that looks mangled by a spreadsheet if an option or its column confirms it', async () => {
+it('a name that looks mangled by a spreadsheet is accepted if an option or its column confirms it', async () => {
   const read = async (serials: readonly string[], verbatim: readonly string[]) => {
     const text = ['id;key;serial', ...serials.map((it) => `m;${KEYS[0]?.forms[0]};${it}`)].join('\n')
     return (await rowsIn(text, { type: 't', verbatim })).map(({ meter }) => meter?.serial)

@@ -109,7 +109,7 @@ function textOf(random: Random, { samples }: ReturnType<typeof tripOf>, damage: 
   return [...(random.chance(0.3) ? ['# Export'] : []), ...lines].join(random.pick(['\n', '\r\n']))
 }
 
-it('parses a generated log into the expected volume, or gives the right reason for failing', {
+it('a generated tank log yields the expected volume, or fails with the right reason', {
   timeout: 900_000,
 }, () => {
   const counts = { undamaged: 0, read: 0, damaged: 0 }

@@ -48,7 +48,7 @@ function isOpen({ plan, text, truth }: File): boolean {
   return plan.times !== 'days' && /\b(?:0\d|1[0-2])[/-](?:0\d|1[0-2])[/-]2026/.test(last)
 }
 
-it('parses generated interval data correctly, or gives the right reason for failing', () => {
+it('generated interval data is parsed correctly, or fails with the right reason', () => {
   const results = Array.from({ length: FILES }, (_, seed) => {
     const file = intervalFile(seed)
     return { seed, damage: file.plan.damage, isOpen: isOpen(file), outcome: outcomeOf(file) }

@@ -19,7 +19,7 @@ const minutes = fc
   .integer({ min: Date.UTC(2000, 0) / 60_000, max: Date.UTC(2060, 0) / 60_000 })
   .map((it) => it * 60_000)
 
-describe('the parsers of tables', () => {
+describe('the table parsers', () => {
   it('return the cells that were written, with any separator and encoding', () => {
     const cell = fc.string({ unit: fc.constantFrom(...'aä1 ,;|\t"\n.') }).map((it) => `x${it}x`)
     const rows = fc.array(fc.tuple(cell, cell, cell), { minLength: 1, maxLength: 5 })

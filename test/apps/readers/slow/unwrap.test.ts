@@ -131,21 +131,21 @@ describe('merged cells', () => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 
-  it('give each interval its date and its meter, but not the energy of another', async () => {
+  it("supply each interval's date and meter, but never another interval's energy", async () => {
     const rows = hours((i, time) => `${i === 0 ? '4711;2026-02-17' : ';'};${time};${i === 5 ? '' : 0.5}`)
     const header = 'Meter;Date;Start;Consumption kWh'
     await expect(totalOf(sheet('A2:A25 B2:B25 D6:D7', header, ...rows))).rejects.toThrow('line 7: a value is merged')
     expect(await totalOf(sheet('A2:A25 B2:B25', header, ...rows), { from: '2026-02-17T06:00' })).toBe(9_000)
   })
 
-  it('give each column the direction of its group', async () => {
+  it("assign each column its group's direction", async () => {
     const rows = hours((_, time) => `2026-02-17 ${time};W;0.5;W;2`)
     const bytes = sheet('A1:A2 B1:C1 D1:E1', 'Start;Consumption;;Feed-in;', ';Status;kWh;Status;kWh', ...rows)
     expect([await totalOf(bytes), await totalOf(bytes, { direction: 'export' })]).toEqual([12_000, 48_000])
     await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is not consumption')
   })
 
-  it('give each meter of a list its type, and no default takes their place', async () => {
+  it('supply the type of each meter in a list, and take precedence over the default', async () => {
     const rows = ['gas meter;17', ';18', ';'].map((cells, i) => `m${i};${spkiOf(testKey('p256', i + 1))};${cells}`)
     writeFileSync(at('list.xlsx'), sheet('C2:C4 D3:D4', 'instrument;public-key;type;approval', ...rows))
     const found = []
@@ -181,7 +181,7 @@ describe('a ZIP archive', () => {
   })
 })
 
-it('identifies an HTML or XML file that was saved with a spreadsheet extension', () => {
+it('an HTML or XML file is recognized even if it was saved with a spreadsheet extension', () => {
   for (const start of [
     '<html>',
     '\n<TABLE border=1>',
@@ -218,7 +218,7 @@ it.each<[string, Uint8Array]>([
   ['bytes as text', workbook({ a: '<row r="1000000"><c r="XFD1000000"><v>1</v></c></row>' })],
   ['8000000 merged cells', workbook({ a: '<row r="999"><c><v>1</v></c></row>' }, { merged: 'A1:XFD999' })],
   ['out of order', workbook({ a: `${numberRow(1)}<row r="1"/>` })],
-])('refuses a table with "%s"', async (message, bytes) => {
+])('an unusable table is refused with "%s"', async (message, bytes) => {
   await expect(tableTextOf(bytes)).rejects.toMatchObject({
     code: 'cli/bad-table',
     message: expect.stringContaining(message),
@@ -244,7 +244,7 @@ describe('evidence in a wrapper', () => {
     return Buffer.from(body + end, 'latin1')
   }
 
-  it('says what the verdict does not cover', async () => {
+  it('states what the verdict does not cover', async () => {
     const signed = pdf(`${NAMED}/AF[${SPEC}]/AcroForm<</Fields[<</V<</ByteRange[0 1 2 3]>>>>]>>`)
     expect(await verify(zip({ 'a.pdf': signed, 'README.txt': '', '__MACOSX/._a.pdf': '' }))).toMatchObject({
       valid: true,
@@ -260,14 +260,14 @@ describe('evidence in a wrapper', () => {
     expect(await verify(bytes)).toMatchObject({ valid: false, records: [{ cryptographic: { verdict: 'bad' } }] })
   })
 
-  it('refuses a PDF whose attachment is missing, cut off or too large', async () => {
+  it('refuses a PDF whose attachment is missing, truncated or too large', async () => {
     await expect(verify(pdf(''))).rejects.toThrow('without attachments')
     await expect(verify(pdf(NAMED, deflateSync(record).subarray(0, -8)))).rejects.toThrow('damaged or cut off')
     const { parts } = await pdfParts(pdf(NAMED), Object.assign(new Budget(), { left: 100 }))
     await expect(parts[0]?.read()).rejects.toThrow('bytes when unpacked')
   })
 
-  it('refuses a PDF that is cut off anywhere before its end', async () => {
+  it('refuses a PDF that is truncated at any point', async () => {
     const whole = pdf(NAMED)
     const revised = Buffer.concat([whole, Buffer.from('\n2 0 obj\n<</Length 900>>\nstream\nab')])
     for (const bytes of [whole.subarray(0, 60), whole.subarray(0, 300), whole.subarray(0, -40), revised]) {

@@ -100,14 +100,14 @@ describe('a station with its own clientele', () => {
         sensor: (litres) => Math.max(12, litres),
       },
     ],
-  ])('is a lead only if it is short: %s', async (_, world) => {
+  ])('is a lead only if it under-delivers: %s', async (_, world) => {
     expect((await oddStation(world, world.isPool ? 2 : 1)).verdict).toBe('lead')
     const honest = await oddStation(world)
     expect([honest.verdict, Math.abs(honest.deviationPpm) < 25_000]).toEqual(['inconclusive', true])
     expect((await oddStation({ ...world, shortage: 0.15 })).verdict).toBe('lead')
   })
 
-  it('gets a large uncertainty if no other refuel is like its own', async () => {
+  it('gets a large uncertainty if its refuels resemble none at other stations', async () => {
     const fixed = (odd: number): World => ({ tank: ({ isOdd }) => [isOdd ? odd : 40, 100], sensor: blindAtTop })
     const [alike, unlike] = [await oddStation(fixed(40)), await oddStation(fixed(75))]
     expect(unlike.verdict).toBe('inconclusive')
@@ -137,8 +137,8 @@ describe('a station with its own clientele', () => {
   })
 })
 
-describe('the calculation', () => {
-  it('determines the published figures, including those for recent months', async () => {
+describe('the calculation version', () => {
+  it('selects how the published figures are computed, including those for recent months', async () => {
     const { refuels } = await readStatement([statement(TOP_UPS)])
     const matches = refuels.flatMap(({ place }) => (place?.id === 's0' ? [[placeKey(place), 'town/s0'] as const] : []))
     const isShort = (calculation: number) => {

@@ -50,14 +50,14 @@ describe('calculation 4', () => {
     ['new tanks', HABITS.newTanks, ['level'], /no fuel balance confirms it/],
     ['drifting sensors', drifting, ['level'], /no fuel balance confirms it/],
     ['tanks filled far above the sensor', brimming, ['level', 'odometer'], /by odometer/],
-  ])('tells a shortage from %s', async (_, habit, methods, text) => {
+  ])('distinguishes a shortage from %s', async (_, habit, methods, text) => {
     const honest = await fleet(habit, methods)
     expect([oddStation(honest, 3).verdict, oddStation(honest).verdict]).toEqual(['lead', 'inconclusive'])
     const short = oddStation(await fleet(habit, methods, methods.includes('odometer') ? 0.3 : 0.1))
     expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
   })
 
-  it('counts the credit as undetectable, and waives it if a balance confirms the shortage', async () => {
+  it('treats a shortage within the credit as undetectable, and waives the credit if a fuel balance confirms the shortage', async () => {
     const plain: Habit = (random) => () => ({ station: random.below(4) })
     const alone = oddStation(await fleet(plain, ['level'], 0.12))
     expect(alone.deviationPpm).toBeGreaterThan(-80_000)
@@ -76,13 +76,13 @@ describe('calculation 4', () => {
   })
 })
 
-describe('a balance', () => {
+describe('a fuel balance', () => {
   const loopsAt = (refuels: readonly Refuel[], station = ODD) =>
     [...groupBy(refuels, ({ vehicle }) => vehicle).values()]
       .flatMap((history) => loopsOf(history, 'counter'))
       .filter(({ end }) => end.place?.id === station)
 
-  it('spans partial fills, but no gap, unknown volume or other product', async () => {
+  it('spans partial fills, but not a gap, an unknown volume or a different product', async () => {
     const [first] = await fleet(HABITS.slope, ['counter'])
     const visit = (counter: number): Refuel => ({ ...(first as Refuel), counter, litres: 41, isRound: false })
     const loopsWith = (middle: Partial<Refuel>) =>
@@ -98,7 +98,7 @@ describe('a balance', () => {
     expect(balanceOf(loopsAt(refuels, '1002'), 'counter')?.variance).toBeGreaterThan(0.045 ** 2)
   })
 
-  it('cannot be cleared by one member of a pool who invents many cars', async () => {
+  it('cannot be skewed by a single pool member who invents many cars', async () => {
     const members = (await fleet(HABITS.cardLimit, ['counter'], 0.1)).map((it) => ({ ...it, member: it.vehicle }))
     const invented = (await fleet(HABITS.cardLimit, ['counter'], -0.3)).map((it) => ({ ...it, member: 'liar' }))
     const balance = balanceOf([...loopsAt(members), ...loopsAt(invented)], 'counter')

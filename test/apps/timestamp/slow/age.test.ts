@@ -229,7 +229,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['expiry', undefined],
     ['revocation', 'tsa'],
     ...shortOrLong([], [['revocation of the CA', 'ca'] as const]),
-  ] as const)('survives the %s only if it was renewed in time', async (_, holder) => {
+  ] as const)('survives the %s only if the time stamp was renewed in time', async (_, holder) => {
     const first = await newAuthority({ days: holder ? 365 : 30 })
     const [timely, late] = [await folderOf(own).stamp(first, [state]), await folderOf(own).stamp(first, [state])]
     goTo(20)
@@ -272,7 +272,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       ['', 'tsa', voided],
       ['keyCompromise', 'tsa', voided],
       ['CACompromise', 'ca', voided],
-    ])('depends on the reason "%s" for the %s', async (reason, holder, expected) => {
+    ])('depends on the revocation reason "%s" for the %s certificate', async (reason, holder, expected) => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(30)
@@ -284,7 +284,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       ['before the stamp', -1_000, voided],
       ['within the accuracy of the stamp', 60_000, voided],
       ['after that', 61_000, { revocation: 'not-revoked' }],
-    ])('depends on whether the authority retired %s', async (_, afterMs, expected) => {
+    ])("is proven only if the stamp predates the authority's retirement (retired %s)", async (_, afterMs, expected) => {
       const tsa = await newAuthority({ settings: ['accuracy = secs:60'] })
       const verify = await stampedBy(tsa)
       vi.setSystemTime(dayMs(0) + afterMs)
@@ -303,7 +303,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it('the age still holds if a certificate hold ends in retirement', async () => {
+    it('is still proven if a certificate hold ends in retirement', async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -329,7 +329,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
-  it('verifies no more headers in the command than in the library', async () => {
+  it('is checked by the command without verifying more headers than the library does', async () => {
     const check = vi.spyOn(LightClient.prototype, 'headerProblem')
     onTestFinished(() => check.mockRestore())
     await verifyEvidence(state, stamped)
@@ -340,7 +340,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(check).toHaveBeenCalledTimes(2 * once)
   })
 
-  it('prints no verdict and writes no page for a file that is not stamped in time', async () => {
+  it('must be proven early enough, or no verdict is printed and no page is written', async () => {
     const page = newPath()
     const flags = ['--genesis', saved(JSON.stringify(own)), '--distrust-after', day(0), '--page', page]
     const { stdout, stderr } = await inProcess('verify', saved(series), ...flags)
@@ -352,7 +352,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['--crl x', '--crl needs --timestamps'],
     ['--timestamps x --crl x', '--crl needs --tsa-trust'],
     ['--timestamps x --distrust-after 1', '--distrust-after needs --tsa-trust'],
-  ])('refuses %s', async (flags, message) => {
+  ])('is not checked if the options are incomplete: %s', async (flags, message) => {
     const { exit, stderr } = await inProcess('verify', saved(state), ...flags.split(' '))
     expect([exit, stderr]).toEqual([2, expect.stringContaining(`cli/usage: ${message}`)])
   })
@@ -378,14 +378,17 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['CRLF', (it: unknown) => Buffer.from(`${it}`.replaceAll('\n', '\r\n'))],
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
-  ])('accepts trust anchors with %s, but reports it as an error in a stamped file', async (_, save) => {
-    expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
-    const [name = ''] = Object.keys(stamped.timestamps)
-    const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
-    expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
-      error('bad-time-stamp', 'line breaks or encoding changed'),
-    )
-  })
+  ])(
+    'is verified with trust anchors saved with %s, but the same change to a stamp file is an error',
+    async (_, save) => {
+      expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
+      const [name = ''] = Object.keys(stamped.timestamps)
+      const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
+      expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
+        error('bad-time-stamp', 'line breaks or encoding changed'),
+      )
+    },
+  )
 })
 
 /** Returns the state of the meter of the series under another header. */

@@ -63,11 +63,11 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(await stamp({ '/ca.cer': wrap(ca.raw), '/root.cer': wrap(root.raw) })).toMatchObject(whole())
   })
 
-  it('takes the higher issuers from the same file', async () => {
+  it('takes higher-level issuers from the same file', async () => {
     expect(await stamp({ '/ca.cer': bundle(root.raw, ca.raw), '/root.cer': 404 })).toMatchObject(whole())
   })
 
-  it('avoids a certificate of its CA that has expired, or leads to no anchor', async () => {
+  it('skips a CA certificate that has expired or does not lead to a trust anchor', async () => {
     const [expired, foreign] = [crossCertificate(Date.now() - DAY_MS), crossCertificate(Date.now() + DAY_MS)]
     expect(await stamp({ '/ca.cer': bundle(expired, ca.raw) })).toMatchObject(whole())
     expect(await stamp({ '/ca.cer': bundle(foreign, ca.raw) }, [root])).toMatchObject(whole())
@@ -91,7 +91,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(readToken(token).lists.map((it) => Buffer.from(it.der))).toEqual([rootList])
   })
 
-  it('expires with its root if the signer outlives that', async () => {
+  it("expires with its root certificate if the signer's certificate outlives the root", async () => {
     const lasting = await LocalAuthority.start({ days: 20 * 365 + 1 })
     onTestFinished(() => lasting.close())
     const embedder = new Embedder({ anchors: [], revocationLists: [] })

@@ -114,7 +114,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
     expect(damaged).not.toContain('valid')
   })
 
-  it('are valid for etalon, unless they are changed', () => {
+  it('are accepted by etalon unless they are modified', () => {
     expect(
       decodeRecord(named('tree 7 rehashed and renewed').record).map((it) => `${it.hash} ${it.stamps.length}`),
     ).toEqual(['sha256 3', 'sha512 2'])

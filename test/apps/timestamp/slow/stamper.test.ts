@@ -146,7 +146,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     ])
   })
 
-  it('retries at least daily, even if it stamps rarely', async () => {
+  it('retries at least daily, even with a long stamping interval', async () => {
     start([a], folder.path, 60 * DAY_MS)
     a.intercept = () => 503
     for (let day = 0; day < 15; day++) await pass(day, 1)
@@ -231,7 +231,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(chains).toEqual([['2 sha256', '1 sha512'], ['2 sha256', '1 sha512'], ['1 sha512']])
   })
 
-  it('stamps what it has read before the network failed', async () => {
+  it('stamps the blocks that it read before the network failed', async () => {
     const blocks = network.blocks.bind(network)
     vi.spyOn(network, 'blocks')
       .mockImplementationOnce(blocks)
@@ -245,7 +245,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(2, 3), failures()]).toEqual([[[0], [1]], {}])
   })
 
-  it('keeps the stamps of blocks that a recovery left behind, and refuses any other fork', async () => {
+  it('keeps the stamps of blocks that a recovery discarded, and refuses any other fork', async () => {
     await pass(0, 5)
     const left = network.hashes.get(4) as Digest
     network.recover(2)
@@ -265,7 +265,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([failures(), metric('height')]).toEqual([{}, 4])
   })
 
-  it('skips pruned blocks only if all replicas answer, and keeps saying so', async () => {
+  it('skips pruned blocks only if all replicas respond, and keeps warning about the skipped blocks', async () => {
     Object.assign(network, { oldest: 4, doubt: new EtalonError('client/unreachable', 'silent') })
     await pass(0, 5)
     expect([failures(), metric('height')]).toEqual([{ network: 'client/unreachable' }, 0])
@@ -304,7 +304,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([tsa.requests, stamper.counts.renewed, failures()]).toEqual([3, 1, {}])
   })
 
-  it('lets another authority renew, and asks the first one again next time', async () => {
+  it('falls back to another authority for a renewal, and tries the first authority again next time', async () => {
     await pass(0, 1)
     start([b, a])
     await pass(186)
@@ -320,7 +320,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url])
   })
 
-  it('waits for a revocation list until the last week', async () => {
+  it('waits for a revocation list until the last week before expiry', async () => {
     await pass(0, 1)
     start([b, a])
     a.intercept = () => 503
@@ -332,7 +332,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures()]).toEqual([[[0, 186]], {}])
   })
 
-  it('reports a missing list until a stamp has it, even after a restart or a failed request', async () => {
+  it('reports a missing revocation list until a stamp includes it, even after a restart or a failed request', async () => {
     const missing = () => metric('revocation_data_missing')
     start([a, b])
     await pass(0, 1)
@@ -422,7 +422,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), metric('stamped_height')]).toEqual([[[0, 4]], { [a.url]: 4, [b.url]: 4 }])
   })
 
-  it('gives no record from a segment that has changed since its stamp', async () => {
+  it('produces no evidence record from a segment that has changed since it was stamped', async () => {
     await pass(0, 2)
     const segment = folder.segments.read(1)
     folder.segments.write(1, { ...segment, blocks: segment.blocks.slice(0, 1) })
@@ -432,7 +432,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(damages).toEqual(['segment 1 is not the one that was stamped'])
   })
 
-  it('refuses the folder of another network, one with other files, and a damaged manifest', () => {
+  it("refuses another network's folder, a folder with unrelated files, and a damaged manifest", () => {
     expect(() => new StampFolder(folder.path, genesisOf('1e5742b'))).toThrow('another network')
     expect(() => start([a], at('.'))).toThrow('is not an `etalon timestamp` data folder')
     writeFileSync(join(folder.path, 'timestamps.json'), '{')

@@ -29,7 +29,7 @@ function expectTruth(bill: BillVerdict, trueWh: number, isHonest: boolean, what:
   else if (billedWh < least || billedWh > most) expect(bill.verdict, what).toBe('differs')
 }
 
-it('never gives a false verdict on a bill, for series or plain files from generated histories', {
+it('bill checks never give a false verdict for series or plain files from generated histories', {
   timeout: 60_000 + 500 * SEEDS,
 }, async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.bills`
@@ -65,7 +65,7 @@ it('never gives a false verdict on a bill, for series or plain files from genera
   expect(seen).toEqual(new Set([...HISTORY_TRAITS, 'matches', 'differs', 'undecided']))
 })
 
-describe('several series of one bill', () => {
+describe('several series for one bill', () => {
   const [noonMs, toMs] = [START_MS + 12 * HOUR_MS, START_MS + DAY_MS]
   const old = new Meter().readAll(START_MS, noonMs, HOUR_MS).event('exchanged', noonMs, { successor: 'meter-8' })
   const next = new Meter('meter-8')
@@ -142,6 +142,6 @@ it.each([
   ['1,234.500', '01234.500'],
   ['1.234.567 Wh', '1234567 Wh'],
   ['3 500', '3500'],
-])('a page reads %s as %s, in any language', (typed, amount) => {
+])('a page reads the amount %s as %s, in any language', (typed, amount) => {
   expect(withDecimalPoint(typed)).toBe(amount)
 })

@@ -68,14 +68,14 @@ describe('an evidence file from a network', () => {
     ['block-export', 'files/blocks.jsonl', 'invalid block-export'],
   ] as const
 
-  it.each(FILES)('is found to be a %s, however it was saved', async (kind, path) => {
+  it.each(FILES)('is recognized as a %s, however it was saved', async (kind, path) => {
     const text = fixture(path)
     const documents = kind === 'block-export' ? text.trim().split('\n') : [text]
     const sorted = documents.map((it) => canonicalText(JSON.parse(it))).join('\r\n')
     for (const file of [text, utf16(sorted)]) expect(await verdictOf(file, NETWORK)).toBe(`valid ${kind}`)
   })
 
-  it.each(FILES)('fails as a %s with a changed signature', async (_, path, result) => {
+  it.each(FILES)('of kind %s fails verification if its signature is changed', async (_, path, result) => {
     const changed = fixture(path).replaceAll(
       /(signature\\?": ?\\?")(.)/g,
       (_, key, it) => key + (it === 'a' ? 'b' : 'a'),
@@ -88,7 +88,7 @@ describe('an evidence file from a network', () => {
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('takes a newer proof only for an anchored record', async () => {
+  it('accepts a newer proof only for an anchored record', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -99,7 +99,7 @@ describe('an evidence file from a network', () => {
     await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt requires the genesis option')
   })
 
-  it('may be a data folder, or the ledger in it', async () => {
+  it('may be a data folder, or the ledger inside one', async () => {
     cpSync('test/fixtures/1e5742b/network/nmi/data', at('data'), { recursive: true })
     const genesis = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']
     const outcome = await inProcess('verify', at('data', 'ledger'), ...genesis, '--json')
@@ -125,11 +125,11 @@ describe('signed records', () => {
     ['a container', container(record, record), 'valid'],
     ['a container with one changed record', container(record, changed), 'invalid'],
     ['an empty container', container(), 'invalid'],
-  ])('are verified by the given key: %s', async (_, file, result) => {
+  ])('are verified with the given key: %s', async (_, file, result) => {
     expect(await verdictOf(file, { publicKey: key.key })).toBe(`${result} records`)
   })
 
-  it('fail with another key, and without one', async () => {
+  it('fail verification with a different key or without a key', async () => {
     expect(await verdictOf(record, { publicKey: testKey('p256', 942).key })).toBe('invalid records')
     expect(await verdictOf(record)).toBe('invalid records')
     expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
@@ -188,7 +188,7 @@ describe('a calibration certificate', () => {
     for (const file of forms) expect(await verdictOf(file)).toBe('valid certificate')
   })
 
-  it('says what was not checked', async () => {
+  it('gets a verdict that states what was not checked', async () => {
     expect((await command(files.xml)).stdout).toMatch(/^signature valid, signer not checked: certificate LAB-1\n/)
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })
@@ -217,14 +217,14 @@ it.each([
   ['<html></html>', 'no reader recognizes its content'],
   [NETWORK.genesis, 'it has the format etalon-genesis-1'],
   [fixture('receipts/pki.json').slice(0, 500), 'it names etalon-receipt-1, but is not valid JSON'],
-])('explains why an unknown file is rejected, and lists the supported types (%#)', async (file, cause) => {
+])('the verifier explains why it rejects an unknown file, and lists the supported types (%#)', async (file, cause) => {
   expect(await verdictOf(file)).toBe('receipt/not-a-receipt')
   const { stderr } = await command(file)
   expect(stderr).toContain(cause)
   expect(stderr).toMatch(/Pass a receipt, .* signed meter records, or a calibration certificate/)
 })
 
-it('can be imported by package name without loading any replica code', () => {
+it('the verifier can be imported by package name without loading any replica code', () => {
   const hook = `export const resolve = (name, context, next) => {
     if (/libp2p|fastify|^level$/.test(name)) throw new Error('loaded ' + name)
     return next(name, context)

@@ -24,7 +24,7 @@ const files: Files = read('files')
 const verdictOn = judgeOf(files)
 
 describe("the specification's test vectors", () => {
-  it.each([nativeSuite, nobleSuite])('have the stated verdicts on signatures, suite %#', (suite) => {
+  it.each([nativeSuite, nobleSuite])('give the stated signature verdicts (suite %#)', (suite) => {
     const vectors: ReturnType<typeof signatureVectors> = read('signatures')
     const found = vectors.map((it) => {
       const [publicKey, message, signature] = [hex(it.key), hex(it.message), hex(it.signature)]
@@ -38,7 +38,7 @@ describe("the specification's test vectors", () => {
     expect(found).toEqual(vectors)
   })
 
-  it('have the stated ids of transactions', () => {
+  it('give the stated transaction ids', () => {
     const { network, cases }: ReturnType<typeof transactionVectors> = read('transactions')
     const found = cases.map((it) => {
       const decoded = decodeTransaction({ networkId: hex(network), sha256: nativeSuite.sha256 }, hex(it.transaction))
@@ -61,14 +61,14 @@ describe("the specification's test vectors", () => {
     expect(verdicts).toEqual([...cases, ...cases].map(({ verdict }) => verdict))
   })
 
-  it('have the stated verdicts on files', () => {
+  it('give the stated file verdicts', () => {
     expect(files.cases.map(({ name, base, edit }) => `${name}: ${verdictOn(base, edit)}`)).toEqual(
       files.cases.map(({ name, verdict }) => `${name}: ${verdict}`),
     )
   })
 })
 
-it('handles seeded mutations without crashing, and accepts only those that preserve the content', () => {
+it('the verifier handles seeded mutations without crashing, and accepts only those that preserve the content', () => {
   const out = process.env.ETALON_MUTATIONS
   const random = new Random(6962)
   const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(3_000, 100_000) }, (_, i) => {

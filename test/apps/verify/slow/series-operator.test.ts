@@ -12,7 +12,7 @@ import { TRAITS, worldOf } from '../series/world.js'
 const worlds = Array.from({ length: shortOrLong(30, 300) }, (_, seed) => ({ seed, ...worldOf(new Random(seed)) }))
 
 describe('an honest operator', () => {
-  it('proves a day of 96 readings, after a month that is erased', async () => {
+  it('can prove a day of 96 readings that follows an erased month', async () => {
     const erased = Array.from({ length: 28 * 96 }, (_, at) => ({
       timeMs: START_MS - (1 + at) * (DAY_MS / 96),
       key: 1,
@@ -24,7 +24,7 @@ describe('an honest operator', () => {
     expect(verdict).toMatchObject({ complete: true, records: 97, findings: [], energy: { kWh: '9.6' } })
   })
 
-  it('gets a complete series with the true energy, in any order of closing and with any records around it', async () => {
+  it('gets a complete series with the true energy, regardless of closing order and surrounding records', async () => {
     expect(new Set(worlds.flatMap(({ traits }) => traits))).toEqual(new Set(['register', 'sessions', ...TRAITS]))
     for (const { seed, meter, fromMs, toMs, closings, trueWh } of worlds) {
       const reversed = closings.map((it) => ({ ...it, records: it.records.toReversed() }))
@@ -41,7 +41,7 @@ describe('an honest operator', () => {
 })
 
 describe('a dishonest operator', () => {
-  it.each(CHEATS)('gets no complete series if it %s', async (_, exposedBy, cheat) => {
+  it.each(CHEATS)('cannot get a complete series if it %s', async (_, exposedBy, cheat) => {
     for (const world of worlds.slice(0, shortOrLong(8, 300))) {
       const verdict = await verdictOn(cheated(world, cheat, new Random(world.seed)))
       const codes =
@@ -67,7 +67,7 @@ describe('a dishonest operator', () => {
   })
 })
 
-it('handles seeded series mutations without crashing, and most get past the proof check', async () => {
+it('the verifier handles seeded series mutations without crashing, and most mutations get past the proof check', async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.series`
   const count = out ? shortOrLong(1_000, 20_000) : 400
   const random = new Random(37)

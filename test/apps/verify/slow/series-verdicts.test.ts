@@ -46,20 +46,20 @@ describe('a series is refused', () => {
     ['entries', () => withClosings(Array(2).fill({ ...closing, entries: Array(SERIES_ENTRIES_MAX / 2 + 1).fill(0) }))],
     ['values', () => honest.replace('"entries":[', `$&[${'0,'.repeat(4_000_000)}0]`)],
     ['deeply nested ones', () => honest.replace('"entries":[', `$&${'['.repeat(100)}${']'.repeat(100)}`)],
-  ])('with too many %s', async (what, text) => {
+  ])('if it has too many %s', async (what, text) => {
     await expect(readSeries(newLight(), nativeSuite, text())).rejects.toMatchObject({
       code: 'proof/too-large',
       message: expect.stringContaining(what),
     })
   })
 
-  it('under the genesis of another network', async () => {
+  it("if it is checked against another network's genesis", async () => {
     const light = new LightClient(parseGenesis(JSON.stringify(testGenesis(4))), nativeSuite)
     await expect(readSeries(light, nativeSuite, honest)).rejects.toMatchObject({ code: 'proof/other-network' })
   })
 })
 
-describe('a series at its bounds', () => {
+describe('a series at its size limits', () => {
   const judge = (records: Signed[], toMs: number) => {
     const closings = [{ timeMs: START_MS + DAY_MS, records }]
     const text = seriesText(new Meter(), START_MS, toMs, { closings, form: () => 'shown' })

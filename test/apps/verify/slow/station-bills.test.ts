@@ -16,7 +16,7 @@ const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(500, 5_000))
 /** A meter with a constant counter loses several charges, and the bill rounds each one up. Such a history is rare. */
 const RARE_SEEDS = [56_896]
 
-it('never gives a false verdict on bills from generated charging stations', {
+it('bill checks never give a false verdict for generated charging stations', {
   timeout: 60_000 + 500 * SEEDS,
 }, async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.stations`

@@ -68,7 +68,7 @@ function judged(rows: readonly Row[], anchors = ANCHORS, settings = SETTINGS): J
 const suspectsOf = ({ findings }: Judgement) => findings.flatMap(({ verdict }, i) => (verdict === 'suspect' ? [i] : []))
 
 describe('verdicts', () => {
-  it('find and estimate short measure, and suspect no honest dispenser', () => {
+  it('detect and estimate short measure, and do not mark an honest dispenser as suspect', () => {
     const judgement = judged(crowd(1, DISPENSERS, 400, { 7: -51_293, 8: -83_382 }))
     expect(suspectsOf(judgement)).toEqual([7, 8])
     const found = judgement.findings[7]
@@ -78,7 +78,7 @@ describe('verdicts', () => {
     expect(conforming.length).toBeGreaterThan(10)
   })
 
-  it('do not depend on biases of vehicles, whose noise is estimated and removed', () => {
+  it("do not depend on vehicle biases, and each vehicle's noise is estimated and removed", () => {
     const { readingNoisePpm, vehicleNoisePpm } = judged(crowd(2, DISPENSERS, 400))
     expect(Math.abs(readingNoisePpm - 50_000)).toBeLessThan(2_500)
     expect(Math.abs(vehicleNoisePpm - 30_000)).toBeLessThan(4_000)
@@ -112,7 +112,7 @@ describe('verdicts', () => {
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
 
-  it('use the inspected error of an anchor, and outvote one that was honest only during its test', () => {
+  it("use an anchor's inspected error, and outvote an anchor that was honest only during its inspection", () => {
     const errors = { 0: -105_361, 9: -51_293 }
     const five = [0, 1, 2, 3, 4].map((dispenser) => ({ dispenser, errorPpm: 0, uncertaintyPpm: 500 }))
     const { findings } = judged(crowd(7, DISPENSERS, 600, errors), five)
@@ -168,7 +168,7 @@ describe('organizations that collude', () => {
     expect(moved(-160_000)).toBeLessThan(8_000)
   })
 
-  it('cannot incriminate alone: the verdict is inconclusive, with one organization as the reason', () => {
+  it('cannot incriminate a dispenser alone: the verdict is inconclusive because it rests on one organization', () => {
     const mostly = lies(-90_000, ({ vehicle, organization }) => organization === 0 || vehicle % 4 === 0)
     const uncapped = { ...SETTINGS, organizationSharePpm: 900_000 }
     const finding = judged(mostly, ANCHORS, uncapped).findings[12]
@@ -188,7 +188,7 @@ describe('organizations that collude', () => {
   })
 })
 
-describe('determinism', () => {
+describe('the fuel analysis', () => {
   it('depends on the readings, not on their order', () => {
     const rows = crowd(21, DISPENSERS, 200, { 7: -51_293 })
     const shuffled = [...rows].sort((a, b) => a.logRatioPpm - b.logRatioPpm)

@@ -47,12 +47,12 @@ describe('a refuel: commit, declare, reveal', () => {
     ['a median of few samples', { ...open, reading: { samples: 30 } }, 'few-samples'],
     ['a level sensor that reads full', { ...open, reading: { levelAfterPpm: 850_001 } }, 'sensor-full'],
     ['a small volume', { ...open, declared: 4_999_999 }, 'small-volume'],
-  ])('is settled and does not count with %s', (_, plan, counting) => {
+  ])('is settled but not counted with %s', (_, plan, counting) => {
     const field = ready()
     expect(field.refuel(plan).value).toMatchObject({ counting })
   })
 
-  it('does not count for vehicles of the owner of the dispenser', () => {
+  it("does not count if the vehicle belongs to the dispenser's owner", () => {
     const field = new Forecourt()
     field.must('registerStation', 'rival', { station: 's2', region: 'sp' })
     field.must('registerDispenser', 'rival', { dispenser: 'r1', station: 's2' })
@@ -102,8 +102,8 @@ describe('a refuel: commit, declare, reveal', () => {
   })
 })
 
-describe('an invalid refuel', () => {
-  it('is refused for a reveal or a declaration without a commitment', () => {
+describe('a refuel step', () => {
+  it('is refused if it is a reveal or a declaration without a commitment', () => {
     const field = ready()
     const { declare, reveal } = field.plan(open)
     expect(field.do('declare', 'oil', declare).code).toBe('fuel/not-committed')
@@ -111,14 +111,14 @@ describe('an invalid refuel', () => {
     expect(field.changes).toEqual([])
   })
 
-  it('is refused for a reveal before the declaration, since the owner must not know the reading', () => {
+  it('is refused if it is a reveal before the declaration, because the owner must not know the reading', () => {
     const field = ready()
     const { commit, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
     expect(field.do('reveal', 'club', reveal).code).toBe('fuel/not-declared')
   })
 
-  it('is refused for a second reveal or declaration', () => {
+  it('is refused if it is a second reveal or declaration', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -133,7 +133,7 @@ describe('an invalid refuel', () => {
     ['samples', 32],
     ['stationary', false],
     ['nonce', hashOf('another')],
-  ])('is refused for a reveal with another %s than the committed one', (name, value) => {
+  ])('is refused if the revealed %s differs from the committed one', (name, value) => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -141,7 +141,7 @@ describe('an invalid refuel', () => {
     expect(field.do('reveal', 'club', { ...reveal, [name]: value }).code).toBe('fuel/commitment-mismatch')
   })
 
-  it('is refused for volumes of zero and beyond the tank, from the dispenser and from the vehicle', () => {
+  it("is refused if the dispenser's or the vehicle's volume is zero or exceeds the tank's capacity", () => {
     const field = ready()
     const most = Math.trunc((TANK * (1_000_000 + SETTINGS.tankMarginPpm)) / 1_000_000)
     const first = field.plan(open)
@@ -172,7 +172,7 @@ describe('an invalid refuel', () => {
     expect(field.do('declare', 'oil', { ...declare, ...(changes as object) }).code).toBe('runtime/invalid-arguments')
   })
 
-  it('is refused for other organizations', () => {
+  it('is refused if the wrong organization submits it', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     expect(field.do('commit', 'taxi', commit).code).toBe('fuel/foreign-organization')
@@ -192,7 +192,7 @@ describe('an invalid refuel', () => {
     expect(field.do('declare', 'oil', { ...declare, dispenser: 'd2' }).code).toBe('fuel/other-dispenser')
   })
 
-  it('is refused for a signature by another key or over other data', () => {
+  it('is refused if its signature was made by another key or over other data', () => {
     const field = ready()
     const { commit } = field.plan(open)
     const { vehicle, dispenser, sequence, commitment } = commit
@@ -201,7 +201,7 @@ describe('an invalid refuel', () => {
     expect(field.do('commit', 'club', { ...commit, dispenser: 'd2' }).code).toBe('fuel/bad-signature')
   })
 
-  it('is refused for sequence numbers that do not increase, so a commitment is used once', () => {
+  it('is refused if its sequence number does not increase, so a commitment can be used only once', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -211,7 +211,7 @@ describe('an invalid refuel', () => {
     expect(field.do('commit', 'club', commit).code).toBe('fuel/sequence-replayed')
   })
 
-  it('is refused for the commitment of an open refuel of another vehicle', () => {
+  it("is refused if it reuses the commitment of another vehicle's open refuel", () => {
     const field = ready()
     field.enrol('copy', 'taxi')
     const { commit } = field.plan(open)
@@ -222,7 +222,7 @@ describe('an invalid refuel', () => {
     expect(field.do('commit', 'taxi', copied).code).toBe('fuel/commitment-reused')
   })
 
-  it('is refused after the deadlines of declaration and reveal', () => {
+  it('is refused after the declaration or reveal deadline', () => {
     const field = ready()
     const first = field.plan(open)
     field.must('commit', 'club', first.commit)
@@ -235,7 +235,7 @@ describe('an invalid refuel', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('is refused if too many are pending, while expired ones are dropped and counted as withheld', async () => {
+  it('is refused if too many refuels are pending, while expired refuels are dropped and counted as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')
@@ -303,7 +303,7 @@ describe('dispensers', () => {
     field.must('reveal', 'club', reveal)
   })
 
-  it('cannot declare after the key of their pulser was revoked', () => {
+  it("cannot declare volumes after their pulser's key is revoked", () => {
     const field = ready()
     const pulser = p256Key(32)
     field.activate('pulser-2', pulser)
@@ -315,7 +315,7 @@ describe('dispensers', () => {
     expect(field.do('declare', 'oil', { ...declare, signature }).code).toBe('fuel/unknown-instrument')
   })
 
-  it('go out of service by a failed inspection, return by a passed one, and can be withdrawn permanently', async () => {
+  it('go out of service after a failed inspection, return after a passed one, and can be withdrawn permanently', async () => {
     const field = ready()
     const { commit, declare } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -339,7 +339,7 @@ describe('dispensers', () => {
     })
   })
 
-  it('are inspected by other organizations, with consistent results, for a limited time', () => {
+  it('can be inspected only by other organizations, with consistent results and a limited validity', () => {
     const field = ready()
     field.must('registerStation', 'rival', { station: 's2', region: 'sp' })
     field.must('registerDispenser', 'rival', { dispenser: 'r1', station: 's2' })

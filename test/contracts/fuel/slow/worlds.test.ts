@@ -36,7 +36,7 @@ describe('simulated worlds for the fuel contract', () => {
     expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
   })
 
-  it('are equal for equal seeds, and differ for others', () => {
+  it('are identical for the same seed, and differ for different seeds', () => {
     expect(makeCity('small', SMALL, 8)).toEqual(makeCity('small', SMALL, 8))
     expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('small', SMALL, 9).refuels)
     expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('other', SMALL, 8).refuels)

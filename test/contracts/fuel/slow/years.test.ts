@@ -59,13 +59,13 @@ describe('an inspection', () => {
   it.each([
     [-1, ''],
     [0, 'fuel/bad-date'],
-  ])('may be dated less than a day ahead: a day and %i ms', (offsetMs, code) => {
+  ])('must be dated less than a day ahead (tested at one day plus %i ms)', (offsetMs, code) => {
     const chain = accused()
     const nextBlockMs = chain.timeMs + 1_000
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
   })
 
-  it('that failed keeps the station in the ranking until it passes another', async () => {
+  it('that a station fails keeps it in the ranking until it passes another inspection', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
@@ -149,7 +149,7 @@ describe('a new owner', () => {
     expect((await chain.verdict('a')).former?.finding?.stationVerdict).toBe('lead')
   })
 
-  it('is accountable only for periods that start after the sale, and the former owner only for those that end before it', async () => {
+  it('is accountable only for periods that start after the sale, while the former owner is accountable only for those that end before it', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 0 })
@@ -162,7 +162,7 @@ describe('a new owner', () => {
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 1 })
   })
 
-  it('leaves the former owner no blame for the months before that owner bought the station', async () => {
+  it('does not make the former owner accountable for months before that owner bought the station', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     chain.timeMs = at('2026-11-02')
@@ -185,7 +185,7 @@ describe('a new owner', () => {
     [{ name: 'Renamed' }, 'suspect'],
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
-  ])('after the listing %j, the station is %s', async (changes, verdict) => {
+  ])('is inferred only from a real change: after the listing %j, the station is %s', async (changes, verdict) => {
     const chain = accused()
     chain.list(['a'], changes)
     expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
@@ -201,7 +201,7 @@ describe("a fleet's additional result", () => {
     ['counts', { uncertaintyPpm: 20_000 }, { replace: true }],
     ['counts', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
     ['expired', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
-  ])('is %s with %j in a report with %j', async (standing, changes, head) => {
+  ])('has the standing "%s" if it has %j and its report has %j', async (standing, changes, head) => {
     const chain = accused(['bus'])
     chain.timeMs = at('2026-08-02')
     expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
@@ -211,7 +211,7 @@ describe("a fleet's additional result", () => {
   it.each([
     [10_000, 'counts'],
     [10_001, 'thinner'],
-  ])('may be a quarter less sensitive, but no more: %i ppm', (uncertaintyPpm, standing) => {
+  ])('may be at most a quarter less sensitive: %i ppm', (uncertaintyPpm, standing) => {
     const chain = accused([])
     // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
     chain.report('bus', [result('a', 0, { method: 'odometer', uncertaintyPpm: 6_000 })])
@@ -224,7 +224,7 @@ describe("a fleet's additional result", () => {
   })
 })
 
-it('counts the same figures of two reporters once, and either of them after the other has withdrawn', async () => {
+it('identical figures from two reporters count once, and still count after one reporter withdraws', async () => {
   const chain = accused(['bus'])
   expect(standingOf(chain, 'cab', own('bus', 'a', -10))).toBe('copy')
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', organizations: 1 })
@@ -232,7 +232,7 @@ it('counts the same figures of two reporters once, and either of them after the 
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
 })
 
-it('counts the stronger of two results with the same figures, which differ in their last months', async () => {
+it('of two results with the same overall figures but different recent months, the stronger one counts', async () => {
   const chain = accused([])
   chain.report('bus', [result('a', -1)])
   chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])
@@ -244,7 +244,7 @@ it.each([
   [-60_000, 0],
   [-30_000, -35_000],
 ])(
-  'weights the odds of the whole period (%i ppm) by three quarters, and of its last months (%i) by one quarter',
+  'the odds for the whole period (%i ppm) are weighted by three quarters, and those for the last months (%i) by one quarter',
   (...ppm) => {
     const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
     const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
@@ -253,7 +253,7 @@ it.each([
   },
 )
 
-it('detects a shortage in the last three months that the whole period hides', async () => {
+it('a shortage in the last three months is detected even if the whole period hides it', async () => {
   const chain = accused([])
   const recent = { deviationPpm: -70_000, uncertaintyPpm: 14_000 }
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', -1, { recent }), own(fleet, 'b', -1)])
@@ -263,13 +263,16 @@ it('detects a shortage in the last three months that the whole period hides', as
   ])
 })
 
-it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])('finds the place SÃO PAULO as %s', async (place) => {
-  const chain = accused()
-  chain.list(['a'], { city: 'SÃO PAULO' })
-  expect(await chain.order({ place })).toEqual(['a'])
-})
+it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])(
+  'the place SÃO PAULO is found by searching for %s',
+  async (place) => {
+    const chain = accused()
+    chain.list(['a'], { city: 'SÃO PAULO' })
+    expect(await chain.order({ place })).toEqual(['a'])
+  },
+)
 
-it('preserves stations and evidence from 1.1.0, and drops old accusations when their reporter withdraws', async () => {
+it('an upgrade from 1.1.0 preserves stations and evidence, and old accusations are dropped when their reporter withdraws', async () => {
   const chain = accused(['bus', 'cab'], '1.1.0')
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'b', -8)])
   inspect(chain)
@@ -289,7 +292,7 @@ it('preserves stations and evidence from 1.1.0, and drops old accusations when t
   expect(await earlierOf(chain)).toBeUndefined()
 })
 
-it('ranks like a full sort and matches the verdicts of 0.4.0, over years of random calls', async () => {
+it('the ranking matches a full sort and the verdicts match 0.4.0, over years of random calls', async () => {
   const random = new Random(7)
   const chain = accused([])
   const ids = ['a', 'b', 'c']
@@ -328,7 +331,7 @@ it('ranks like a full sort and matches the verdicts of 0.4.0, over years of rand
   ])
 })
 
-it('stores and emits a station record of the maximum size', async () => {
+it('a station record of the maximum size can be stored and emitted', async () => {
   const fleets = Array.from({ length: 49 }, (_, i) => `${i}`.padEnd(64, 'x'))
   const chain = new SurveyChain('1.2.0', fleets)
   const id = 'i'.repeat(64)

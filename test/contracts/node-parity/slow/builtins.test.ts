@@ -53,7 +53,7 @@ function membersToCompare(sandbox: Sandbox): Member[] {
   return node.members(names).filter(({ key }) => key !== '"constructor"')
 }
 
-describe('a file with all replacements', () => {
+describe('a file with all built-in replacements', () => {
   let sandbox: Sandbox
   beforeAll(async () => {
     sandbox = sandboxWith(

@@ -35,7 +35,7 @@ const ALONE: Readonly<Record<string, readonly [string, unknown]>> = {
 }
 
 describe('a replacement of a built-in', () => {
-  it.each(REPLACEMENTS.map(({ module }) => module))('works alone: %s', async (module) => {
+  it.each(REPLACEMENTS.map(({ module }) => module))('works on its own: %s', async (module) => {
     const [expression, result] = ALONE[module]
     expect((await callerOf([expression]))(expression)).toMatchObject({ detail: '', result })
   })
@@ -64,7 +64,7 @@ describe('a literal or an operator', () => {
     call = await callerOf(SAME, before)
   })
 
-  it.each(SAME)('means what it means in Node: %s', (expression) => {
+  it.each(SAME)('behaves as in Node: %s', (expression) => {
     const result = new Function('table', `${before}; return ${expression}`)(table)
     expect(call(expression)).toMatchObject({ detail: '', result })
   })
