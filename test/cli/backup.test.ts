@@ -52,7 +52,7 @@ describe('etalon backup', () => {
 it.each([
   ['its newest blocks', /\.log$/, 'not match the manifest'],
   ['its manifest', /^manifest/, 'manifest.json is missing'],
-])('every command rejects a backup that has lost %s', async (what, lost, detail) => {
+])('every command reports a backup that has lost %s', async (what, lost, detail) => {
   const ofNode = await RealNode.create()
   onTestFinished(() => ofNode.close())
   // The second start moves the first block into a table, so the backup opens without its logs.
@@ -69,14 +69,17 @@ it.each([
     holds: false,
     problems: [{ code: 'backup/damaged', detail: expect.stringContaining(detail) }],
   })
-  if (what === 'its manifest') return
-  expect(lastJson(await inProcess('export', ...source, '--out', ofNode.path('blocks')))).toMatchObject({
-    error: { code: 'backup/damaged' },
-  })
+  const exported = await inProcess('export', ...source, '--out', ofNode.path('blocks'))
   rmSync(ofNode.path('data'), { recursive: true })
-  expect((await inProcess('ledger', 'import', `${folder}/ledger`, ...own)).stderr).toMatch(
-    /imported only blocks 1\n.*backup\/damaged/,
-  )
+  const imported = await inProcess('ledger', 'import', `${folder}/ledger`, ...own)
+  if (what === 'its manifest') {
+    // Nothing proves that a block is missing, so these commands only warn.
+    for (const { exit, stderr } of [exported, imported])
+      expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: .* is missing/m)])
+    return
+  }
+  expect(lastJson(exported)).toMatchObject({ error: { code: 'backup/damaged' } })
+  expect(imported.stderr).toMatch(/imported only blocks 1\n.*backup\/damaged/)
 })
 
 describe('etalon restore', () => {

@@ -25,7 +25,7 @@ import {
 } from '../../protocol/types/index.js'
 import { importBlocks } from '../../replica/index.js'
 import { atMostEvery, type Say } from '../progress.js'
-import { backupDamage } from './backup/manifest-check.js'
+import { backupDamage, missingManifest } from './backup/manifest-check.js'
 import { contextIn, hasLedger, requireLedger } from './stopped-ledger.js'
 
 const PROGRESS_MS = 1_000
@@ -49,8 +49,10 @@ export interface ImportResult {
  * `importBlocks`
  */
 export async function importLedger(config: NodeConfig, folder: string, say: Say): Promise<ImportResult> {
-  const backup = backupDamage(basename(resolve(folder)) === 'ledger' ? join(folder, '..') : folder, 'ledger/')
-  if (backup !== undefined) say(`warning: ${backup.error.message}; importing its intact blocks`)
+  const root = basename(resolve(folder)) === 'ledger' ? join(folder, '..') : folder
+  const backup = backupDamage(root, 'ledger/')
+  const warning = backup ?? missingManifest(root)
+  if (warning !== undefined) say(`warning: ${warning.error.message}; importing its intact blocks`)
   const runtime = await configuredRuntime(config)
   const source = await openSource(config, folder, genesisBlock(config.genesisDocument, runtime).sealed)
   try {

@@ -73,11 +73,12 @@ export const exportBlocks = declared
     const { dataFolderOf } = await import('../files/data-folder.js')
     const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
     const folder = await dataFolderOf(options)
-    const { backupDamage } = await import('../../apps/operations/backup/manifest-check.js')
+    const { backupDamage, missingManifest } = await import('../../apps/operations/backup/manifest-check.js')
     const { error } = backupDamage(folder.data, 'ledger/') ?? {}
     // Without an explicit end, the export could silently lack the newest blocks.
     if (error !== undefined && options.to === undefined) throw error
-    if (error !== undefined) say(`warning: ${error.message}`)
+    const warning = error ?? missingManifest(folder.data)?.error
+    if (warning !== undefined) say(`warning: ${warning.message}`)
     await withStoredBlocks(folder, say, (source) => write(source, folder.genesis))
   })
   .addCommand(verify)
