@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, encodeCall } from '../../src/client/index.js'
 import { Count, defineContract, Name, object, Type, table } from '../../src/contracts/index.js'
@@ -153,6 +153,16 @@ describe.each([
     expect(await caller().outcome(await encode(network.adminKey('nmi'), invoice, 1))).toBeUndefined()
     expect(await timesPaid(invoice)).toBe(2)
   })
+})
+
+it('node.outcome returns a stored receipt without submitting the transaction again', async () => {
+  const [node] = network.nodes
+  const submit = vi.spyOn(node.replica, 'submit')
+  onTestFinished(() => submit.mockRestore())
+  const call = await encode(network.adminKey('nmi'), nextInvoice(), Date.now() + 55_000)
+  const { height } = await node.outcome(call)
+  expect(await node.outcome(call)).toMatchObject({ transaction: call.id, height })
+  expect(submit).toHaveBeenCalledTimes(1)
 })
 
 it('reports an unknown outcome if a client cancels a call that it has sent', async () => {

@@ -67,6 +67,12 @@ describe('calculation 4', () => {
     expect(confirmed.deviationPpm / 1e6).toBeCloseTo(Math.log(0.88), 1)
   })
 
+  it('does not report a balance as confirming if it shows no shortage', async () => {
+    const honest = oddStation(await fleet(HABITS.cardLimit, ['counter']))
+    expect(honest.balance?.verdict).toBe('unconfirmed')
+    expect(balanceTexts([{ ...honest, verdict: 'lead' }])).toEqual([expect.stringContaining('does not confirm it')])
+  })
+
   it('gives even odds if fills are uneven and all loops are equally long', async () => {
     const alternating: Habit = (random) => (day) =>
       day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
