@@ -21,7 +21,7 @@ export interface Tools {
   readonly after: (delayMs: number, run: () => void) => void
   /** Returns the replica's views. They are available only while it runs in the simulator. */
   readonly views: () => ViewSchedule | undefined
-  /** Counts one action of the strategy. */
+  /** Increments the counter of actions that the strategy has taken. */
   readonly acted: () => void
   readonly count: (name: string) => void
 }

@@ -20,7 +20,7 @@ export interface AdversaryOptions {
   /** `views` and `keys` are needed only if the view changes. */
   readonly views?: () => ViewSchedule | undefined
   readonly keys?: Pick<KeyRing, 'signer'>
-  /** The replica that it targets; a random one by default. */
+  /** The replica that the strategy targets. By default, one is chosen at random. */
   readonly victim?: ReplicaId
   /** While this returns false, the replica behaves correctly. */
   readonly isActive?: () => boolean
@@ -105,8 +105,9 @@ export class Adversary {
   }
 
   /**
-   * Answers a fresh read with a false height, whatever the strategy. It claims height 0, so that the reader seems up to
-   * date, or in every fourth round an unreachable height. It sends this for each view that the reader may be in.
+   * Answers a fresh-read request with a false height, regardless of the strategy. It usually claims height 0, so that
+   * the reader appears up to date, and in every fourth round claims an unreachably high one. The reader's view is
+   * unknown, so a response is sent for the current view and for up to two earlier ones.
    */
   #lieToReader(
     transport: Transport,

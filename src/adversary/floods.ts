@@ -20,9 +20,9 @@ import type { ReplicaContext } from '../replica/context.js'
 const RETRY_MS = 50
 /** The argument size at which a full batch is just below the maximum batch size. */
 const LARGE_ARGS_BYTES = 940
-/** Number of batches per lane that a replica holds without a proposal that names them. */
+/** Number of batches per lane that a replica buffers before any proposal refers to them. */
 const LANE_BATCHES = 64
-/** Higher than any incarnation of the replica's own lane. */
+/** The incarnation number of the flood's batches. It is higher than any that the replica's real lane uses. */
 const INCARNATION = 2 ** 40
 
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
@@ -69,8 +69,9 @@ export class Flooder {
   }
 
   /**
-   * Tries to pin the peers' memory: fills its own lane, and proposes further batches for all heights within reach. One
-   * batch of each proposed value never arrives.
+   * Tries to tie up the peers' memory. It fills its own lane with large batches, and sends proposals for two windows of
+   * heights, each listing further batches. Every proposal also lists one batch that does not exist, so it can never be
+   * completed.
    */
   pin(perValue: number): void {
     const { genesis, sha256 } = this.#context

@@ -5,8 +5,9 @@ import type { Digest, Propose, Signed, Value } from '../protocol/types/index.js'
 import type { Tools } from './actor.js'
 
 /**
- * Replaces the replica's proposed values with different ones, and votes for those. The replica never executes them, so
- * the header hash for their ACCEPT is copied from the first other replica that sends one.
+ * Replaces the replica's proposed values with different ones, and votes for those. The replica never executes the
+ * replacements, so it cannot compute the header hash for its ACCEPT. It copies that hash from the first ACCEPT that
+ * another replica sends.
  */
 export class OtherValues {
   readonly #tools: Tools

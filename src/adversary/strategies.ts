@@ -6,7 +6,7 @@ import { OtherValues } from './other-values.js'
 
 /** The strategies that both the benchmark and the simulator use. */
 
-/** Just below the time after which a proposal counts as late, ms. */
+/** A delay just short of the time after which a proposal counts as late, in ms. */
 const PACED_MS = 0.9 * DEFAULT_TIMINGS.paceTurnMs
 
 /** Sends none of its own consensus messages. */
@@ -43,7 +43,7 @@ export const proposingTwo =
 
 export const equivocate = proposingTwo((to) => to % 2 !== 0)
 
-/** Omits the victim's batches, or replaces them with an old one. */
+/** Censors the victim: omits its batches from proposals, and sometimes substitutes one of its old batches. */
 export const censorLane: MakeActor = (tools) => {
   const { random, victim } = tools
   const values = new OtherValues(tools)

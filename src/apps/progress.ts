@@ -1,7 +1,7 @@
-/** Tells the user one line while a task runs. */
+/** Shows the user one line of text while a task runs. */
 export type Say = (text: string) => void
 
-/** Passes a line on only if the interval has passed since the last one, or since the start. */
+/** Throttles `say`: a line is dropped unless `intervalMs` has passed since the last line shown, or since this call. */
 export function atMostEvery(intervalMs: number, say: Say): Say {
   let saidMs = performance.now()
   return (text) => {
@@ -11,7 +11,10 @@ export function atMostEvery(intervalMs: number, say: Say): Say {
   }
 }
 
-/** Estimates the rest of a task from its pace so far. @param startMs by `performance.now` */
+/**
+ * Returns a text that estimates a task's remaining time from its pace so far.
+ * @param startMs when the task started, according to `performance.now()`
+ */
 export function timeLeft(startMs: number, done: number, all: number): string {
   const seconds = (((performance.now() - startMs) / 1_000) * (all - done)) / done
   return seconds < 90 ? `about ${Math.ceil(seconds)} s left` : `about ${Math.round(seconds / 60)} min left`

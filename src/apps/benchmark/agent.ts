@@ -50,7 +50,7 @@ export interface ReplicasOrder extends LinksOrder {
   readonly replicas: readonly {
     readonly config: NodeConfigFile
     readonly keys: string
-    /** Present for the replicas that `--byzantine` chooses. */
+    /** Set for the replicas that `--byzantine` selects as faulty. */
     readonly behaviour?: Behaviour | typeof CONTROL | undefined
   }[]
   readonly modulePath: string | undefined
@@ -66,7 +66,7 @@ export interface LoadOrder {
   readonly generator: number
   readonly firstClient: number
   readonly payloadBytes: number
-  /** This generator's part of the fleet. */
+  /** The range of meters that this generator simulates. */
   readonly meters: { readonly first: number; readonly count: number }
 }
 
@@ -80,7 +80,7 @@ export interface Usage {
   /** Total CPU time of the machine's faulty replicas in µs, and how often they misbehaved. */
   readonly faultyMicros: number
   readonly faultActions: number
-  /** Peak memory of the largest replica. */
+  /** The highest peak memory use of any correct replica, in MiB. */
   readonly rssMiB: number
   /** Whether any ledger was on an in-memory file system, where a sync costs nothing. */
   readonly inMemory: boolean
@@ -109,7 +109,10 @@ export function describeMachine(): Machine {
 const cpuMicrosOf = (replicas: readonly ReplicaProcess[]): number =>
   replicas.reduce((sum, it) => sum + it.cpuMicros(), 0)
 
-/** Runs the replicas or a load generator of one run on one machine. The command calls its methods through `Host`. */
+/**
+ * Runs the replicas or a load generator for one benchmark run on one machine. The benchmark command calls its methods
+ * remotely through `Host`.
+ */
 export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   readonly #links = new Links()

@@ -8,7 +8,7 @@ export interface Bar {
 
 interface Row {
   readonly name: string
-  /** One for each column. */
+  /** One bar per column. */
   readonly bars: readonly Bar[]
 }
 

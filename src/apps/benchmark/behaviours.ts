@@ -11,6 +11,6 @@ export type Behaviour = (typeof BEHAVIOURS)[number]
 /** The control run, for comparison. As in an attack, the chosen replicas get no clients, but they behave correctly. */
 export const CONTROL = 'none'
 
-/** Returns the f replicas that lead first. */
+/** Returns the ids of the replicas to make faulty: 1 to f, which are the first f leaders. */
 export const faultyOf = (replicas: number): readonly number[] =>
   Array.from({ length: quorumOf(replicas).f }, (_, i) => i + 1)

@@ -3,11 +3,14 @@ import { Host, type Place } from './host.js'
 import type { Settings } from './results.js'
 import type { Placement } from './run.js'
 
-/** With more replicas per core, or less memory per replica, they starve each other and the rest of the machine. */
+/**
+ * The capacity of a machine. With more replicas per core or less memory per replica, the replicas starve each other and
+ * any other processes.
+ */
 const REPLICAS_PER_CORE = 8
 const REPLICA_GIB = 0.4
 
-/** Returns a warning for each machine that would get more replicas and observers than it can carry. */
+/** Returns a warning for each machine that would be assigned more replicas and observers than it can handle. */
 export async function overloadWarnings(combinations: readonly Settings[], placement: Placement): Promise<string[]> {
   const countAt = (destination: string | undefined, { replicas, dead, observers = 0 }: Settings): number => {
     const places = placement.replicas.slice(0, replicas)

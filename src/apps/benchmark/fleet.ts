@@ -35,7 +35,10 @@ interface Listed {
 
 type AnchorArguments = Readonly<Record<string, unknown> & { instrument: string; message: string }>
 
-/** A prime larger than any fleet. Stepping by it visits every meter, in a different order from that of their keys. */
+/**
+ * A prime larger than any fleet size. Stepping through the meter numbers by this stride visits every meter once, but
+ * not in key order.
+ */
 const STRIDE = 61_803_419
 
 /**
@@ -46,7 +49,7 @@ const STRIDE = 61_803_419
 export class Fleet {
   readonly size: number
   readonly first: number
-  /** Whether the meters are not registered yet. */
+  /** Whether the meters have yet to be registered. */
   readonly isNew: boolean
   readonly #order: FleetOrder
   readonly #ecdh: ECDH
@@ -74,7 +77,7 @@ export class Fleet {
     this.#ecdh = createECDH(FLEET_CURVES[curve][0])
     this.#groupOrder = numberOf(toHex(CURVES[curve].order))
     this.#firstKey = this.#groupOrder / 3n
-    // If this run is killed, the next one must not repeat its counters.
+    // Save a position far ahead, so that if this run is killed, the next one does not reuse its counters.
     if (!this.isNew) this.save(this.#sent + meters * 1_000_000)
   }
 

@@ -17,7 +17,7 @@ export interface Place {
   readonly destination?: string
   /** The IP address at which the others reach it, if that differs from the one that ssh uses. */
   readonly address?: string
-  /** A module and its arguments, which this machine runs instead of `etalon bench agent`. */
+  /** A module and its arguments, to run on this machine instead of `etalon bench agent`. */
   readonly agent?: readonly string[]
 }
 

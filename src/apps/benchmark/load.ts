@@ -6,7 +6,7 @@ import { type LoadResult, Measurement } from './measurement.js'
 /** A transaction, and the index of the replica to send it to. */
 export interface Next {
   readonly home: number
-  /** A signed transaction can be sent to any other replica too. A vouched one must wait for its own replica. */
+  /** A signed transaction can be sent to any replica. A vouched one can be sent only to its `home` replica. */
   readonly isSigned: boolean
   readonly transaction: EncodedTransaction
 }
@@ -17,13 +17,13 @@ export interface NextQuery {
   readonly contract: string
   readonly query: string
   readonly args: unknown
-  /** Makes it a fresh read, which involves a quorum of replicas. */
+  /** Whether to make this a fresh read, which involves a quorum of replicas. */
   readonly fresh?: boolean
 }
 
 /** A preparation step: transactions that must be final before the load starts. Their order does not matter. */
 export interface Step {
-  /** A step with a name is measured. */
+  /** If the step has a name, it is measured. */
   readonly name?: string
   readonly count: number
   at(index: number): Next
@@ -33,7 +33,10 @@ export interface Step {
 export interface Workload<Sent = Next> {
   readonly preparation?: readonly Step[]
   next(client: number): Sent | Promise<Sent>
-  /** Called when a transaction was refused permanently, or when its connection closed, in which case it is resent. */
+  /**
+   * Called when a transaction is refused permanently, or when its connection closes. In the latter case, the
+   * transaction is resent.
+   */
   failed?(client: number, submitted: Submitted): void
   /** Called when the load has ended. */
   end?(): void
@@ -57,7 +60,7 @@ const DRAIN_MS = 5_000
 /**
  * Wait for a warm-up's last responses.
  *
- * It exceeds the validity of its transactions.
+ * The wait is longer than the validity period of the warm-up's transactions.
  * @limit ms: `cluster/load-failed`
  */
 const WARM_UP_DRAIN_MS_MAX = 120_000
@@ -97,7 +100,7 @@ export class Load {
   answered = 0
   /** Number of transactions that got a receipt, plus queries that got a result. */
   finalized = 0
-  /** The first error of the workload. */
+  /** The first error that the workload threw. */
   #failure: Error | undefined
 
   private constructor(
@@ -149,7 +152,10 @@ export class Load {
       void this.#send(this.#firstClient + client, performance.now(), true)
   }
 
-  /** Ends the closed loop, and waits for all its answers. @throws EtalonError `cluster/load-failed` */
+  /**
+   * Ends the closed loop, and waits for all outstanding responses.
+   * @throws EtalonError `cluster/load-failed`
+   */
   async drain(): Promise<void> {
     this.#clients = 0
     const endMs = performance.now() + WARM_UP_DRAIN_MS_MAX

@@ -13,8 +13,8 @@ export interface LoadResult {
   /** Longest time without a receipt, ms. */
   readonly gapMs: number
   /**
-   * Each transaction that was due during the measurement is counted as done (it got a receipt), refused by a replica,
-   * or unanswered.
+   * Every transaction that was due during the measurement is counted as one of: `done` (it got a receipt), `refused` by
+   * a replica, or `unanswered`.
    */
   readonly done: number
   readonly refused: number
@@ -38,7 +38,7 @@ export interface LoadResult {
    * time ends when the generator stopped waiting.
    */
   readonly latencies: string
-  /** Encoded histogram of the time from the attempt that a replica accepted until the receipt. */
+  /** Encoded histogram of the time from a transaction's accepted attempt until its receipt, which excludes retries. */
   readonly accepted: string
   /** Encoded histogram of the time from when a transaction was due until its first attempt. */
   readonly lags: string

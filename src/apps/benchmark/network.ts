@@ -38,7 +38,7 @@ export interface Network {
 
 /** Network options that only the benchmarks in a repository checkout use. */
 export interface Founding {
-  /** A replica that gets no load, and is not compared with the others. */
+  /** The id of an attacking replica. It gets no load, and its ledger is not compared with the others. */
   readonly attacker?: number | undefined
   /** The replicas' log level, `warn` by default. */
   readonly logLevel?: 'info' | undefined
@@ -51,7 +51,7 @@ export interface Founding {
 /** The network needs at least four organizations, so that it includes the meter manufacturer. */
 const ORGANIZATIONS_MIN = 4
 
-/** Returns the replicas that get no load, and are not compared with the others. */
+/** Returns the replicas that get no load, and whose ledgers are not compared with the others. */
 export function unloadedOf({ byzantine, replicas }: Settings, { attacker }: Founding): readonly number[] {
   if (attacker !== undefined) return [attacker]
   return byzantine === undefined ? [] : faultyOf(replicas)

@@ -9,9 +9,9 @@ export interface Line {
   readonly dashed?: readonly Point[]
   /** Additional dotted segments in the same colour. */
   readonly dotted?: readonly (readonly Point[])[]
-  /** The lowest and highest values behind each point, which are drawn as bars. */
+  /** The range of the values that each point summarizes, drawn as error bars. */
   readonly ranges?: readonly { readonly x: Range; readonly y: Range }[]
-  /** Letters beside each point, which the notes explain. A point with letters is drawn as a ring. */
+  /** Warning letters to print beside each point, explained in the notes. A point with letters is drawn as a ring. */
   readonly letters?: readonly string[]
 }
 
@@ -68,14 +68,14 @@ function linearTicks(max: number): readonly number[] {
   return Array.from({ length: Math.ceil(max / step) + 1 }, (_, i) => Number((i * step).toPrecision(12)))
 }
 
-/** Returns the powers of ten around the values. */
+/** Returns the powers of ten that span the values. */
 function logTicks(values: readonly number[]): readonly number[] {
   const from = Math.floor(Math.log10(Math.min(...values)))
   const to = Math.max(from + 1, Math.ceil(Math.log10(Math.max(...values))))
   return Array.from({ length: to - from + 1 }, (_, i) => 10 ** (from + i))
 }
 
-/** Maps a value to a position between two ends. */
+/** Returns a function that maps a value on an axis to a pixel position between `from` and `to`. */
 function scale(ticks: readonly number[], from: number, to: number, isLog = false): (value: number) => number {
   const at = (value: number): number => (isLog ? Math.log10(value) : value)
   const [first, last] = [at(ticks[0] ?? 0), at(ticks.at(-1) ?? 1)]

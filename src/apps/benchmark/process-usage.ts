@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 export interface ProcessUsage {
   /** User and system time of all threads so far, in µs. */
   readonly cpuMicros: number
-  /** The main thread's share of that time. It runs the replica's JavaScript. */
+  /** The part of `cpuMicros` that was used by the main thread, which runs the replica's JavaScript. */
   readonly mainMicros: number
   /** Resident memory now, in MiB. */
   readonly rssMiB: number
@@ -44,7 +44,7 @@ const writtenBytesOf = (path: string): number =>
 
 export function fieldsOf(path: string): readonly string[] {
   const stat = readFileSync(path, 'utf8')
-  // The name in brackets can contain any characters. The numbers follow it.
+  // Skip the process name, which is in parentheses and can contain any character. The numeric fields follow it.
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
 

@@ -28,7 +28,7 @@ export class ReplicaProcess {
   readonly #data: string
   readonly #fork: Fork
   #child: ChildProcess | undefined
-  /** A process that has been told to end, which takes a while after SIGTERM. */
+  /** The process that is shutting down, if any. Exiting takes a while after SIGTERM. */
   #ending: ChildProcess | undefined
   /** CPU time of this replica's previous processes, in µs. */
   #endedMicros = 0
@@ -81,7 +81,10 @@ export class ReplicaProcess {
     await once(child, 'exit')
   }
 
-  /** Sends a message, and returns the answer. @throws EtalonError `cluster/start-failed` */
+  /**
+   * Sends a message to the replica's process, and returns its response.
+   * @throws EtalonError `cluster/start-failed`
+   */
   async ask(message: string): Promise<unknown> {
     const child = this.#running() as ChildProcess
     child.send(message)

@@ -25,7 +25,7 @@ export class ResultFolder {
   readonly #setup: Setup
   readonly #runs: Run[] = []
 
-  /** @throws EtalonError `cli/usage` if the folder has other results, `release/newer` */
+  /** @throws EtalonError `cli/usage` if the folder holds results from a different setup, `release/newer` */
   constructor(path: string, { replicas, load }: Placement) {
     this.#path = path
     this.#setup = { etalon: RELEASE, replicas, load }

@@ -26,19 +26,19 @@ export interface Settings {
   readonly forMs: number
   readonly warmUpMs: number
   readonly repetition: number
-  /** The warm-up ends as soon as the cost is steady, and lasts `warmUpMs` at most. */
+  /** If set, the warm-up ends as soon as the CPU cost per transaction is steady, or after `warmUpMs` at the latest. */
   readonly untilSteady?: true | undefined
   /** One-way delays between sites in ms, in place of `delayMs`. Spaces separate the columns, and slashes the rows. */
   readonly delays?: string | undefined
   /** From this time on, the leader is repeatedly suspended for `pauseMs`. */
   readonly slowLeaderAtMs?: number | undefined
   readonly pauseMs?: number | undefined
-  /** Name and hash of the file with the user's workload. */
+  /** Name and hash of the file that contains the user's workload. */
   readonly module?: string | undefined
   readonly observers?: number | undefined
-  /** The attack that the first f leaders perform. They get no clients. */
+  /** The attack performed by the first f leaders. These replicas get no clients. */
   readonly byzantine?: Behaviour | typeof CONTROL | undefined
-  /** See fault-schedule.ts. */
+  /** The fault schedule, as formatted by `scheduleText` in fault-schedule.ts. */
   readonly faults?: string | undefined
   readonly bandwidthMbit?: number | undefined
 }
@@ -80,9 +80,12 @@ export interface Figures {
   readonly costFalling?: boolean
   readonly cold?: boolean
   readonly inMemory?: boolean
-  /** Length of the warm-up, including the wait for its last answers. */
+  /** Duration of the warm-up in ms, including the wait for its last responses. */
   readonly warmedUpMs?: number
-  /** Present only with observers. `null` if they were too often in contact with too few voters to measure their lag. */
+  /**
+   * Present only with observers. `null` if too many samples are missing because the observers could not reach enough
+   * voters to measure their lag.
+   */
   readonly observerLagP99Ms?: number | null
   // The remaining fields are absent in results from release 0.6.0.
   /** Fraction of the done transactions that the contract refused, from 0 to 1. */
@@ -98,8 +101,8 @@ export interface Figures {
   readonly faultyCorePercent?: number
   readonly tpsAfter10s?: number | null
   /**
-   * The longest time that a returning replica took to vote again, or `null` if one never did. Present only if a replica
-   * came back.
+   * The longest time that any replica took to vote again after a restart or partition, or `null` if one never did.
+   * Present only if a replica rejoined.
    */
   readonly catchUpMs?: number | null
   /** Present only if the workload has queries. */
@@ -141,15 +144,18 @@ export interface Observed extends Partial<FaultReport> {
 
 /** A generator that is busy for this share of the time is the bottleneck. */
 const BUSY_MAX = 0.9
-/** A generator is also the bottleneck if its own lag exceeds both half the latency and this normal timer delay. */
+/**
+ * A generator also counts as the bottleneck if its own sending lag exceeds both half the p99 latency and this normal
+ * timer delay.
+ */
 const TIMER_LAG_MS = 10
 /** A run is marked if the cost per transaction fell by more than this fraction during its warm-up or measurement. */
 const COST_FALL_MAX = 0.1
 /** Time that a network gets to react to an attack. `tpsAfter10s` covers only the time after it. */
 const REACTION_MS = 10_000
 /**
- * A backlog counts as level if it changed by no more than this count or this share of all transactions, whichever is
- * larger.
+ * A backlog counts as `level` (stable) if it changed by no more than `count` transactions or `share` of all
+ * transactions, whichever is larger.
  */
 const LEVEL = { count: 10, share: 0.03 }
 
@@ -158,8 +164,8 @@ export const sumOf = (values: readonly number[]): number => values.reduce((sum, 
 const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a / b))
 
 /**
- * Returns the share of the offered transactions that got a receipt, rounded down so that 100 means all. A closed loop
- * offers less when the network slows down, so it has no such share.
+ * Returns the percentage of offered transactions that got a receipt, rounded down so that 100 means all. Returns `null`
+ * for a closed loop, which simply offers less when the network slows down.
  */
 export function servedPercentOf({ settings, figures }: Run): number | null {
   const offered = figures.done + figures.refused + figures.unanswered
@@ -174,7 +180,7 @@ export const rowOf = (run: Run): Readonly<Record<string, unknown>> => ({
 })
 
 function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figures['backlog']> {
-  // A closed loop always has one transaction for each client.
+  // A closed loop always has one outstanding transaction per client, so its backlog cannot change.
   if (rate === null) return 'level'
   const level = Math.max(LEVEL.count, (LEVEL.share * rate * forMs) / 1_000)
   if (Math.abs(growth) <= level) return 'level'

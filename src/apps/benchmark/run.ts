@@ -11,17 +11,17 @@ import { sitesAt } from './sites.js'
 /** Where the processes of a benchmark run. */
 export interface Placement extends SshOptions {
   readonly replicas: readonly Place[]
-  /** One for each load generator. */
+  /** The machine for each load generator. */
   readonly load: readonly Place[]
   /** Path of the user's contract and workload, which is the same on all machines. */
   readonly modulePath?: string | undefined
 }
 
-/** The last part of a warm-up runs the target load, for this long. */
+/** How long the target load runs at the end of a warm-up, before the measurement starts. */
 const SETTLE_MS = 2_000
 /**
- * The longest that the target load runs if the warm-up has time left, so that the backlog from switching loads can
- * drain.
+ * If the warm-up has time left, the target load runs for up to this long, so that any backlog caused by switching loads
+ * can drain.
  */
 const LONG_SETTLE_MS = 10_000
 /** Shortest warm-up after which the cost can count as steady, ms. */

@@ -5,7 +5,7 @@ import type { Step } from './load.js'
 import { type Founding, type Network, type RunningReplica, unloadedOf } from './network.js'
 import { type Settings, sumOf } from './results.js'
 
-/** Options and hooks with which the benchmarks in a repository checkout change a run and take extra measurements. */
+/** Options and hooks that let the benchmarks in a repository checkout customize a run and take extra measurements. */
 export interface Variation extends Founding {
   readonly warmUpClients?: number
   /** Receives the replicas' logs at the end of the run. */

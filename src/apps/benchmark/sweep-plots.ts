@@ -36,7 +36,7 @@ const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Setting
 
 type Name = keyof Settings
 
-/** Returns the settings that differ among some combinations. */
+/** Returns the names of the settings whose values differ among these combinations. */
 export const varyingIn = (all: readonly Settings[]): readonly Name[] =>
   (Object.keys(LABELS) as Name[]).filter((name) => new Set(all.map((it) => it[name])).size > 1)
 
@@ -59,7 +59,7 @@ export function groupsOf(
   return [...groups]
 }
 
-/** Groups runs into lines. Open and closed loops never share one. */
+/** Groups runs into plot lines. Open-loop and closed-loop runs are never on the same line. */
 function linesOf(runs: readonly Run[], onAxes: readonly Name[]): readonly (readonly [string, Run[]])[] {
   const varying = varyingIn(runs.map(({ settings }) => settings))
   const names = varying.filter((name) => !onAxes.includes(name))
@@ -73,7 +73,7 @@ function linesOf(runs: readonly Run[], onAxes: readonly Name[]): readonly (reado
 
 const loadOf = ({ rate, clients }: Settings): number => rate ?? clients ?? 0
 
-/** Returns the repetitions at each load, in ascending order of the load. */
+/** Groups the runs' figures by load, in ascending order. Each group holds the repetitions at one load. */
 function byLoad(runs: readonly Run[]): readonly (readonly Figures[])[] {
   const ascending = runs.toSorted((a, b) => loadOf(a.settings) - loadOf(b.settings))
   const groups = groupsOf(ascending, (settings) => `${loadOf(settings)}`)

@@ -20,7 +20,7 @@ export type WorkloadName = (typeof WORKLOADS)[number] | 'module'
 /** Path of the contract module that the `order` workload calls. It is the same when running from the bundle. */
 export const ORDERING_CONTRACT = fileURLToPath(compiledFile('src/apps/benchmark/ordering-contract.js'))
 
-/** Organization of a development network that registers meters. */
+/** The organization that registers meters in a development network. */
 export const FLEET_MAKER = 'maker'
 
 const VALID_FOR_MS = 50_000

@@ -7,7 +7,7 @@ import type { SignatureReport } from '../verify/x509/report.js'
 /** Maximum total length of a transaction's items as JSON, in characters. This leaves room for the other arguments. */
 const ITEMS_LENGTH_MAX = 40_000
 
-/** Returns the leading items that fit in a transaction. The certificate's hash still covers all items. */
+/** Returns as many leading items as fit in a transaction. The certificate's hash still covers all items. */
 export function fitting(items: Certificate['items'], say: Say): Certificate['items'] {
   let length = 0
   const kept = items.slice(0, DCC_ITEMS_MAX).filter((item) => {
@@ -19,8 +19,8 @@ export function fitting(items: Certificate['items'], say: Say): Certificate['ite
 }
 
 /**
- * Returns the reason why a certificate is not valid, or `undefined` if it is. With `needsTrust`, which applies if trust
- * anchors were given, it must have a trusted signature.
+ * Returns the reason why a certificate is not valid, or `undefined` if it is.
+ * @param needsTrust whether a trusted signature is required, which is the case if trust anchors were given
  */
 export function flawOf(status: DccStatus, signature: SignatureReport, needsTrust: boolean): string | undefined {
   if (status !== 'valid') return status
@@ -55,8 +55,8 @@ export async function findRecord(
     const record = value as DccRecord | undefined
     const found = { status: dccStatus(record, hash), record, height }
     if (found.status !== 'altered') return found
-    // Laboratories may use the same identifiers, so a mismatch counts as an alteration only within one laboratory, or
-    // if the issuer was specified.
+    // Different laboratories may use the same identifier. A mismatch therefore counts as an alteration only if the
+    // record is from the same laboratory, or if the issuer was specified.
     if (record?.laboratory === laboratory || issuer !== undefined) other ??= found
   }
   if (other !== undefined) return other

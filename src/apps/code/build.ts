@@ -15,7 +15,7 @@ import { rewrite } from './rewrite.js'
 
 /** Builds a code file from a source file. Even during the build, the source runs only in the sandbox. */
 
-/** A code file, with the fuel that loading it takes. */
+/** A code file, with the amount of fuel needed to load it. */
 export interface BuiltCode extends CodeFile {
   readonly loadFuel: number
   /** The source map, with absolute paths in `sources`. */
@@ -51,7 +51,10 @@ export async function buildCode(source: string): Promise<BuiltCode> {
   return { text, hash, declaration, loadFuel: checkLoads(source, text), sourceMap }
 }
 
-/** Returns the fuel that loading a file takes. @throws EtalonError `code/invalid` */
+/**
+ * Checks that a file loads in the sandbox, and returns the fuel that this uses.
+ * @throws EtalonError `code/invalid`
+ */
 export const checkLoads = (path: string, text: string): number => inSandbox(path, text, ({ fuel }) => fuel)
 
 const invalid = (source: string, problem: string): EtalonError =>
@@ -71,7 +74,7 @@ function inSandbox<T>(source: string, script: string, use: (program: Program) =>
     if (!(error instanceof SandboxFault)) throw error
     const [, message, line] = /^(.*?)(?: \(line (\d+)\))?$/s.exec(error.message) ?? []
     const quoted = script.split('\n')[Number(line) - 1]?.trim() ?? ''
-    // A line that throws, or only closes a block, adds nothing to the message.
+    // Do not quote a line that only throws or closes a block, because it would add nothing to the message.
     const place = /\w/.test(quoted) && !quoted.includes('throw ') ? `, at: ${quoted.slice(0, 120)}` : ''
     throw invalid(source, `cannot run in the sandbox: ${message}${place}`)
   }

@@ -19,8 +19,8 @@ function builtText(path: string): string {
 }
 
 /**
- * Reads a code file that was saved from the ledger. It is left as is if it matches the hash, because the uploaded file
- * may end differently from a normal build.
+ * Reads a code file that was saved from the ledger. If its text matches the hash, it is returned without normalization,
+ * because the uploaded file may have different trailing whitespace from a normal build.
  */
 export function readSavedCode(path: string, hash: string): string {
   const text = readTextFile(path, FILE_BYTES_MAX.record)

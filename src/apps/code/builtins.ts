@@ -44,12 +44,15 @@ export const REPLACEMENTS: readonly Replacement[] = [
   replacement('regexp-statics', /\.(\$[1-9_]|lastMatch|lastParen|leftContext|rightContext)\b|\bRegExp(\.input\b|\[)/),
   replacement('regexp-escape', /\.escape\b|\bescape[,:} ]/, 'RegExp.escape'),
   replacement('weak-ref', /\bWeakRef\b/, 'globalThis.WeakRef'),
-  // Only rewrite.ts introduces these names.
+  // These names appear only in code that rewrite.ts has rewritten.
   replacement('regexp-literal', /etalon\$regExp\(/),
   replacement('comparisons', /etalon\$(less|atMost|greater|atLeast)\(/),
 ]
 
-/** These are removed without a replacement. The engine does not zero the bytes that it adds to a shared buffer. */
+/**
+ * Built-ins that are removed without a replacement. `grow` is unsafe, because the engine does not zero the bytes that
+ * it adds to a shared buffer.
+ */
 const ALWAYS_REMOVED = ['SharedArrayBuffer.prototype.grow']
 
 export interface Builtins {

@@ -44,10 +44,10 @@ export async function bundle(entry: string): Promise<Bundle> {
       input: ENTRY,
       platform: 'browser',
       plugins: [pluginOf(entry)],
-      // A tsconfig.json in a folder above would change the hash.
+      // Ignore any tsconfig.json in a parent folder, which would change the hash.
       tsconfig: false,
       transform: { target: 'es2023' },
-      // The paths of the modules would tie the hash to this machine.
+      // Omit debug comments, because the module paths in them would make the hash depend on this machine.
       experimental: { attachDebugInfo: 'none' },
       onLog(_level, { code, exporter, id }): void {
         if (code === 'UNRESOLVED_IMPORT') throw new Error(`${nameOf(id)} imports ${exporter}, which is not installed`)

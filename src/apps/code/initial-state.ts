@@ -6,7 +6,7 @@ import { SandboxFailed } from '../../contracts/sandbox/faults.js'
 import { TestNetwork } from '../../contracts/test-network.js'
 import type { CodeFile } from './proven-code.js'
 
-/** Tries the `genesis` of a contract before replicas run it. */
+/** Test-runs a contract's `genesis` function before the replicas run it. */
 
 /**
  * Returns a warning if the contract cannot start on a sample network. It is not an error, because the real network may
@@ -39,7 +39,7 @@ export async function checkInitialState(client: EtalonClient, file: CodeFile): P
     assertInitialState({ ...file, declaration }, client.light.genesis)
     return []
   } catch (error) {
-    // An admin must be able to vote from a machine that cannot run the sandbox.
+    // Only warn, because an admin must be able to vote even from a machine that cannot run the sandbox.
     if (!(error instanceof SandboxFailed)) throw error
     return [`warning: the genesis of ${name} ${version} was not checked, because ${error.message}`]
   }

@@ -56,8 +56,8 @@ function escapeEdits(node: ESTree.Node, script: string): readonly Edit[] {
     const { pattern, flags } = node.regex
     return [{ start, end, text: `etalon$regExp(${JSON.stringify(pattern)}, "${flags}")` }]
   }
-  // Remove a backslash before such a character, where it has no effect. Before a line separator it is a line
-  // continuation, so both are removed.
+  // Remove any backslash before a character that will be escaped, since it has no effect there. A backslash before a
+  // line separator is a line continuation, so in that case both are removed.
   const needless = [...raw.matchAll(/\\(.)/gsu)].filter(([, character = '']) => ESCAPED.test(character))
   return needless.map(({ index, 1: character = '' }) => ({
     start: start + index,

@@ -6,7 +6,7 @@ import { portablePath } from '../../platform/files.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** The source map beside a code file. It stays with the author, and is not part of the file's hash. */
+/** The source map that is stored next to a code file. It is never uploaded, and does not affect the file's hash. */
 
 const mapPath = (codeFile: string): string => `${codeFile}.map`
 

@@ -67,7 +67,7 @@ export function callsIn({ calls }: Readonly<Record<string, unknown>>): readonly 
 }
 
 /**
- * Deploys a contract on a test network, and makes the calls in their order.
+ * Deploys a contract on a test network, and makes the calls in order.
  * @throws EtalonError `code/invalid` if its genesis fails
  */
 export async function tryContract(

@@ -15,7 +15,9 @@ export interface InventedDriver {
   readonly loggedShare: number
   /** Returns the share of a billed volume that does not reach the tank. */
   readonly shortage: (station: InventedStation) => number
-  /** Returns the relative gain in distance per litre on the routes to a station, as a natural logarithm. */
+  /**
+   * Returns how much farther a litre takes the car on the routes to a station, as the natural logarithm of the ratio.
+   */
   readonly route: (station: InventedStation) => number
   /** If set, it overrides the noise of both measuring methods, and disables the driver's per-station bias. */
   readonly scatter?: number

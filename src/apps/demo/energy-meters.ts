@@ -3,7 +3,7 @@ import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
 import { enrollMeter, type Meter, signText } from './meter.js'
 import type { Stage } from './stage.js'
 
-/** A meter that counts energy. */
+/** A simulated energy meter. */
 export interface EnergyMeter extends Meter {
   /** Whether some of its readings never arrive, which the network reports as a finding. */
   readonly losesReadings: boolean
@@ -16,7 +16,7 @@ const LOST_EVERY = 10
 
 /**
  * Enrolls the meters. Each continues from its last anchored reading.
- * @param series included in their ids, so that `meter-1` stays free for users to register
+ * @param series a string to include in the meters' ids, so that `meter-1` stays free for users to register
  */
 export async function energyMeters(stage: Stage, series: string): Promise<readonly EnergyMeter[]> {
   const meters: EnergyMeter[] = []

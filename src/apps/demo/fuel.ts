@@ -12,9 +12,9 @@ import type { Scene, Stage } from './stage.js'
 const STATIONS = ['airport', 'bridge', 'harbour', 'market']
 const INSPECTED_STATIONS = ['valley']
 const DISPENSERS_PER_STATION = 2
-/** Largest shortage that Brazil permits. */
+/** The largest under-delivery that Brazilian regulations permit, in ppm. */
 const SHORTAGE_PPM_MAX = 3_000
-/** These organizations enroll vehicles. The owner of the dispensers is not among them. */
+/** The organizations that enroll vehicles. The dispensers' owner is not one of them. */
 const ENROLLERS = ['nmi', 'notified', 'maker']
 const VEHICLES_PER_ENROLLER = 6
 const PAUSE_MS = 1_000
@@ -37,7 +37,7 @@ interface Vehicle {
   readonly id: string
   readonly organization: string
   readonly key: Pick<MemberKey, 'signer'>['signer']
-  /** Constant relative error of its sensor. */
+  /** The constant relative error of the vehicle's sensor. */
   readonly bias: number
 }
 
@@ -69,7 +69,7 @@ export const fuelScene: Scene = {
   },
 }
 
-/** Opens a region with its stations. Returns the dispensers. */
+/** Creates a region with its stations, and returns the ids of their dispensers. */
 async function openRegion(stage: Stage, region: string, stations: readonly string[]): Promise<readonly string[]> {
   await stage.submit('nmi', 'fuel', 'openRegion', { region, country: 'br' })
   const dispensers: string[] = []

@@ -10,7 +10,10 @@ import { type Gateway, startGateway } from '../gateway/gateway.js'
 import { HOUSEHOLD_OPERATOR as organization } from './households.js'
 import { adminIdentity } from './world.js'
 
-/** Next to the default port of `etalon gateway`, which is left free for the user's own gateway. */
+/**
+ * The demo gateway's port. It differs from the default port of `etalon gateway`, which stays free for the user's own
+ * gateway.
+ */
 const PORT = 8_099
 
 /** Starts the gateway for `etalon up` in this process. @param hasUsualPort whether to try the documented port */

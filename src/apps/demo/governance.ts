@@ -10,7 +10,7 @@ const ANALYSIS_MS = 5_000
  */
 export const governanceScene: Scene = {
   name: 'governance',
-  // The mere existence of a proposal is not a usable marker, because `etalon up` also deploys code by proposal.
+  // Use a parameter as the marker rather than a proposal, because `etalon up` also creates proposals to deploy code.
   mark: 'governance/parameters/fuel',
   async play(stage) {
     const voters = await votersOf(stage)
@@ -47,7 +47,7 @@ async function propose(stage: Stage, title: string, changes: Changes): Promise<n
   return proposal
 }
 
-/** Proposes changes and lets organizations approve them until they apply. */
+/** Proposes changes, and has the organizations approve them until they take effect. */
 async function decide(stage: Stage, voters: readonly string[], title: string, changes: Changes): Promise<void> {
   const proposal = await propose(stage, title, changes)
   for (const organization of voters) {

@@ -10,8 +10,8 @@ import type { Stage } from './stage.js'
 /** Households whose meters send a reading every 15 minutes to a gateway. The manufacturer operates them. */
 
 /**
- * The operator is not the utility, because an organization has only one archive, and the utility's is reserved for a
- * gateway that the user starts.
+ * The organization that operates the household meters. It is not the utility, because each organization has only one
+ * archive, and the utility's is reserved for a gateway that the user starts.
  */
 export const HOUSEHOLD_OPERATOR = 'maker'
 export const SERIES_FILE = 'series.json'
@@ -19,7 +19,7 @@ const READING_MS = 900_000
 
 const HOUSEHOLDS = 3
 const DAYS = 7
-/** Mean power of a household in each of the eight parts of a day, W. */
+/** A household's mean power in each three-hour period of the day, in W. */
 const PROFILE = [120, 110, 420, 260, 340, 480, 760, 380]
 
 interface Household {

@@ -11,12 +11,12 @@ export class Journal {
     this.#results = new Map(existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [])
   }
 
-  /** Returns whether a step whose name has the prefix is finished. */
+  /** Returns whether any finished step has a name that starts with this prefix. */
   hasAny(prefix: string): boolean {
     return [...this.#results.keys()].some((step) => step.startsWith(prefix))
   }
 
-  /** Runs a step unless it is finished, and returns its result, which must be JSON. */
+  /** Runs a step unless it has already finished, and returns its result, which must be JSON-serializable. */
   async once<T>(step: string, run: () => T | Promise<T>): Promise<T> {
     if (this.#results.has(step)) return this.#results.get(step) as T
     const result = await run()

@@ -36,10 +36,12 @@ const REPAIRED = {
   },
 }
 
-/** File with the raw data of the first result, for a re-evaluation. */
+/** The file that holds the raw data of the first result, so that users can re-evaluate it. */
 const RAW_DATA_FILE = 'brake-test.json'
 
-/** A brake tester whose first software passes a car with weak brakes. The corrected version does not. */
+/**
+ * A brake tester whose first software version wrongly passes a car with weak brakes. The corrected version fails it.
+ */
 export const measuringScene: Scene = {
   name: 'measuring',
   mark: 'measuring/software/brake-tester/',

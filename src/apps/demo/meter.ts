@@ -7,7 +7,7 @@ export interface Meter {
   readonly id: string
   readonly privateKey: KeyObject
   readonly pem: string
-  /** Uncompressed point, hexadecimal. */
+  /** The public key as an uncompressed point, in hexadecimal. */
   readonly point: string
 }
 
@@ -20,7 +20,7 @@ export function makeMeter(id: string, privateKey = newKey()): Meter {
   return { id, privateKey, pem, point: der.subarray(der.length - 65).toString('hex') }
 }
 
-/** Signs a text with the key of a meter. Returns base64. */
+/** Signs a string with a meter's key, and returns the signature in base64. */
 export const signText = (meter: Meter, text: string): string =>
   sign('sha256', Buffer.from(text), meter.privateKey).toString('base64')
 

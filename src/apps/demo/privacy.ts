@@ -39,7 +39,7 @@ interface Cohort {
   readonly n: string
 }
 
-/** Creates a cohort and adds a reading of each house. */
+/** Creates a cohort, and adds one reading from each house. */
 async function collect(stage: Stage, { cohort, key, n }: Cohort, houses: readonly Meter[]): Promise<void> {
   const rules = { minimum: COHORT_MIN, valueMax: READING_WATT_HOUR_MAX, unit: '\\watt\\hour' }
   await stage.submit('nmi', 'privacy', 'createCohort', { cohort, key, ...rules })

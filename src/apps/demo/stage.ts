@@ -18,7 +18,7 @@ export type Submit = <const C extends string, const M extends string>(
  */
 export interface Stage {
   readonly random: Random
-  /** Folder of the network, for files that users of the demo need. */
+  /** The network's folder, where scenes write files for the demo's users. */
   readonly folder: string
   /** Returns the client of an organization's administrator. */
   clientOf(organization: string): EtalonClient

@@ -125,7 +125,7 @@ export function* statementLines(
   }
 }
 
-/** Draws a station by its popularity. */
+/** Picks a random station, weighted by popularity. */
 export function popularStation(random: Random, stations: readonly InventedStation[]): InventedStation {
   const exponent = 1 - POPULARITY_POWER
   const [low, high] = [0.5 ** exponent, (stations.length + 0.5) ** exponent]

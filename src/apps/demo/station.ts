@@ -14,7 +14,8 @@ export const SESSION_FILE = 'session.json'
 const DRIVER = '04A2B3C4D5E680'
 
 /**
- * The sessions on the day before the network was founded. The last one belongs to the driver whose bill the demo shows.
+ * The charging sessions on the day before the network was founded. The last one belongs to the driver whose bill the
+ * demo shows.
  */
 const SESSIONS = [
   { card: '04117F2A6B3C81', beginHour: 7.2, endHour: 8.9, wattHours: 11_075 },

@@ -39,7 +39,7 @@ export class DemoWorld {
   readonly #clients = new Map<string, EtalonClient>()
   #running = true
   #done: Promise<unknown> = Promise.resolve()
-  /** Transactions that this run executed. */
+  /** Number of transactions that this run has executed. */
   transactions = 0
   /** Receipt of the newest reading. */
   lastReceipt: VerifiedReceipt | undefined
@@ -59,7 +59,7 @@ export class DemoWorld {
     this.#done = Promise.all(tasks.map((task) => task.catch((error) => this.#report(error))))
   }
 
-  /** A string in the meters' ids that differs between networks. */
+  /** A string to include in the meters' ids, so that they differ between networks. */
   get #series(): string {
     return createHash('sha256').update(this.#cluster.genesis.network).digest('hex').slice(0, 6)
   }
@@ -141,8 +141,8 @@ export class DemoWorld {
       })
     }
     return {
-      // Each stage has its own generator. Scenes and meters run concurrently, so with a shared one the verdicts would
-      // depend on the machine's speed.
+      // Each stage has its own random generator. Scenes and meters run concurrently, so a shared generator would make
+      // the verdicts depend on the machine's speed.
       random: new Random(SEED),
       folder: this.#cluster.folder,
       clientOf: (organization) => this.#clientOf(organization),
@@ -180,7 +180,7 @@ export class DemoWorld {
   }
 }
 
-/** Returns the identity of an organization's administrator, which signs with the native library. */
+/** Returns the identity of an organization's administrator. It signs using native cryptography. */
 export function adminIdentity(cluster: LocalCluster, organization: string): Identity {
   const { seed, publicKey } = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
     seed: string

@@ -18,7 +18,7 @@ export interface BlockSource {
   blocks(from: Height, to: Height): AsyncIterable<BlockLine>
   /** Returns the view links after view `after`, up to view `to`, which must be the view of a block already read. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
-  /** Height of the state that `state` yields. Only format-2 ledgers export their state. */
+  /** The height at which the entries from `state` apply. Only format-2 ledgers export their state. */
   readonly stateHeight?: Height
   state?(): AsyncIterable<StateLine>
   /** Yields the data that a format-2 ledger holds above its newest final block. */

@@ -15,12 +15,15 @@ const ASIDE_PAGE_SIZE = 16
 
 /**
  * Hashes the fields that identify a delivery, to detect duplicates. The source is included only if the text is empty,
- * because little else distinguishes such deliveries.
+ * because such deliveries would otherwise be hard to tell apart.
  */
 const hashOf = ({ text, instrument, publicKey, problem, source }: Delivery): string =>
   hash('sha256', JSON.stringify([text, instrument, publicKey, problem, text === '' && source]))
 
-/** Sets a delivery aside, unless an equal one is there already. @returns the number of its entry */
+/**
+ * Adds a delivery to the set-aside list, unless an identical one is already there.
+ * @returns the number of its entry
+ */
 export function setAside(change: Change, delivery: Delivery, reason: Reason, awaits: readonly string[] = []): number {
   const byHash = KEYS.asideHash(hashOf(delivery))
   const known = change.get(byHash)
@@ -35,12 +38,18 @@ export function setAside(change: Change, delivery: Delivery, reason: Reason, awa
   return number
 }
 
-/** Moves entries to the queue of retries, which is read before the inbox. @returns how many of them existed */
+/**
+ * Moves set-aside entries to the retry queue, which is read before the inbox.
+ * @returns how many of them existed
+ */
 export async function retryAside(store: Store, numbers: readonly number[]): Promise<number> {
   return (await takeAside(store, numbers, 'retry')).length
 }
 
-/** Deletes entries, and logs each. @returns how many of them existed */
+/**
+ * Deletes set-aside entries, and logs each one.
+ * @returns how many of them existed
+ */
 export async function discardAside(
   { store, logger, totals }: CommonModules,
   numbers: readonly number[],
@@ -89,10 +98,13 @@ export async function* asidePages(store: Store, after = 0): AsyncGenerator<reado
   }
 }
 
-/** Orders keys as the store does: by their bytes in UTF-8. */
+/** Compares keys in the store's order, which is by their UTF-8 bytes. */
 const compareKeys = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
 
-/** Retries the entries that are waiting for a directory name that has since changed. */
+/**
+ * Retries the set-aside entries that were waiting for an instrument whose directory entry has since changed. They are
+ * matched by name (id, serial number or key).
+ */
 export async function retryAwaiting(store: Store): Promise<void> {
   const names = await store.get(KEYS.changedNames)
   if (names === undefined) return

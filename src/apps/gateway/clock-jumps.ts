@@ -6,7 +6,10 @@ export class ClockJumpDetector {
   #sinceMs = performance.now()
   #offsetMs = Date.now() - performance.now()
 
-  /** Returns whether the clock has not jumped in the last `ms`. False until the detector is that old. */
+  /**
+   * Returns whether the clock has not jumped in the last `ms`. Returns false if the detector was created less than `ms`
+   * ago.
+   */
   hasRunSteadilyFor(ms: number): boolean {
     const nowMs = performance.now()
     const offsetMs = Date.now() - nowMs

@@ -99,8 +99,8 @@ export class FindingTracker {
     const found: FindingCode[] = []
     let { ranges, exactFrom } = seen
     if (containsCounter(ranges, counter)) {
-      // This same record may have supplied the counter earlier, if the network refused it or a recovery discarded its
-      // block. That is not a conflict.
+      // The counter may have been seen in this same record, if the network refused the record earlier or a recovery
+      // discarded its block. That is not a conflict.
       if (this.#change.get(KEYS.noted(id)) !== undefined) {
         this.#change.delete(KEYS.noted(id))
         return NONE
@@ -120,8 +120,8 @@ export class FindingTracker {
     const { values, hasDecreased } = isNewest
       ? updatedValues(seen.values, facts)
       : { values: seen.values, hasDecreased: false }
-    // A register may restart at the beginning of a transaction. After a gap, that beginning may be among the missing
-    // records.
+    // A register may reset when a transaction begins. After a counter gap, that reset may be in a missing record, so a
+    // lower value proves nothing.
     const isComparable = counter > highest && (found.length === 0 || !facts.isOfTransaction)
     if (hasDecreased && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
@@ -155,7 +155,8 @@ export class FindingTracker {
     const streams = this.#streams(selection.instrument)
     for (const [name, seen] of Object.entries(streams)) {
       if (seen.timeMs < selection.fromMs) continue
-      // With several registers, a value may come from an older record than the newest, and so from the period.
+      // With several registers, some values may come from a record older than the newest one, which may lie in the
+      // erased period.
       if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1) {
         streams[name] = { ...seen, values: {} }
       }

@@ -49,7 +49,7 @@ export interface GatewayOptions extends MemberOptions, SorterOptions {
   /** Overrides `OUTCOME_WAIT_MS_MAX`. */
   readonly outcomeWaitMs?: number
   readonly folder?: FolderOptions | undefined
-  /** Without a client id, `ClientId` chooses one. */
+  /** MQTT input options. If `clientId` is omitted, the gateway chooses one (see `ClientId`). */
   readonly mqtt?: (Omit<MqttOptions, 'clientId'> & { readonly clientId?: string | undefined }) | undefined
 }
 

@@ -80,7 +80,7 @@ interface Retrying {
 interface PendingGroup {
   readonly deliveries: Delivery[]
   readonly synced: Promise<void>
-  /** Ends the wait for further deliveries. */
+  /** Writes the group now, without waiting for further deliveries. */
   readonly flush: () => void
 }
 
@@ -91,7 +91,10 @@ export class Inbox {
   readonly #backlogMax: number
   /** Number of deliveries received since startup, per input. */
   readonly received = { folder: 0, http: 0, mqtt: 0 }
-  /** How many files the folder input has found but not yet read, and since when files have been waiting. */
+  /**
+   * The number of files that the folder input has found but not yet read, and the time since which files have been
+   * waiting.
+   */
   waitingFiles: { count: number; readonly sinceMs: TimeMs } | undefined
   /** The error that is keeping deliveries from being written to the database, if any. */
   failure: EtalonError | undefined
@@ -112,8 +115,8 @@ export class Inbox {
   }
 
   /**
-   * Stores a delivery, and resolves once it is durable, however long the database is unavailable. Deliveries that are
-   * written together share the same promise.
+   * Stores a delivery, and resolves once it is durable, even if that means waiting out a database outage. Deliveries
+   * that are written together share the same promise.
    */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
     this.received[input] += 1
@@ -170,7 +173,7 @@ export class Inbox {
         health?.clear('inbox')
         return
       } catch (error) {
-        // Only a shared database is worth retrying. A gateway whose data folder fails shuts down.
+        // Retry only with a shared database. If a local data folder fails, the gateway shuts down instead.
         if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
         this.failure = new EtalonError('gateway/busy', error.message)
         health?.report('inbox', error)

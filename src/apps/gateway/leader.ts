@@ -11,7 +11,9 @@ export type LeaderModules = Omit<PipelineModules, 'archiver'>
 export interface LeaderRequests {
   close(): Promise<Closing>
   replace(archive: number): Promise<void>
-  /** `unread` is the number of deliveries that were still unsorted when the erasure ran. */
+  /**
+   * Erases records. In the result, `unread` is the number of deliveries that were still unsorted when the erasure ran.
+   */
   erase(selection: Selection): Promise<Erasure & { readonly unread: number }>
   setHold(hold: Selection, isHeld: boolean): Promise<boolean>
 }
@@ -24,7 +26,8 @@ export type AskLeader = <D extends keyof LeaderRequests>(
 /** The leader, whether it is in this process or in another one. */
 export interface Leadership {
   /**
-   * Whether the leader's directory has caught up with the ledger since it began to lead and since the last recovery.
+   * Whether the leader's directory has caught up with the ledger, both since it became the leader and since the last
+   * network recovery.
    */
   readonly hasCaughtUp: boolean
   readonly ask: AskLeader
@@ -85,7 +88,7 @@ export class Leader implements Leadership, LeaderRequests {
     return await this.#archiver.setHold(hold, isHeld)
   }
 
-  /** Refuses an unknown instrument, because a mistyped id must not look like an erasure or a hold that succeeded. */
+  /** Throws for an unknown instrument, so that an erasure or hold with a mistyped id does not appear to succeed. */
   async #demandKnown({ instrument }: Selection): Promise<void> {
     if (await isKnown(this.#modules, instrument)) return
     throw new EtalonError('gateway/not-found', `the gateway does not know the instrument ${instrument}`)

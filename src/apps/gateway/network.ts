@@ -11,7 +11,7 @@ export interface Network {
   readonly organization: string
   /** The client's distinct replica URLs, without trailing slashes. */
   readonly urls: readonly string[]
-  /** Resolves when the client's signer has failed for good. */
+  /** Resolves if the client's signer fails permanently. */
   readonly signerFailed?: Promise<Error>
 }
 

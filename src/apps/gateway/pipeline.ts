@@ -94,7 +94,7 @@ export class Pipeline implements PipelineStatus {
     this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = networkClockOf(network)
-    // Both run in either mode, because a previous run in the other mode may have left records waiting.
+    // Create both regardless of the mode, because a previous run in the other mode may have left records waiting.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
     this.#budget = new BudgetWait(modules.health, BACKOFF_PASSES * this.#passMs)
@@ -140,8 +140,8 @@ export class Pipeline implements PipelineStatus {
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
     }
-    // Single records have no queue position that shows which ones arrived before this call, and new ones may keep
-    // arriving. So this wait has a timeout.
+    // Single records have no queue position, so there is no way to tell which arrived before this call. New ones may
+    // keep arriving, so this wait needs a timeout.
     await this.#until(({ singles }) => isOverBudget() || singles === 0, this.#options.waitMs + READ_WAIT_MS)
     if (isOverBudget()) throw new EtalonError('gateway/busy', `identity/over-budget: ${this.#budget.reason}`)
   }
@@ -244,7 +244,7 @@ export class Pipeline implements PipelineStatus {
   }
 
   /**
-   * Returns the arrival time up to which single records may be anchored. Later ones wait, because a record with a lower
+   * Returns the cutoff for anchoring single records. Those that arrived after it wait, because a record with a lower
    * counter may still arrive. Returns `undefined` shortly after startup or a clock jump, when all must wait.
    */
   async #singlesDueBy(): Promise<TimeMs | undefined> {
@@ -253,8 +253,8 @@ export class Pipeline implements PipelineStatus {
     const isFull = (await inbox.whyFull()) !== undefined
     if (isFull) health.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
     if (!this.#clock.hasRunSteadilyFor(waitMs)) return undefined
-    // Unread files may contain lower counters, so records also wait for those. A full gateway skips this wait, because
-    // it must anchor records to make room for the files.
+    // Unread input files may contain lower counters, so records also wait until those are read. If the backlog is full,
+    // the gateway skips this wait, because it must anchor records to make room for the files.
     const ownSinceMs = inbox.waitingFiles?.sinceMs ?? []
     const filesWaitingSince = isFull ? [] : [ownSinceMs, ...Object.values(store.counts.sharing.piles)].flat()
     return Math.min(Date.now() - waitMs, ...filesWaitingSince.map((sinceMs) => sinceMs - 1))
@@ -278,8 +278,8 @@ export class Pipeline implements PipelineStatus {
     if (!repair.isDue && performance.now() - this.#refreshedMs < agePasses * this.#passMs) return
     await recoveries.learn()
     recoveries.demandSameViews()
-    // A newly started client has not learned of any recovery yet, so a repair may only appear to be due. A response
-    // from a replica settles that.
+    // A newly started client does not know about any recovery yet, which can make a repair look due when it is not.
+    // Query a replica first to find out.
     if (repair.isDue) await network.client.height({ rejectStale: true })
     if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
     while (repair.isDue) {

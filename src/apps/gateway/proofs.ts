@@ -35,7 +35,9 @@ export class Proofs {
   readonly #recoveries: Recoveries
   /** Cached trees, keyed by first page and root, oldest first. */
   readonly #trees = new Map<string, PagedTree>()
-  /** The page that was read last. Programs tend to ask for records in the order in which they sent them. */
+  /**
+   * Caches the page that was read last, because programs tend to request records in the order in which they sent them.
+   */
   #page: readonly (Accepted | null)[] = []
 
   constructor(store: Store, client: EtalonClient, recoveries: Recoveries) {
@@ -60,7 +62,7 @@ export class Proofs {
     if (page >= store.counts.pages.first) return { accepted, anchored: undefined }
     const [first] = await store.list(RANGES.batchesFrom(page), 1)
     const batch = first?.[1]
-    // The batch may have been trimmed meanwhile.
+    // `--keep` may have deleted the batch in the meantime.
     if (batch === undefined || batch.firstPage > page) return undefined
     const start = (await this.#tree(batch)).starts.get(page) ?? 0
     return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
@@ -119,13 +121,13 @@ export class Proofs {
           cause,
         })
       })
-    // Check again, because that response may have revealed a recovery.
+    // Check again, because the replica's response may have revealed a recovery.
     if (this.#recoveries.isLeftBehind(anchored)) throw notAnchored(accepted)
     return fleetRecordFile(accepted, { index, path, receipt, state })
   }
 
   async #tree(batch: Batch): Promise<PagedTree> {
-    // After a recovery, other pages can have the same root.
+    // The key includes the first page, because after a recovery, different pages can have the same root.
     const key = `${batch.firstPage} ${batch.root}`
     const tree = this.#trees.get(key) ?? (await treeOf(this.#store, batch))
     this.#trees.set(key, tree)

@@ -48,7 +48,8 @@ export async function* readingsOfBatches(store: Store, folder: string, period: P
     await buildClosing(archive, pending, new AbortController().signal)
   }
   await archive.finishInterrupted()
-  // A closing that the gateway had begun lacks the newest records, so a second one must follow it.
+  // If the gateway had already begun a closing, complete it first. It lacks the newest records, so a second closing is
+  // needed.
   if ((await archive.pendingClosing()) !== undefined) await close()
   await close()
   const blocks = await blocksOfPages(store)

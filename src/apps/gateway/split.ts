@@ -79,7 +79,7 @@ function contentsOf(text: string): Found {
 /** Matches the start tag of an element that holds one record, in the supported XML containers. */
 const ELEMENT = /<((?:\w{1,32}:)?(?:(value)|ChargingProcess|signedMeterValue))[\s>]/g
 
-/** Reads a document with too many elements one record at a time. */
+/** Splits an XML document that has too many elements into individual records. */
 function* elementsOf(xml: string, tooMany: Problem): Found {
   const isValues = /<(?:\w{1,32}:)?values[\s>]/.test(xml)
   let end = 0

@@ -12,8 +12,8 @@ import { KEYS, RANGES } from './store/keys.js'
 import type { AnchoredGroup } from './store/rows.js'
 
 /**
- * Deletes what is older than `--keep`. An age is the time between two proven blocks, so a wrong clock on this machine
- * deletes nothing early. Records that are held or not yet anchored always stay.
+ * Deletes data that is older than `--keep`. Ages are measured between the times of proven blocks, so a wrong local
+ * clock cannot cause early deletion. Records that are under a hold or not yet anchored are never deleted.
  */
 export class Trimmer {
   readonly #modules: CommonModules
@@ -22,8 +22,8 @@ export class Trimmer {
   readonly #holds = new HoldCache()
   #newest: { readonly height: Height; readonly timeMs: TimeMs } | undefined
   /**
-   * The set-aside entries that await a date: those below `before`, which existed while `height` was the newest known
-   * block.
+   * The set-aside entries that are waiting for a timestamp: those numbered below `before`. They already existed when
+   * `height` was the newest known block.
    */
   #undated: { readonly before: number; readonly height: Height } | undefined
 
@@ -33,7 +33,7 @@ export class Trimmer {
     this.#archive = archive
   }
 
-  /** Dates the new set-aside entries with the time of a later block. `--keep` measures their age from that time. */
+  /** Timestamps new set-aside entries with the time of a later block. `--keep` measures their age from that time. */
   async dateAside(): Promise<void> {
     const { store } = this.#modules
     const { nextAside, datedAside, height } = store.counts

@@ -12,7 +12,7 @@ import type { Delivery } from './store/rows.js'
 /**
  * Records per delivery.
  *
- * No delivery can fit this many signed records.
+ * A delivery of the maximum size cannot hold this many signed records.
  * @limit records: It is set aside as `gateway/unreadable`.
  */
 const DELIVERY_RECORDS_MAX = 32_768
@@ -20,7 +20,7 @@ const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`
 
 /** One record of a delivery. */
 export interface Unpacked {
-  /** The record as a delivery of its own, so that it can be set aside alone. */
+  /** The record wrapped as a separate delivery, so that it can be set aside individually. */
   readonly delivery: Delivery
   readonly read: ReadRecord | Problem
 }
@@ -39,7 +39,8 @@ export function unpack(delivery: Delivery): readonly Unpacked[] {
   try {
     return recordsOf(delivery)
   } catch (error) {
-    // Otherwise one delivery, such as JSON that is nested too deeply, would hold back all later ones for ever.
+    // Catch all errors. Otherwise one bad delivery, such as JSON that is nested too deeply, would block all later ones
+    // forever.
     return [{ delivery, read: { problem: `it cannot be read: ${(error as Error).message}` } }]
   }
 }

@@ -4,7 +4,7 @@ import { memoryLimitBytes } from '../../node/machine/memory.js'
 
 /** Default upper limit on worker threads. A gateway's main thread cannot keep more of them busy. */
 export const USUAL_WORKERS = 4
-/** Memory that is reserved for the main thread, with its store and a closing. */
+/** Memory reserved for the main thread, including its store and the work of building a closing. */
 const MAIN_MEMORY_BYTES = 512 * MIB
 /** Memory reserved for each worker: a full key cache, and as much again for its heap. */
 const WORKER_MEMORY_BYTES = 192 * MIB

@@ -45,7 +45,7 @@ export class ArchiveSource {
     return { oldest: this.#store.oldest().block, finalized: await this.#store.last('finality') }
   }
 
-  /** Returns the links from one view to a later one. */
+  /** Returns the view links after view `after`, up to view `to`. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[] {
     return this.#views.links.slice(after, to).map(viewLinkDocument)
   }
@@ -100,7 +100,7 @@ export class ArchiveSource {
     if (state.root() !== below.header.stateRoot) throw corrupt('the state does not match the tip.')
   }
 
-  /** A block without its own certificate is proven by the next one that has one. */
+  /** Returns a block's finality proof. A block without its own certificate is proven by the next block that has one. */
   #finality(height: Height): Finality {
     const headers: SealedHeader[] = []
     for (let at = height; at <= height + LIMITS.windowMax; at++) {

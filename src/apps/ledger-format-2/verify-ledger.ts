@@ -59,7 +59,8 @@ class Verification {
     if (last === 0 && tip?.hash !== format2GenesisHash(this.#genesis)) {
       this.#report('ledger/broken-link', 'block 0 does not follow from the genesis and the built-in contracts', 0)
     }
-    // A ledger that starts from a snapshot has no hash chain back to the genesis. Only certificates link it there.
+    // A ledger that starts from a snapshot has no hash chain back to the genesis. It is tied to the genesis only
+    // through its certificates.
     if (oldest.header > 1) tip = undefined
     for (let height = Math.max(1, oldest.header); height <= last && this.#problems.length < PROBLEMS_MAX; height++) {
       tip = await this.#header(height, tip?.hash, last)

@@ -14,7 +14,7 @@ export interface ProvenView {
   readonly view: View
   readonly hash: Digest
   readonly members: Members
-  /** First height that it orders. */
+  /** The first height that this view orders. */
   readonly from: Height
 }
 
@@ -26,7 +26,7 @@ export const finalityOf = (
 
 /** A ledger's views. They are read from the state, but each is trusted only once the previous view proves it. */
 export class Views {
-  /** Link to view 1, to view 2, and so on. */
+  /** The links to view 1, view 2, and so on. */
   readonly links: ViewLink[] = []
   readonly #views: ProvenView[] = []
   readonly #light: LightClient
@@ -55,7 +55,7 @@ export class Views {
     this.#views.push({ view, from, hash: toHex(viewHash(nativeSuite.sha256, view)), members: membersOf(view) })
   }
 
-  /** Returns the view that ordered a height above the genesis. */
+  /** Returns the view that ordered the block at a height, which must be above the genesis. */
   at = (height: Height): ProvenView => this.#views.findLast(({ from }) => from <= height) as ProvenView
 }
 
@@ -64,7 +64,7 @@ function readRecord(key: string, value: Uint8Array): View & { readonly from: Hei
     const { id, from, replicas } = JSON.parse(fromUtf8(value) ?? '') as View & { readonly from: Height }
     if (Number.isSafeInteger(from) && from >= 1) return { id, from, replicas: replicas.map((it) => ({ ...it })) }
   } catch {
-    // Reported below.
+    // The error is thrown below.
   }
   throw corrupt(`the state row "${key}" is not a view.`)
 }

@@ -92,7 +92,7 @@ export function decodeTransaction(sha256: Sha256, networkId: Uint8Array, bytes: 
 
 export interface Format2Batch {
   readonly digest: Digest
-  /** The replica that packed and signed it. */
+  /** The replica that created and signed the batch. */
   readonly lane: ReplicaId
   readonly view: ViewId
   readonly signature: Uint8Array

@@ -5,7 +5,7 @@ import { jsonSpan } from '../../metrology/formats/containers/json-span.js'
 export interface LogEntry {
   readonly line: number
   readonly text: string
-  /** The text with the escaping removed that JSON gets inside a JSON string or a CSV cell. */
+  /** The text without the escaping that is added when JSON is embedded in a JSON string or a CSV cell. */
   readonly plain: string
   readonly station: string | undefined
   readonly connector: string | undefined
@@ -61,7 +61,10 @@ export function* entriesOf(file: string): Generator<LogEntry> {
 
 const lineEnd = (log: string, from: number): number => (log.includes('\n', from) ? log.indexOf('\n', from) : log.length)
 
-/** Returns the end of a line, or of the indented message that begins in it or just below it. */
+/**
+ * Returns the position at which a log entry ends: the end of the line, or of a multi-line message that begins on it or
+ * just below it.
+ */
 function entryEnd(log: string, start: number): number {
   const end = lineEnd(log, start)
   const first = log.slice(start, end)
@@ -71,7 +74,7 @@ function entryEnd(log: string, start: number): number {
   for (const at of openings.slice(0, OPENINGS_MAX)) {
     const rest = log.slice(at, at + INDENTED_LENGTH_MAX)
     const span = jsonSpan(rest, 0)
-    // A whole log may be one JSON array.
+    // Count the OCPP frames, because a whole log may be one JSON array, which must not be treated as a single message.
     const frames = rest.slice(0, span.end).match(/\[\s*[234]\s*,\s*\\?"/g)?.length ?? 0
     if (span.isClosed && at + span.end > end && frames <= 1) return lineEnd(log, at + span.end)
   }

@@ -11,7 +11,7 @@ export interface LogKeys {
   /** A list for `etalon meter import`, in CSV. */
   readonly list: string
   readonly count: number
-  /** Notes on the keys and meters that are missing from the list. */
+  /** Notes on the keys and meters that could not be included in the list. */
   readonly notes: readonly string[]
 }
 

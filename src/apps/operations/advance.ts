@@ -7,13 +7,16 @@ import { isDeployed, missingIn, missingText } from './versions.js'
 
 /** Delay between two calls, so that each lands in its own block. */
 const PACE_MS = 10
-/** A proposal number that no network has. Withdrawing it is refused, and so changes nothing. */
+/**
+ * A proposal number that does not exist. A call to withdraw it is refused, so it produces a block without changing
+ * anything.
+ */
 const NO_PROPOSAL = 99_999_999
 
 /**
- * Refuses to advance to a height if that would stop the network.
- * @param window a contract switch up to two windows above the height counts too, because the votes to cancel it would
- * come too late
+ * Throws if advancing to a height would stop the network.
+ * @param window the consensus window. A contract switch up to two windows above the height also counts, because a
+ * vote to cancel it would come too late
  * @throws EtalonError `org/would-stop` if a contract version takes effect on the way, and no quorum is known to have it
  */
 export function refuseStop(states: readonly ReplicaState[], height: Height, window: number): void {
@@ -48,7 +51,7 @@ export async function advance(
       continue
     }
     const call = makeBlock()
-    // The error is thrown when the call is awaited.
+    // Prevent an unhandled rejection. The error is thrown later, when the call is awaited.
     call.catch(() => undefined)
     open.push(call)
     await setTimeout(PACE_MS)

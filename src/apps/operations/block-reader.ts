@@ -86,7 +86,7 @@ export class BlockReader {
 
 export interface BlockRange extends Omit<Tip, 'block'> {
   readonly oldest: Height
-  /** Older blocks that a data folder holds below a gap. */
+  /** For a data folder with a gap in its blocks, the ranges of blocks below that gap. */
   readonly older?: HeightRanges
   readonly finalized: Height
   /** Set if a replica that did not answer may have older blocks. */

@@ -50,7 +50,10 @@ export async function finalizedHeight(url: string): Promise<Height | undefined> 
   }
 }
 
-/** Returns the hash of a block, or a unique value if the replica does not return the block. */
+/**
+ * Returns the hash of a replica's block. If the replica does not return the block, the result is a unique value that
+ * matches no other.
+ */
 async function blockHash(
   url: string,
   height: Height,

@@ -63,7 +63,10 @@ async function both<T>({ urls, ask }: Replicas, path: string): Promise<Pair<T>> 
 const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<BlockSummary>> =>
   both(replicas, `/v1/blocks/${height}`)
 
-/** Binary search: every header contains the hash of the previous one, so all blocks above a difference differ. */
+/**
+ * Finds the first differing height by binary search. This works because every header contains the hash of the previous
+ * one, so once two chains differ, all later blocks differ too.
+ */
 async function firstHeight(
   from: Height,
   to: Height,

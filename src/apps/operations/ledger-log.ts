@@ -12,18 +12,21 @@ export interface DataProblem {
   readonly detail: string
 }
 
-/** Evidence from the write-ahead log about how far the ledger should reach. */
+/** What the write-ahead log shows about the height that the ledger should have reached. */
 export interface LogWitness {
   /** A height that the ledger must have reached, or 0 if the log proves none. Absent if there is no log. */
   readonly reached?: Height
-  /** The highest height for which this replica logged an ACCEPT. After a crash, the ledger may lack the last few. */
+  /**
+   * The highest height for which this replica logged an ACCEPT. After a crash, the ledger may be a few blocks short of
+   * it.
+   */
   readonly accepted?: Height
   readonly problem?: DataProblem
 }
 
 /**
  * Reads the write-ahead log of a data folder without changing it.
- * @param window W, the number of instances that may be open
+ * @param window the number of heights that may be open at once
  * @throws EtalonError `wal/format`
  */
 export async function readWitness(data: string, window: number): Promise<LogWitness> {

@@ -46,7 +46,7 @@ const FORMAT_LINE_BYTES_MAX = 4_096
  * @throws EtalonError `release/newer`
  */
 async function refuseNewerSnapshot(path: string): Promise<void> {
-  // Reading the start of a pipe would consume it.
+  // Skip this check for a pipe, because reading its first bytes would consume them.
   if (!statSync(path).isFile()) return
   const start = await text(createReadStream(path, { end: FORMAT_LINE_BYTES_MAX - 1 }))
   refuseNewer(newerText(start.split('\n')[0] ?? '', path))

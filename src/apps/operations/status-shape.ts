@@ -42,7 +42,7 @@ function fits(value: unknown, shape: Shape): boolean {
 
 function membersFit(value: object, { properties = {}, additionalProperties = true, required = [] }: Shape): boolean {
   const other = additionalProperties === true ? {} : additionalProperties
-  // A missing number or flag breaks nothing, and an older release may lack it.
+  // Tolerate a missing number or boolean, because that breaks nothing and an older release may not report it.
   const hasRequired = required.every((name) => name in value || /integer|boolean/.test(properties[name]?.type ?? ''))
   return hasRequired && Object.entries(value).every(([name, member]) => fits(member, properties[name] ?? other))
 }

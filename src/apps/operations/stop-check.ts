@@ -6,15 +6,21 @@ import type { PeerSummary } from '../../replica/status/status-types.js'
 import { hasClique, type Pair } from './clique.js'
 import { type ReplicaState, type Row, statesIn } from './replica-states.js'
 
-/** A peer lists a link as broken within three status periods, which last up to 2.2 s on an idle network (rule L10). */
+/**
+ * Time that a peer may need to report a broken link: three status periods, each up to 2.2 s on an idle network (rule
+ * L10).
+ */
 const BROKEN_LINK_DELAY_MS = 7_000
-/** Up to release 0.7.0, the only sign of a broken link is that its round trip expires after 30 s. */
+/**
+ * The corresponding delay for releases up to 0.7.0. They do not report broken links, so the only sign of one is that
+ * its round-trip measurement expires after 30 s.
+ */
 const ROUND_TRIP_DELAY_MS = 31_000
 /** Maximum number of missing links that a verdict lists. */
 const LINKS_NAMED_MAX = 10
 
 export interface StopVerdict {
-  /** `pending`: no problem is known, but the peers' reports are too old to rule one out. */
+  /** The verdict. `pending` means that no problem is known, but the peers' reports are too old to rule one out. */
   readonly outcome: 'safe' | 'unsafe' | 'pending'
   readonly reasons: readonly string[]
 }
@@ -81,7 +87,7 @@ function verdictOf(
   const others = state.peers.filter(({ replica }) => !stopping.includes(replica))
   if (state.observer !== undefined && state.quorum === 'present' && others.length === votersIn(state))
     return { outcome: 'safe', reasons: ['Observers do not vote, and the voters have a quorum.'] }
-  // Replacing the leader takes n - f replicas, which is one more than a quorum if n is a multiple of 3.
+  // A leader change needs n - f replicas, which is one more than a voting quorum if n is a multiple of 3.
   const { stopData: needed, votes } = quorumOf(votersIn(state))
   const isCurrent = ({ silentForMs = Infinity, unheard }: PeerSummary): boolean =>
     watchedMs - silentForMs >= (unheard === undefined ? ROUND_TRIP_DELAY_MS : BROKEN_LINK_DELAY_MS)
@@ -160,7 +166,8 @@ function problemOf(
 function mayHear(peer: PeerSummary, other: PeerSummary, watchedMs: number): boolean {
   const { roundTrips = [], silentForMs = Infinity, unheard = [] } = peer
   if (unheard.includes(other.replica)) return false
-  // A peer that has just started lists no broken links. So once its report counts, it must also show a round trip.
+  // A peer that has just started reports no broken links yet. So once its report is recent enough to count, also
+  // require a measured round trip as proof of the link.
   const isEarly = watchedMs - silentForMs < BROKEN_LINK_DELAY_MS
   return isEarly || roundTrips.some(({ replica }) => replica === other.replica)
 }

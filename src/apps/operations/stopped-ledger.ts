@@ -98,7 +98,7 @@ export async function prune(
 
 export interface CurrentKey {
   readonly view: number
-  /** The key with which this replica must vote in that view. `undefined` if it is not a member. */
+  /** The key that this replica must vote with in that view, or `undefined` if it is not a member. */
   readonly key: string | undefined
 }
 

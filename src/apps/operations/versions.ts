@@ -51,7 +51,10 @@ export async function reportedReleases(urls: readonly string[]): Promise<readonl
   return statesIn(await Promise.all(urls.map(statusOf)))
 }
 
-/** Returns each missing version once. A member counts as lacking it if any replica reports that. */
+/**
+ * Merges the replicas' reports into one entry per proposal and missing version. A member counts as lacking the version
+ * if any replica reports that.
+ */
 export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] {
   const all = reports.flatMap(({ missingVersions = [] }) => missingVersions)
   const keyOf = ({ proposal, name, version }: MissingVersion): string => `${proposal} ${name} ${version}`
@@ -80,7 +83,7 @@ export function sandboxWarnings(reports: readonly ReplicaState[]): readonly stri
   return [`warning: ${noSandboxText(lacking, stopsNetwork)}`, SANDBOX_REMEDY]
 }
 
-/** Warns someone who is about to propose or approve code. */
+/** Prints the sandbox warnings for a user who is about to propose or approve code. */
 export async function warnOfMissingSandbox(urls: readonly string[], say: Say): Promise<void> {
   for (const line of sandboxWarnings(await reportedReleases(urls))) say(line)
 }
@@ -173,7 +176,8 @@ export async function checkVersions(
   if (warnings.length > 0) say(MISSING_REMEDY)
   for (const { contract: name, version, code, from } of unseen ? [] : versions) {
     if (builtInCode(name, version) === code) continue
-    // Only the replicas can confirm that a module exists. Require all of them, so that one liar is not enough.
+    // Only the replicas can confirm that a module exists. All of them must report it, so that one lying replica is not
+    // enough.
     const haveIt = reports.filter((report) => reportedCodes([report], { name, version }).includes(code))
     if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
     throw new EtalonError(

@@ -22,8 +22,8 @@ function read(path: string): string {
 }
 
 /**
- * Returns the path of a file in the home directory, or `undefined` if it does not exist. A container's user may have no
- * home directory at all.
+ * Returns the path of a file in the home directory, or `undefined` if it does not exist. In a container, the user may
+ * have no home directory at all.
  */
 function atHome(name: string): string | undefined {
   try {
@@ -79,7 +79,7 @@ export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
   const file = (named: string | undefined, usual: string): string | undefined => {
     const path = named ?? atHome(`.postgresql/${usual}`)
     const text = path && read(path)
-    // Given an empty CA list, Node would fall back to its built-in one.
+    // Reject an empty file, because with an empty CA list Node would fall back to its built-in CAs.
     if (text === '') throw new Refused(`${path} is empty`)
     return text
   }

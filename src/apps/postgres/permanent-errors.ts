@@ -9,7 +9,7 @@ const PASSING = /^(08|25|40|53|55|57|58)/
 const POOLER_REFUSES =
   /authentication failed|does not exist|permission denied|not permitted|pg_hba|^(no such (database|user)|login rejected|SSL required|unsupported startup parameter)/i
 
-/** A connection cannot be made until someone changes a setting. */
+/** Thrown if connecting cannot succeed until someone changes a setting. */
 export class Refused extends Error {}
 
 /**

@@ -5,7 +5,7 @@ import { settingsOf } from './settings.js'
 export { isPermanent } from './permanent-errors.js'
 
 interface PoolOptions {
-  /** See docs/reference/postgres.md. */
+  /** The PostgreSQL connection URL (see docs/reference/postgres.md). */
   readonly url: string
   /** The `application_name`, unless the URL or the environment sets one. */
   readonly name: string
@@ -13,7 +13,7 @@ interface PoolOptions {
   readonly size: number
 }
 
-/** One call of `use`. */
+/** A task submitted through `use`. */
 interface Loan {
   readonly run: (client: pg.Client) => Promise<void>
   readonly reject: (error: unknown) => void
@@ -63,7 +63,8 @@ export class Pool {
       }
       const loan: Loan = { run, reject }
       timer = setTimeout(() => {
-        // Drop the idle connections too. A vanished machine does not close them, and each would cost another timeout.
+        // Drop the idle connections too. If the server has vanished without closing them, each would cause another
+        // timeout.
         for (const client of this.#idle) this.#drop(client)
         this.#fail(loan, new Error(`no response from PostgreSQL within ${timeoutMs / 1_000} s`))
       }, timeoutMs)

@@ -110,7 +110,8 @@ function parametersOf(url: string): Parameters {
   const parts = /^postgres(?:ql)?:\/\/(?:([^:/?#]*)(?::([^/?#]*))?@)?([^/?#]*)\/?([^?#]*)(?:\?([^#]*))?(?:#[^@]*)?$/
   const [all, user = '', password = '', list = '', dbname = '', query = ''] = parts.exec(url) ?? []
   const hosts = list.split(',').map((it) => /^(?:\[(.+)\]|([^:[\]]*))(?::(\d*))?$/.exec(it))
-  // An unencoded `/` or `?` would turn parts of a password into names, which error messages would then reveal.
+  // Detect a password with an unencoded `/` or `?`. Parts of it would be parsed as the database name or a parameter
+  // name, and then appear in error messages.
   const isCutInPassword =
     (user === '' && list.includes(':') ? /@/ : /@.*[/:]/).test(dbname) ||
     query.split('&').some((it) => dbname === '' && it.includes('@') && !Object.hasOwn(VARIABLES, it.replace(/=.*/, '')))
@@ -135,14 +136,15 @@ function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
 
 function sslModeOf(given: Parameters, all: Parameters): string {
   const mode = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode ?? usualSslMode(given, all)
-  // Upgrade the mode, because libpq would fall back to plain text if the certificate failed the check against this
-  // root.
+  // If a root certificate is given, upgrade the mode to `require`. In the weaker modes, libpq would fall back to an
+  // unencrypted connection if the server's certificate failed verification.
   return all.sslrootcert !== undefined && (mode === 'allow' || mode === 'prefer') ? 'require' : mode
 }
 
 function usualSslMode(given: Parameters, all: Parameters): string {
   if (all.sslrootcert === 'system') return 'verify-full'
-  // Release 0.2.0 never connected without TLS for such a URL.
+  // Require TLS with a client certificate or direct negotiation, because release 0.2.0 never connected without TLS for
+  // such a URL.
   return given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
 }
 

@@ -7,8 +7,8 @@ import { type FinalHeader, finalHeader, readFinal } from '../verify/age/stamped-
 import type { StampFolder } from './folder.js'
 
 /**
- * Collects the header and certificate of each final block. They must be kept locally, because replicas hold different
- * certificates for the same block, and may prune them.
+ * Collects the header and certificate of each final block. They must be stored locally, because different replicas hold
+ * different certificates for the same block, and replicas may prune them.
  */
 
 interface BlockRange {
@@ -32,7 +32,7 @@ const SEGMENT_BLOCKS = 2_048
 
 /**
  * Adds the headers of all new final blocks to the folder. Those read before an error are kept.
- * @param stamped number of the last segment that must not change
+ * @param stamped the number of the newest segment that is already stamped, and so must not change
  * @throws EtalonError the network's errors, `timestamp/forked`, and `read/behind` if there may be newer blocks
  */
 export async function collect(folder: StampFolder, network: Network, stamped: number, logger: Logger): Promise<void> {
@@ -54,7 +54,7 @@ async function keepHeaders(
   const last = open?.blocks.at(-1)
   if (finalized === 0) return
   const links = await linksUpTo(network, finalized)
-  // The replicas that answered are behind.
+  // The replicas that responded are behind the folder, so there is nothing to collect.
   if (links.length < (last?.certificate.view ?? 0)) return
   const next = nextHeight(last, links, logger)
   if (oldest > next && doubt !== undefined) {

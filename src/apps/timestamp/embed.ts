@@ -22,7 +22,7 @@ export interface Completed {
   readonly expiresMs: number
   /** The reason why a validator would not trust the token now, if any. */
   readonly distrust: string | undefined
-  /** Whether a revocation list is missing that a later download may provide. */
+  /** Whether a revocation list is missing, but may become available in a later download. */
   readonly awaitsList: boolean
 }
 
@@ -34,7 +34,7 @@ const ADDRESSES_MAX = 3
  * task.
  */
 export class Embedder {
-  /** The reasons why tokens completed so far cannot prove that their chains are not revoked. */
+  /** The reasons why the tokens processed so far lack the data to prove that their chains are not revoked. */
   readonly missingData = new Set<string>()
   readonly #given: TrustStore
   readonly #downloads = new Map<string, Promise<unknown>>()

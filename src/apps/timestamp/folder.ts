@@ -16,7 +16,7 @@ import type { FinalHeader } from '../verify/age/stamped-file.js'
  * corruption.
  */
 
-/** Consecutive blocks. The newest segment grows until it is full or stamped, and no other one ever changes. */
+/** A file of consecutive blocks. Only the newest segment can change: it grows until it is full or stamped. */
 export interface Segment {
   readonly links: readonly ViewLinkDocument[]
   readonly blocks: readonly FinalHeader[]
@@ -62,7 +62,7 @@ class NumberedFiles<Content> {
     return join(this.path, `${String(number).padStart(8, '0')}.json.gz`)
   }
 
-  /** Returns the highest number, or 0. */
+  /** Returns the highest file number, or 0 if the folder is empty. */
   last(): number {
     const folder = opendirSync(this.path)
     let last = 0

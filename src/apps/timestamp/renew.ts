@@ -19,13 +19,14 @@ import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './
 export type Renewal = 'due' | 'all' | 'rehash'
 
 /**
- * A renewal waits for a revocation list that cannot be downloaded, but only until this long before the stamp expires.
+ * A renewal is postponed while a revocation list cannot be downloaded, but it goes ahead anyway once the stamp expires
+ * within this time.
  */
 const LAST_CALL_MS = 7 * DAY_MS
 
 /**
- * Returns the midpoint of a stamp's lifetime. No renewal is due before then, because an authority with short-lived
- * certificates would have no newer one soon after stamping.
+ * Returns the midpoint of a stamp's lifetime. No renewal is due before then. If an authority uses short-lived
+ * certificates, an earlier renewal would probably get the same certificate and gain nothing.
  */
 export const halfLifeMs = ({ timeMs, expiresMs }: Prepared['old']): number => (timeMs + expiresMs) / 2
 
@@ -35,7 +36,7 @@ export interface RenewalModules {
   readonly authorities: readonly Authority[]
   readonly embedder: Embedder
   readonly logger: Logger
-  /** Receives the error for each round that is not renewed. */
+  /** Receives the error for each round that could not be renewed. */
   readonly onFailure: (error: unknown) => void
 }
 

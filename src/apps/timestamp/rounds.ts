@@ -24,7 +24,10 @@ export interface Stamped {
 export const unstamped = ({ blocks, links }: Segment): readonly Stamped[] =>
   blocks.map((it) => ({ file: stampedFile(it, links), chains: [] }))
 
-/** Builds the Merkle tree over a segment's files and their existing chains, from which its next chain starts. */
+/**
+ * Builds the Merkle tree over a segment's files and their existing time stamp chains. The segment's next chain starts
+ * from its root.
+ */
 export const treeOver = (hash: HashName, all: readonly Stamped[]): HashTree =>
   new HashTree(
     hash,

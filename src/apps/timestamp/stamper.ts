@@ -19,7 +19,7 @@ export interface StamperOptions {
   readonly authorities: readonly Authority[]
   /** Returns the operator's trust anchors and revocation lists. It is a function because their files may change. */
   readonly trust: () => TrustStore
-  /** Time between two stamps of an authority, ms. */
+  /** The interval between two stamps from the same authority, in ms. */
   readonly everyMs: number
   /** How long before its expiry a stamp is renewed, in ms. */
   readonly renewBeforeMs: number
@@ -30,7 +30,10 @@ export interface StamperOptions {
  * @limit segments: A longer history takes several requests.
  */
 const ROUND_SEGMENTS_MAX = 2_048
-/** Initial delay after a failed request. It doubles up to `everyMs`, because authorities charge per response. */
+/**
+ * The initial retry delay after a failed request. It doubles with each failure, up to `everyMs`, because authorities
+ * charge for each response.
+ */
 const RETRY_MS = 60_000
 /** Caps the retry delay, so that a renewal cannot miss the last days before a stamp expires. */
 const RETRY_MS_MAX = DAY_MS
@@ -44,8 +47,8 @@ export class Stamper {
   /** The last error of each failing task: `network`, `renewal`, `folder`, or the name of an authority. */
   readonly failures = new Map<string, Error>()
   /**
-   * For each authority's newest stamp, and for the last `renewal`, the reasons why it lacks a certificate chain or
-   * revocation list.
+   * The reasons why a stamp lacks a certificate chain or revocation list. The keys are the authority names, for their
+   * newest stamps, and `renewal`, for the last renewal.
    */
   readonly missingData: Map<string, readonly string[]>
   /** For each authority, the time since which blocks have been waiting for its stamp. */
@@ -68,7 +71,7 @@ export class Stamper {
     this.missingData = findMissingData(folder, names, options.trust().anchors)
   }
 
-  /** Makes passes until the process ends. */
+  /** Runs `pass` repeatedly until the process exits. */
   async follow(network: Network): Promise<never> {
     for (;;) await Promise.all([this.pass(network, false), pause(Math.min(FOLLOW_MS, this.options.everyMs))])
   }

@@ -8,9 +8,9 @@ import { newestStamp, stampsOf } from './rounds.js'
 export interface Summary {
   /** The stamping progress, indexed by the authority that first stamped the rounds. */
   readonly stamped: Map<string, Progress>
-  /** The last segment that must not change. */
+  /** The number of the newest segment that must no longer change. */
   sealed: number
-  /** New rounds use SHA-512 once any round does. */
+  /** The hash algorithm for new rounds. It becomes SHA-512 as soon as any round uses that. */
   hash: HashName
   /** The earliest expiry and the earliest renewal time of any round, or infinity if there are no rounds. */
   expiresMs: number
@@ -35,7 +35,7 @@ export function summarize(folder: StampFolder, renewBeforeMs: number, onDamage: 
   const never = Number.POSITIVE_INFINITY
   const summary: Summary = { stamped: new Map(), sealed: 0, hash: 'sha256', expiresMs: never, renewalDueMs: never }
   const rounds = folder.rounds.all((error) => {
-    // A round that cannot be read may cover any segment.
+    // An unreadable round may cover any segment, so none of the existing segments may change.
     summary.sealed = Math.max(summary.sealed, folder.segments.last())
     onDamage(error)
   })

@@ -77,7 +77,7 @@ function judgeSeries(series: readonly CheckedRecord[], latestMs: number): Readon
   let last: SeriesState | undefined
   for (const [{ signed, curve }] of ordered) {
     const { findings, gap, interrupts, state } = assess(signed, { curve, serial: null, last, latestMs })
-    // The file shows which transaction has no end, so the finding is attached to that transaction's last record.
+    // Attach the finding to the previous record, which is the last one of the transaction that has no end.
     if (interrupts) judged.at(-1)?.findings.add('end-missing')
     // A driver has only their own transactions from a station, so a gap between two transactions is normal.
     const isBetween = gap > 0 && signed.readings.some(isBegin) && !endsEarlier(signed.readings)

@@ -74,7 +74,8 @@ async function execution(genesis: Genesis, excerpt: Excerpt): Promise<Finding> {
   if (field === undefined) return undecided(height, 'the header has content that this verifier does not know')
   // A vote may have added a trusted module at this very height, which the verifier would not know of.
   if (field === 'contracts') return undecided(height, 'this verifier lacks the contracts that the header names')
-  // The list of duplicates is only the observer's claim, unless it yields the certified transaction root.
+  // The list of skipped duplicates is only the observer's claim. It is confirmed only if execution yields the certified
+  // transaction root.
   if (field !== 'timeMs' && own.transactionRoot !== certified.transactionRoot)
     return undecided(height, 'other transactions were executed, and only earlier blocks show which are duplicates')
   const reason = `executing the block gives the ${field} ${own[field]}, but the certified header has ${certified[field]}`

@@ -38,10 +38,10 @@ type OptionName =
   | 'moreExports'
   | (typeof AGE)[number]
 
-/** The options for time stamps. */
+/** The options that concern time stamps. */
 const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
 
-/** The options for a line of a bill. */
+/** The options that describe a line item on a bill. */
 const LINE = ['billed', 'register', 'serial', 'session', 'user', 'outlet'] as const
 
 /** The display name of each kind, and the options that apply to it. */
@@ -117,7 +117,7 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
 }
 
 /**
- * Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest.
+ * Returns the kind of a file if its first bytes are enough to tell, so that the caller can choose how to read the rest.
  * @throws EtalonError `receipt/not-a-receipt` for a format that is known but unsupported
  */
 export function kindOfHead(
@@ -137,7 +137,10 @@ export function kindOfHead(
   return beginsExport(text) ? 'block-export' : undefined
 }
 
-/** Also recognizes a series whose members a tool has sorted, which puts the long `closings` list before `format`. */
+/**
+ * Returns whether the text is the start of a series file. If a tool has sorted the JSON keys, the long `closings` list
+ * comes before `format`, so that list is recognized too.
+ */
 function beginsSeries(text: string): boolean {
   if (!SERIES_MEMBER.test(text)) return false
   return OWN_FORMAT.exec(text)?.[1]?.startsWith('etalon-series-') ?? CLOSINGS.test(text)
@@ -149,7 +152,8 @@ const CLOSINGS = /"closings"\s*:\s*\[\s*\{\s*"(?:root|timeMs|proof|entries)"/
 function beginsExport(text: string): boolean {
   const [line = ''] = text.trimStart().split(/[\r\n]/, 1)
   if (!line.startsWith('{')) return false
-  // The first line may be cut off by the end of the head. Its own `format` precedes any inside its transactions.
+  // The first line may be truncated, because only the start of the file was read. In that case, use the first `format`
+  // field, since the line's own comes before any inside its transactions.
   const format = parsed(line)?.format ?? OWN_FORMAT.exec(line)?.[1]
   return typeof format === 'string' && EXPORT_LINE.test(format)
 }

@@ -56,7 +56,10 @@ export class LedgerAudit {
    * Set once a header names contracts that the runtime lacks. From that block on, checks that need them are skipped.
    */
   lacksContracts = false
-  /** The height of that header, if its contract hash differs even though the runtime has every version in the state. */
+  /**
+   * The height of that header, if the mismatch is in its contract hash although the runtime has every contract version
+   * that the state lists.
+   */
   otherContractsAt: Height | undefined
   readonly #genesis: Genesis
   readonly #genesisHash: Digest
@@ -64,7 +67,10 @@ export class LedgerAudit {
   readonly #runtime: Runtime
   readonly #replay: Replay | undefined
   readonly #suite: CryptoSuite
-  /** The expiry time of each executed transaction that is still valid. These must not be executed again. */
+  /**
+   * Maps each executed transaction that has not expired yet to its expiry time. These transactions must not be executed
+   * again.
+   */
   readonly #seen = new Map<Digest, TimeMs>()
   /** Position of the last batch of each lane. */
   readonly #heads = new Map<ReplicaId, LanePlace>()
@@ -206,8 +212,9 @@ export class LedgerAudit {
   }
 
   /**
-   * Handles a gap in a pruned chain. The time of the first block after the gap is taken on trust. For one dedup window,
-   * so is each block's decision about which transactions were duplicates.
+   * Starts checking a block, and handles any gap before it in a pruned chain. After a gap, the first block's time
+   * cannot be checked. Nor can it be checked which transactions were duplicates, until one deduplication window has
+   * passed.
    */
   #begin({ sealed }: BlockRecord): void {
     const { height, timeMs } = sealed.header
@@ -227,7 +234,7 @@ export class LedgerAudit {
       const problem = this.#batchProblem(record.sealed.header.height, batch)
       if (problem !== undefined) return { problem: `batch ${i}: ${problem}` }
     }
-    // The lane heads below the first block of a pruned chain are unknown.
+    // In a pruned chain, the lanes' last batches before the first available block are unknown.
     const headOf = () => (this.#blindUntilMs === undefined ? NO_PLACE : undefined)
     const taken = takeInOrder(
       batches.map(({ batch }) => batch),

@@ -18,9 +18,9 @@ export interface ReceiptSummary extends SoleSigners {
   readonly signedHeight: number
   readonly time: string
   readonly signers: readonly { readonly replica: number; readonly organization: string }[]
-  /** Number of replicas in the view that signed. */
+  /** The number of replicas in the signing view. */
   readonly replicas: number
-  /** The views, up to the signing one, that began with a recovery. */
+  /** The recoveries that took place up to and including the signing view. */
   readonly recoveries: readonly RecoverySummary[]
 }
 

@@ -10,7 +10,10 @@ import { type ReceiptSummary, summarize } from './receipt-summary.js'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {
-  /** `false` if a key that is not proven to have been entitled signed the record, or a measuring result's raw data. */
+  /**
+   * `false` if the anchored record, or a measuring result's raw data, was signed by a key that is not proven to have
+   * been entitled.
+   */
   readonly valid: boolean
   /** Whether white space or key order differs from what a replica writes. */
   readonly reformatted: boolean
@@ -39,7 +42,8 @@ export interface NamedText {
 }
 
 /**
- * Verifies a receipt. The network judged the key of an anchored record by the events known at that height.
+ * Verifies a receipt. For an anchored record, the receipt's verdict on the key reflects only the events known at that
+ * height.
  * @param proof newer state file of the instrument, which may include a later revocation. It concerns only a receipt
  * with `verdicts`.
  * @throws EtalonError `receipt/other-network`, `receipt/not-proven`, and those of `readInstrumentState`

@@ -35,7 +35,7 @@ export class Replay {
     return this.#compare(block, this.#runtime.execute(block.header, block.transactions, this.#begin(block)))
   }
 
-  /** Like `problem`, but executes in two stages, as a replica does. */
+  /** Like `problem`, but executes the block in two stages, as a replica does. */
   async problemInStages(block: SelectedBlock, firstStage: FirstStage): Promise<string | undefined> {
     const { header, transactions } = block
     const state = this.#begin(block)
@@ -49,7 +49,7 @@ export class Replay {
     }
   }
 
-  /** Returns the state before the transactions of a block. */
+  /** Returns the state as it is just before a block's transactions are executed. */
   #begin({ header, inForce: { from, recovery, bounds } }: SelectedBlock): StateReader {
     const state: StateReader = { get: (key) => this.#state.get(key) }
     if (recovery !== undefined && from === header.height) this.#apply(recoveryChanges(state, recovery, bounds))

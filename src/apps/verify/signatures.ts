@@ -125,7 +125,8 @@ export function check(
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
   const hasSigned = (key: PublicKey): boolean => checkRecord(suite, key, first) === 'good'
   const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
-  // Formats without their own signature scheme use the key's, so the record is parsed again with the key's curve.
+  // Parse the record again with the key's curve, because formats that do not specify a signature scheme use that of the
+  // key.
   const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
   const source = given === undefined ? 'stated' : 'given'

@@ -16,7 +16,7 @@ export interface TimedAttack extends Attack {
   actions(): number
 }
 
-/** The replica that attacks target. It is correct in every network, and is the first to get clients. */
+/** The replica that attacks target. It is never one of the faulty replicas, and is the first to be assigned clients. */
 const VICTIM: ReplicaId = 0
 /**
  * Interval at which a withholding attacker submits its own transactions, so that nearly every block includes one of its

@@ -15,9 +15,9 @@ export interface Insider {
 }
 
 export interface Attack {
-  /** The transport that the replica gets instead of its own. */
+  /** The transport that the replica uses in place of its real one. */
   readonly transport: Transport
-  /** Called once the replica runs. */
+  /** Called once the replica is running. */
   started?(node: NodeParts): void
 }
 

@@ -20,7 +20,7 @@ export function copyText(table: TableName, rows: readonly Row[]): Buffer {
   return Buffer.from(`${lines.join('\n')}\n`)
 }
 
-/** The last block of a feed or of a run. */
+/** Identifies the last block that a feed has stored, or the last block in a `Run`. */
 export interface Position {
   readonly height: Height
   /** `null` before the first block. */
@@ -41,7 +41,10 @@ export class Run {
     this.last = after
   }
 
-  /** Adds the next block. @returns `false` if it does not build on the last one */
+  /**
+   * Adds the next block.
+   * @returns `false` if it does not follow the previous block
+   */
   add(block: ProvenBlockDocument): boolean {
     const all = rowsOf(block)
     if (this.last.hash !== null && all.blocks[0]?.[PREVIOUS] !== this.last.hash) return false

@@ -33,15 +33,18 @@ const LOOK_MS_MAX = 15_000
  * @limit ms: The feed reports it, and retries the transaction.
  */
 const LOCK_MS_MAX = 5_000
-/** Approximate number of events that one transaction backfills into the later tables. A block is never split. */
+/**
+ * Approximate number of events that one transaction backfills into the later tables (those added by a newer schema
+ * version). A block is never split.
+ */
 const FILL_EVENTS = 4_096
-/** SQL expression over the cursor row: the height up to which the later tables have all their rows. */
+/** SQL expression, evaluated on the cursor row, for the height up to which the later tables have been backfilled. */
 const FILLED = 'greatest(filled_height, first_height - 1)'
 /** Advisory lock key that serializes the setup of feeds that start together. The value is arbitrary. */
 const SET_UP_LOCK = 0x6574616c
 
 export interface Target {
-  /** See docs/reference/postgres.md. */
+  /** The PostgreSQL connection URL (see docs/reference/postgres.md). */
   readonly url: string
   readonly schema: string
   /** Network id, hexadecimal. */
@@ -57,7 +60,10 @@ interface Cursor {
   readonly height: string
   readonly hash: string | null
   readonly block_time: Date | null
-  /** Absent in tables created by earlier releases, whose feeds advance `height` without updating it. */
+  /**
+   * The height up to which the later tables have been backfilled. Earlier releases neither create this column nor
+   * update it when they advance `height`.
+   */
   readonly filled_height?: string
   readonly read_only: boolean
 }
@@ -73,7 +79,10 @@ export interface Stored extends Position {
 const quoted = (names: readonly string[]): string => names.map(pg.escapeIdentifier).join(', ')
 const columnsOf = (table: TableName): string => quoted(TABLES[table].columns.map(({ name }) => name))
 
-/** One connection to the tables of a feed. The table `etalon_feed` has one row: the cursor. */
+/**
+ * A connection to a feed's tables. The feed's position (its cursor) is stored in the only row of the table
+ * `etalon_feed`.
+ */
 export class Database {
   readonly #pool: Pool
   readonly #target: Target
@@ -132,7 +141,8 @@ export class Database {
 
   async #create(client: pg.Client): Promise<void> {
     const { schema, network } = this.#target
-    // IF NOT EXISTS would need the right to create a schema even if it exists.
+    // Check first, because CREATE SCHEMA IF NOT EXISTS needs the privilege to create a schema even if it already
+    // exists.
     if (!(await has(client, 'to_regnamespace', quoted([schema]))))
       await client.query(`CREATE SCHEMA ${quoted([schema])}`)
     await this.#createTables(client, TABLE_NAMES)
@@ -212,7 +222,7 @@ export class Database {
     for (const name of LATER_TABLES) {
       const rows = rowsOfStored(name, events)
       if (rows.length === 0) continue
-      // A table has either all rows of a block or none.
+      // A table has either all of a block's rows or none, so blocks that are already present can be skipped.
       const present = await client.query(`SELECT DISTINCT height FROM ${this.#named(name)} WHERE ${between}`, [
         after,
         to,
@@ -232,7 +242,8 @@ export class Database {
 
   #inTransaction<T>(timeoutMs: number, task: (client: pg.Client) => Promise<T>): Promise<T> {
     const run = async (client: pg.Client): Promise<T> => {
-      // If the feed gives up, its backend must not keep the cursor locked or keep waiting for a lock.
+      // Set server-side timeouts, so that if the feed gives up, its backend does not keep holding or waiting for a
+      // lock.
       const timeouts = await ownTimeouts(client, { lockMs: LOCK_MS_MAX, idleMs: timeoutMs })
       await client.query(`BEGIN; ${timeouts}`)
       const result = await task(client)

@@ -26,7 +26,10 @@ export interface Chain {
 }
 
 type Side = 'network' | 'database'
-/** Failures are tracked per step, because a side may report its height and still fail to deliver or store blocks. */
+/**
+ * The steps of the feed's work. Failures are tracked per step, because the network or the database may report its
+ * height correctly and still fail to deliver or store blocks.
+ */
 type Step = 'look' | 'copy' | 'fill' | 'keep-up'
 
 export interface Progress {
@@ -92,7 +95,7 @@ export class Feed {
     }
   }
 
-  /** Notes that the signer has failed for good. */
+  /** Records that the signer has failed permanently. */
   reportSigner({ message: problem }: Error): void {
     this.progress.hasSignerFailed = true
     this.#logger.error({ side: 'signer', problem }, 'the feed signs nothing until it is restarted')
@@ -100,14 +103,15 @@ export class Feed {
 
   /**
    * Polls both the network and the database, even if one is unavailable or there is nothing to copy, so that the
-   * reported lag stays accurate. Returns `Tip.stale`.
+   * reported lag stays accurate.
+   * @returns an error if the network may have newer blocks than the replicas reported (see `Tip.stale`)
    */
   async #look(database: Database): Promise<EtalonError | undefined> {
     const { progress } = this
     const [{ block: newest, stale }] = await both(
       this.#on('network', 'look', async (): Promise<Tip> => {
         const { block, stale } = await this.#chain.tip()
-        // The feed still copies what a stale replica has.
+        // Report a stale replica as a failure, but still copy the blocks that it has.
         if (stale === undefined) this.#succeeded('network', 'keep-up')
         else this.#fail('network', 'keep-up', stale)
         if (block === undefined || Date.parse(block.time) < this.#newestMs) return { block: undefined, stale }
@@ -132,7 +136,7 @@ export class Feed {
     return stale
   }
 
-  /** Reads the next run while the database writes the one before. */
+  /** Copies the missing blocks. It reads the next run of blocks while the database is writing the previous one. */
   async #catchUp(database: Database): Promise<void> {
     let writing = Promise.resolve()
     for (let after = this.progress.position; after.height < this.progress.finalized; ) {
@@ -144,7 +148,7 @@ export class Feed {
       after = run.last
     }
     await writing
-    // Another feed may have copied what this one could not.
+    // Clear any earlier failures even if there was nothing to copy, because another feed may have copied those blocks.
     this.#succeeded('network', 'copy')
     this.#succeeded('database', 'copy')
   }
@@ -158,7 +162,7 @@ export class Feed {
       for (const [name, count] of rows) progress.rows[name] = (progress.rows[name] ?? 0) + count
       this.#noteUnfilled(unfilled)
     }
-    // Another feed may have filled what this one could not.
+    // Clear any earlier failure even if there was nothing to backfill, because another feed may have done it.
     this.#succeeded('database', 'fill')
   }
 
@@ -204,7 +208,10 @@ export class Feed {
     for (const [name, { rows }] of run.tables) progress.rows[name] = (progress.rows[name] ?? 0) + rows
   }
 
-  /** Runs a step on one side. It logs when the side fails and when it recovers, but not each retry in between. */
+  /**
+   * Runs a step against the network or the database. It logs the first failure and the recovery, but not each retry in
+   * between.
+   */
   async #on<T>(side: Side, step: Step, task: () => Promise<T>): Promise<T> {
     try {
       const result = await task()
@@ -236,7 +243,7 @@ export class Feed {
 
 class SideUnavailable extends Error {}
 
-/** Waits for both promises. A fatal error from either takes precedence over the other being unavailable. */
+/** Waits for both promises. If both reject, a fatal error takes precedence over a transient one. */
 async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
   for (const result of await Promise.allSettled([first, second]))
     if (result.status === 'rejected' && !(result.reason instanceof SideUnavailable)) throw result.reason

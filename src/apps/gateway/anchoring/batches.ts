@@ -60,8 +60,9 @@ export interface BatchOptions {
 }
 
 /**
- * Anchors pages with `pki.anchorRecords`, one batch at a time. The content of a batch is stored before it is sent and
- * never changes. The contract accepts a root once, so after any failure the gateway simply submits it again.
+ * Anchors pages of records with `pki.anchorRecords`, one batch at a time. A batch's content is stored before it is
+ * sent, and never changes. The contract never anchors the same root twice, so after any failure the gateway can simply
+ * resubmit the batch.
  */
 export class Batches {
   readonly #options: BatchOptions

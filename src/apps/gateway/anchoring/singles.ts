@@ -30,7 +30,7 @@ export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0):
 }
 
 interface Submission {
-  /** Key of the row that lists the record as waiting. */
+  /** The key of the row that lists the record as waiting to be anchored. */
   readonly waitingKey: string
   readonly single: Single
   readonly transaction: EncodedTransaction
@@ -112,7 +112,8 @@ export class Singles {
     for (const { result } of answered) if (result.kind === 'anchored') this.#events.anchored(1)
     this.#events.setAside(refused)
     const [failure] = answered.flatMap(({ result }) => ('error' in result ? [result.error] : []))
-    // An error makes the pipeline back off, and a few failures must not slow the other instruments down.
+    // Throw only if nothing was anchored. An error makes the pipeline back off, and a few failing instruments must not
+    // slow down the others.
     if (failure !== undefined && ids.length === 0) throw failure
     return true
   }
@@ -133,7 +134,7 @@ export class Singles {
       if (!isFirst || error instanceof OutcomeUnknownError || !(error instanceof EtalonError)) {
         return { kind: 'unknown', error }
       }
-      // Any other rejection concerns the gateway or the network, and not this record.
+      // Only invalid arguments are the record's fault. Any other rejection concerns the gateway or the network.
       if (error.code !== 'runtime/invalid-arguments') return { kind: 'not-executed', error }
       return { kind: 'refused', reason: { code: error.code, detail: error.message } }
     }

@@ -23,7 +23,7 @@ export interface ArchivedRecord {
   readonly place?: readonly [page: number, index: number] | undefined
 }
 
-/** What remains of an erased record, so that its chain still verifies. */
+/** The part of an erased record that is kept, so that its chain can still be verified. */
 export interface Erased {
   readonly timeMs: TimeMs
   readonly leaf: Digest
@@ -48,11 +48,11 @@ export interface RunSummary extends Pick<Run, 'sequence' | 'part'> {
   readonly lastMs: TimeMs
 }
 
-/** The subtree of a closing's tree that holds all chains whose key hashes share a prefix. */
+/** A subtree of a closing's Merkle tree. It holds all chains whose key hashes start with the same prefix. */
 export interface Bucket {
   /** For each chain, sorted by key hash: the 32-byte key hash, followed by the 32-byte last link. */
   readonly chains: Uint8Array
-  /** The siblings from the root down to the bucket, 32 bytes each. */
+  /** The sibling hashes on the path from the root down to the bucket, 32 bytes each. */
   readonly branch: Uint8Array
 }
 
@@ -91,21 +91,24 @@ export interface ArchiveState {
   readonly id: Digest | null
   /** Number of the archive on the ledger that this one is allowed to replace, or 0 for none. */
   readonly replaces: number
-  /** The closings up to this one belong to earlier archives. */
+  /** Closings with a sequence number up to this one belong to earlier archives. */
   readonly before: number
   /** The newest closing. */
   readonly closed: number
-  /** Up to this closing, only held records remain. */
+  /** In the closings up to this one, `--keep` has deleted all records except those protected by a hold. */
   readonly expired: number
   /** The newest closing whose records `--keep` has begun to delete. Unlike `expired`, it never decreases. */
   readonly trimmed?: number
   /** The trees of all closings before this one have been deleted. */
   readonly dropped: number
-  /** Network time at which the last closing began, or at which the store started waiting for the first one. */
+  /**
+   * The network time at which the last closing began. Before the first closing, it is the time at which the store
+   * started waiting for one.
+   */
   readonly sinceMs: TimeMs | null
 }
 
-/** A time period in the records of one instrument. */
+/** An instrument and a time period, which together select records. */
 export interface Selection extends Period {
   readonly instrument: string
 }
@@ -113,7 +116,7 @@ export interface Selection extends Period {
 /** The result of an erasure. If it was interrupted, the counts cover only the last attempt. */
 export interface Erasure {
   readonly records: number
-  /** How many of the erased records were sent to the ledger in full. They remain there. */
+  /** How many of the erased records were anchored with their full content, which remains on the ledger. */
   readonly onLedger: number
   /** Number of set-aside entries that were erased. */
   readonly aside: number
@@ -146,7 +149,7 @@ export interface ArchiveStore {
   pendingRecords(prefixBits: number): AsyncIterable<Iterable<readonly ArchivedRecord[]>>
   saveRuns(runs: readonly Run[]): Promise<void>
   saveBuckets(sequence: number, part: keyof Bucket, first: number, rows: readonly Uint8Array[]): Promise<void>
-  /** Makes the pending closing the newest one. */
+  /** Commits the pending closing, which makes it the newest closing. */
   commit(closing: Closing): Promise<void>
 
   /** Lists an instrument's runs in chain order. The list may include runs of an uncommitted closing. */

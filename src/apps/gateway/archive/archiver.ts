@@ -15,7 +15,7 @@ import { currentArchive, newArchiveId, publish } from './publish.js'
  * @limit holds: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096
-/** Interval at which the archive is compared with the ledger, in passes. */
+/** Number of passes between two comparisons of the archive with the ledger. */
 const CHECK_PASSES = 60
 /** Delay before retrying after a failure that may be temporary, in passes. */
 const RETRY_PASSES = 8
@@ -32,7 +32,7 @@ export interface ArchiverOptions {
 export interface PipelineStatus {
   /** Whether the network is reachable, and the store has been repaired after all known network recoveries. */
   readonly isReady: boolean
-  /** Changes with each recovery of the network. */
+  /** A value that changes whenever the network goes through a recovery. */
   readonly recoveries: number
   networkTime(): Promise<TimeMs>
 }
@@ -144,7 +144,10 @@ export class Archiver {
     }
   }
 
-  /** Removes erased records from the files. Their rows are deleted already, so a failure is only a warning. */
+  /**
+   * Removes erased records from the database files. Their rows have already been deleted, so a failure causes only a
+   * warning.
+   */
   async #purge(): Promise<void> {
     const { store, health } = this.#modules
     try {
@@ -208,7 +211,7 @@ export class Archiver {
   }
 
   /**
-   * Makes a closing over the anchored records, and resolves when it is final.
+   * Creates a closing that covers the anchored records, and resolves when it is final.
    * @throws EtalonError `gateway/other-archive`, `gateway/archive-behind`, and the errors of the client
    */
   close(nowMs: TimeMs): Promise<Closing> {
@@ -285,7 +288,8 @@ export class Archiver {
       if (isHeld && holds.length >= HOLDS_MAX) {
         throw new EtalonError('gateway/invalid-request', `the gateway has ${HOLDS_MAX} holds; release one first`)
       }
-      // A released hold may have kept records in expired closings, so `--keep` must visit those again.
+      // The released hold may have protected records in expired closings, so `--keep` must process those closings
+      // again.
       const { expired, dropped, trimmed = 0 } = await store.state()
       if (!isHeld) await store.saveState({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))

@@ -28,7 +28,10 @@ const BUCKET_CHAINS = 64
 const SHARD_SIZE = 16_384
 /** Caps the number of shards, because a store may need one file per shard. */
 const SHARD_BITS_MAX = 10
-/** Maximum number of entries in a run, and roughly the number per write. Inputs can write in between. */
+/**
+ * Maximum number of entries in a run, and roughly the number per write. It keeps writes short, so that the inputs can
+ * write in between.
+ */
 const RUN_ENTRIES = 1_024
 const BUCKETS_AT_ONCE = 32
 const BRANCHES_AT_ONCE = 1_024
@@ -124,7 +127,7 @@ async function chainsOf(
 
 /**
  * Appends records to their chains, and yields the new runs in groups, one group per write.
- * @param parts the number of runs that each instrument has in this closing so far
+ * @param parts how many runs each instrument has in this closing so far
  */
 function* runsOf(
   records: readonly ArchivedRecord[],
@@ -141,7 +144,7 @@ function* runsOf(
   let runs: Run[] = []
   let size = 0
   for (const [instrument, own] of byInstrument) {
-    // The records are sorted, because a series would otherwise disclose the order in which they arrived.
+    // Sort the records, because a series would otherwise reveal the order in which they arrived.
     own.sort((a, b) => a.timeMs - b.timeMs || (a.counter ?? 0) - (b.counter ?? 0))
     const keyHash = keyHashOf(instrument)
     const name = nameOf(keyHash)

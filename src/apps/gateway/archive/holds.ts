@@ -10,11 +10,14 @@ import {
 import { select } from './select.js'
 import { planSeries } from './series.js'
 
-/** Determines which records a hold protects: those in its period, and the neighbours that its series needs. */
+/**
+ * Determines which records a hold protects: those in its period, and the neighbouring records needed to write a series
+ * for that period.
+ */
 
 /**
- * Plans the series of a hold. Resolves to `undefined` if there is none, for example because the period is too long or
- * its closings are not on the ledger. The records are held either way.
+ * Plans the series for a hold's period. Resolves to `undefined` if no series can be written, for example because the
+ * period is too long or its closings are not on the ledger. The records are protected either way.
  */
 const planOf = (store: ArchiveStore, hold: Selection): ReturnType<typeof planSeries> =>
   planSeries(store, hold).catch((error: unknown) => {
@@ -46,13 +49,17 @@ export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Ne
   return { records, unpublished: records.flatMap((it) => sequences.get(it) ?? []), plan }
 }
 
-/** Returns whether an erasure would remove a record that a hold protects, or refuse the reading at the hold's end. */
+/**
+ * Returns whether an erasure conflicts with a hold: it would remove a record that the hold protects, or would cause the
+ * reading at the end of the held period to be rejected.
+ */
 export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hold: Selection): Promise<boolean> {
   if (hold.instrument !== erasure.instrument) return false
   if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true
   const { records } = await neededBy(store, hold)
   if (records.some((it) => covers(erasure, it))) return true
-  // A record without a plausible time can belong to two periods.
+  // A record without a plausible time is dated by both its stated time and its arrival time, so it can belong to both
+  // periods.
   const isOfBoth = (it: ArchivedRecord): boolean => covers(hold, it) && covers(erasure, it)
   for (const summary of await store.summaries(hold.instrument)) {
     if (!overlaps(hold, summary) || !overlaps(erasure, summary)) continue

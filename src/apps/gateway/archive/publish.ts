@@ -56,8 +56,8 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
       await store.saveState({ id })
       receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
     }
-    // These two refusals mean that the state has changed in the meantime, or that a replica was behind. As after a
-    // success (the empty code), the loop then reads the state again.
+    // These two refusals mean that the state has changed in the meantime, or that a replica was behind. They are
+    // treated like success (the empty code): the loop reads the state again.
     if (!['', 'pki/wrong-archive', 'pki/wrong-closing'].includes(receipt.code)) {
       throw EtalonError.reported(receipt.code, receipt.detail)
     }
@@ -66,7 +66,8 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
 }
 
 /**
- * Checks that the newest closing shared by the store and the ledger is the same in both, and stores its block.
+ * Checks that the store and the ledger agree on the newest closing that both have, and records the block that contains
+ * it.
  * @returns the root of that closing, or `NO_DIGEST` if the ledger has none
  */
 async function confirm(

@@ -6,9 +6,9 @@ import { HoldCache } from './holds.js'
 /**
  * Deletes the records of the oldest unexpired closing, if all of them were anchored by `untilMs`.
  *
- * A hold keeps everything that its series needs: the instrument's runs, and the hashes of every closing from the first
- * one it needs onwards. The instrument's later runs are reduced to their hashes instead of being deleted, because a
- * record of the held period may still arrive, and the series would then have to span them.
+ * A hold preserves everything needed to write its series: the instrument's runs, and the hashes of all closings from
+ * the first relevant one onwards. The instrument's later runs are reduced to their hashes instead of being deleted,
+ * because a record of the held period may still arrive, and the series would then have to span them.
  * @returns whether a closing was expired
  */
 export async function expireClosing(

@@ -22,8 +22,8 @@ import {
 export interface Selected {
   readonly shown: ReadonlySet<ArchivedRecord>
   /**
-   * The selection is complete only if the candidates included every entry from `firstMs` to `lastMs`. Each of the two
-   * is infinite if no candidate can serve as that boundary.
+   * The time range that the selection depends on. The selection is complete only if the candidates included every entry
+   * in this range. A bound is infinite if no candidate can serve as the boundary record on that side.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -32,7 +32,8 @@ export interface Selected {
 type Counted = ArchivedRecord & { readonly counter: number }
 
 export function select(entries: readonly (ArchivedRecord | Erased)[], period: Period): Selected {
-  // A record without a signed time is replaced by a copy that carries its date. This map leads back to the originals.
+  // A record without a signed time is replaced by a copy whose time is its `dateOf`. This map gives the original for
+  // each copy.
   const originals = new Map(
     entries.filter(hasContent).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
   )
@@ -72,7 +73,8 @@ function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[],
     for (const it of [...needed, ...secondVersions(all.filter(isOfStream), needed)]) shown.add(it)
   }
   if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
-  // The verifier rejects hidden entries of any stream between the records from which the energy is computed.
+  // Also show the records of all other streams in this range, because the verifier rejects any hidden entry between the
+  // records from which the energy is computed.
   const ends = bounds.map(([, endMs]) => endMs)
   const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
   for (const it of candidates) if (isWithin(range, it.timeMs)) shown.add(it)
@@ -106,9 +108,9 @@ function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direc
 }
 
 /**
- * Returns the records that reuse the counter of a needed record, regardless of their time. A record is excluded if its
- * counter is consecutive with that of its neighbour in time: the counter has then wrapped around, and the record may
- * belong to another customer.
+ * Returns the records that reuse a needed record's counter, regardless of their time. A record is excluded if its
+ * counter continues the sequence of the record next to it in time. In that case the counter has wrapped around, and the
+ * record may belong to another customer.
  */
 function secondVersions(stream: readonly Counted[], needed: readonly Counted[]): readonly Counted[] {
   const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
@@ -182,8 +184,8 @@ function beginOfTransaction(
   const before = stream.slice(0, stream.indexOf(first))
   const session = sessionIn(first)
   if (session !== undefined && session === sessionIn(own[1])) {
-    // Formats with sessions do not sign which record starts a session. The last record of the previous session proves
-    // the start instead.
+    // In formats with sessions, no signed field marks a session's first record. Include the last record of the previous
+    // session, which proves where this one starts.
     const other = before.findLastIndex((earlier) => sessionIn(earlier) !== session)
     return other === -1 ? undefined : before.slice(other)
   }

@@ -43,7 +43,10 @@ const NEIGHBOURS_MAX = 64
 
 type Final = Closing & Required<Pick<Closing, 'final'>>
 
-/** Returns the sequence number of the last closing before this closing's archive began, or 0 in the first archive. */
+/**
+ * Returns the sequence number of the last closing of the preceding archive, or 0 if this closing is in the first
+ * archive.
+ */
 const beforeArchiveOf = ({ sequence, closing }: Closing): number => sequence - closing
 
 /** The closings and records that make up a series. */
@@ -162,11 +165,12 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   const last = await finalOf(store, lastSequence)
   const earliestMs = [...shown].reduce((it, archived) => Math.min(it, timeOf(archived)), selection.fromMs)
   let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
-  // A verifier requires the series to start with a closing that is too old to contain any of its records.
+  // Move the base back, because a verifier requires the series to start with a closing that is too old to contain any
+  // of the series' records.
   for (; base > beforeArchiveOf(last) && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
     if (closing.final.timeMs + HOUR_MS < earliestMs) break
-    // The series cannot begin before a run that `--keep` has deleted.
+    // Stop at a run that `--keep` has deleted, because the series cannot begin before it.
     const before = closing.closing === 1 ? EMPTY_HASH : await chain.link(await finalOf(store, base - 1))
     const hasRun = summaries.some(({ sequence }) => sequence === base)
     if (before === undefined) break

@@ -14,7 +14,7 @@ import { idName, namesOf, putInstrument } from './names.js'
 
 /** Number of blocks requested concurrently. */
 const BLOCKS_AT_ONCE = 8
-/** The follower stores its position at every multiple of this height, and at the tip. */
+/** The follower saves its position whenever the height is a multiple of this number, and at the newest block. */
 const BLOCKS_PER_WRITE = 32
 /** Up to this many missed blocks are always read one by one, because that is cheap enough. */
 const FEW_BLOCKS = 100
@@ -69,8 +69,8 @@ export class Follower {
   }
 
   /**
-   * Clears the directory and lists all instruments again. This is needed after a recovery, which can undo
-   * registrations, unlike any block.
+   * Clears the directory and lists all instruments again. This is needed after a network recovery, because a recovery,
+   * unlike a block, can undo registrations.
    */
   async startOver(): Promise<void> {
     const store = this.#store
@@ -131,19 +131,22 @@ export class Follower {
     }
   }
 
-  /** Runs a query and has f + 1 replicas confirm it. A gateway with fewer addresses trusts a single replica. */
+  /**
+   * Runs a query and has f + 1 replicas confirm the result. If fewer replica URLs are configured, it trusts a single
+   * replica.
+   */
   async #ask<const Q extends string>(
     query: Q,
     args: QueryArgs<'pki', Q>,
     minHeight: Height,
   ): Promise<QueryResult<'pki', Q>> {
     const { client, urls } = this.#network
-    // A single address may belong to an observer, whose response does not count as a confirmation.
+    // Never ask for confirmation with only one URL. It may belong to an observer, whose response would not count.
     if (urls.length < Math.max(2, witnessesOf(this.#network))) return client.query('pki', query, args, { minHeight })
     return (await client.confirmedQuery('pki', query, args, { minHeight })).value
   }
 
-  /** Copies instruments into the directory, and retries the records that waited for them. */
+  /** Copies instruments into the directory, and retries the set-aside records that were waiting for them. */
   async #copy(records: readonly InstrumentRecord[]): Promise<void> {
     const store = this.#store
     const keys = records.map(({ instrument }) => KEYS.instrument(instrument))

@@ -53,7 +53,10 @@ export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }
   if (jws !== undefined && !isProblem(jws) && jws.subject !== undefined) yield idName(jws.subject)
 }
 
-/** Returns the id contained in an id name, as a list of one. Returns `undefined` for names that need a lookup. */
+/**
+ * If a name is an instrument id, returns a list with just that id. Returns `undefined` for other names, which need a
+ * lookup.
+ */
 export const idIn = (name: string): readonly string[] | undefined =>
   name.startsWith(ID) ? [name.slice(ID.length)] : undefined
 

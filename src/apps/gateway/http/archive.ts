@@ -53,7 +53,8 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
     const only = filterOf(request.query)
     const { instrument } = selection
     if (!(await knows(instrument))) {
-      // For compatibility with released clients, every instrument without a closed record gets this code.
+      // Use `gateway/not-closed` even for an unknown instrument, because released clients expect that code whenever
+      // there is no closed record.
       const detail = `the archive has no closed record of ${instrument}, and the gateway does not know this instrument`
       throw new EtalonError('gateway/not-closed', detail)
     }

@@ -26,7 +26,10 @@ export function recordRoutes(
       .filter(({ accepted }) => number === undefined || accepted.key === number)
       .filter(({ accepted }) => stream === undefined || accepted.stream === stream)
   }
-  /** Flags an unknown instrument, because a mistyped id must not look like an instrument without records. */
+  /**
+   * Returns `{ known: false }` for an unknown instrument, so that a mistyped id does not look like an instrument
+   * without records.
+   */
   const unknownFlagOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
     records.length > 0 || (await knows(instrument)) ? {} : { known: false }
   const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
@@ -71,7 +74,7 @@ function notFound(which: string): never {
 }
 
 function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: ArchivedRecord): object {
-  // A record that release 0.2.0 stored has no time until it is migrated.
+  // Records stored by release 0.2.0 have no time until they are migrated.
   return {
     id,
     instrument,

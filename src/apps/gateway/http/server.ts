@@ -16,7 +16,7 @@ import { demandAccess, type Tokens } from './access.js'
  * @limit connections: Further ones are closed.
  */
 const CONNECTIONS_MAX = 1_024
-/** Maximum length of a path parameter. It exceeds that of any record id, even when percent-encoded. */
+/** Maximum length of a path parameter. It is longer than any record id, even a percent-encoded one. */
 const PARAMETER_LENGTH = 512
 const RETRY_AFTER_SECONDS = 2
 

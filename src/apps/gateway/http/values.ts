@@ -13,7 +13,7 @@ export function wholeNumber(what: string, text: string): number {
 export const isoTime = (timeMs: TimeMs): string => new Date(timeMs).toISOString()
 
 /**
- * Refuses unknown and repeated parameters, because a misspelled filter would select everything.
+ * Rejects unknown and repeated query parameters, because ignoring a misspelled filter would select everything.
  * @throws EtalonError `gateway/invalid-request`
  */
 export function demandOnly(query: object, names: readonly string[]): void {

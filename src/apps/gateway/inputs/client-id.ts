@@ -14,16 +14,18 @@ const PROVISIONAL_MS = 30_000
  */
 const SIDE_BY_SIDE_MAX = 16
 
-/** Derives a client id. It has at most 23 letters and digits, which every broker must accept. */
+/**
+ * Derives a client id. It consists of at most 23 letters and digits, a form that MQTT requires every broker to accept.
+ */
 export const derivedId = (purpose: readonly string[], attempt: number): string =>
   `etalon${hash('sha256', JSON.stringify([...purpose, attempt])).slice(0, 16)}`
 
 /**
  * The MQTT client id, which identifies a gateway's session at the broker.
  *
- * A new data folder derives it from the network, the organization and the topics, so that a replacement for a gateway
- * whose folder was lost takes over its queue. Gateways that run side by side with the same options try further ids
- * until each has its own. The chosen id is then stored in the folder.
+ * For a new data folder, the id is derived from the network, the organization and the topics. If a gateway loses its
+ * folder, its replacement therefore gets the same id and takes over the queued messages. Gateways that run side by side
+ * with the same options try further derived ids until each has its own. The chosen id is then stored in the folder.
  */
 export class ClientId {
   readonly #folder: DataFolder | undefined
@@ -57,7 +59,7 @@ export class ClientId {
     return performance.now() < this.#provisionalUntilMs
   }
 
-  /** Whether the folder comes from a release that did not record whether it had a broker session. */
+  /** Whether the data folder was created by a release that did not record whether the gateway had a broker session. */
   get mayHaveHadSession(): boolean {
     return this.#folder !== undefined && this.#folder.isNamed === undefined
   }

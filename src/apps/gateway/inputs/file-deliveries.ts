@@ -18,7 +18,8 @@ export async function fileDeliveries(path: Buffer, source: string, size: number)
   const bytes = await readFile(path)
   const text = recordFileText(bytes)
   if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
-  // `recordFileText` turns a binary file into hexadecimal. Searching that would need many times the file's size in memory.
+  // Text that is longer than the file means a binary file, which `recordFileText` has converted to hexadecimal.
+  // Searching that text would need many times the file's size in memory.
   const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
   return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
 }

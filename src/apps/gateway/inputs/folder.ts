@@ -23,9 +23,12 @@ const WATCHED_MS = 600_000
  * @limit files: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
-/** Every this many scans, the files that were already read are checked too. */
+/** The files that were already read are checked for changes once in this many scans. */
 const SCANS_PER_SWEEP = 10
-/** A file name is cut to this length, so that it still fits in 255 bytes with the prefix from `stamped`. */
+/**
+ * Maximum length of a file's original name, in bytes. Longer names are truncated, so that they still fit in 255 bytes
+ * with the prefix from `stamped`.
+ */
 const NAME_BYTES = 160
 
 /** Matches hidden files, and the temporary names that programs use while they write. */
@@ -35,7 +38,7 @@ const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp
  * 0.2.0), and its original name.
  */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
-/** Subfolders that hold no new records. */
+/** The subfolders that are expected in the input folder. They hold no new records. */
 const EXPECTED = ['taken', 'done', 'lost+found']
 
 export interface FolderOptions {
@@ -89,7 +92,7 @@ export class FolderInput implements Input {
   readonly #clock = new ClockJumpDetector()
   readonly #stop = new AbortController()
   #running: Promise<void> | undefined
-  /** First failure of the current scan. One bad file does not hold back the others. */
+  /** The first failure in the current scan. The scan continues, so that one bad file does not block the others. */
   #failure: unknown
 
   private constructor(
@@ -129,7 +132,8 @@ export class FolderInput implements Input {
       this.#failure = undefined
       const isSweep = scans % SCANS_PER_SWEEP === 0
       const isMore = await this.#scan(isSweep).catch((error: unknown) => this.#note(error))
-      // Files that cannot be moved must not hold single records back for ever.
+      // Clear `waitingFiles` after a failure too, so that files that cannot be moved do not delay single records
+      // forever.
       if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
       if (this.#failure === undefined) health.clear('folder')
       else if (!signal.aborted) health.report('folder', this.#failure)
@@ -141,7 +145,9 @@ export class FolderInput implements Input {
     this.#failure ??= error
   }
 
-  /** A file may vanish at any moment, for example when its writer renames it. */
+  /**
+   * Records a file error unless it is ENOENT. A file may vanish at any moment, for example when its writer renames it.
+   */
   #noteOfFile(error: NodeJS.ErrnoException): undefined {
     if (error.code !== 'ENOENT') this.#note(error)
   }
@@ -155,11 +161,11 @@ export class FolderInput implements Input {
     const add = (file: File): void => {
       found += 1
       files.push(file)
-      // The folder may have more files than fit into memory.
+      // Keep only the oldest files, because the folder may have more than fit in memory.
       if (files.length === 2 * this.#scanSize) files = oldest()
     }
     for await (const file of this.#files('')) {
-      // An empty file has most likely just been created.
+      // Wait longer for an empty file, which has most likely just been created.
       if (this.#isOlder(file, file.stats.size === 0 ? this.#watchedMs : this.#settledMs)) add(file)
     }
     if (found > 0 || isSweep) await mkdir(this.#full('taken'), { recursive: true })
@@ -176,8 +182,9 @@ export class FolderInput implements Input {
   }
 
   /**
-   * Uses `ctime`, because a file that was just copied can have the old `mtime` of its original. A time far in the future
-   * counts as old too, because the clock of a network share may be ahead.
+   * Returns whether a file has been unchanged for at least `ms`. It uses `ctime`, because a file that was just copied
+   * can have its original's old `mtime`. A time far in the future counts as old too, because a network share's clock
+   * may be ahead.
    */
   #isOlder({ stats }: File, ms: number): boolean {
     return Math.abs(Date.now() - stats.ctimeMs) >= ms

@@ -12,7 +12,7 @@ import type { Topics } from './topics.js'
  * @limit messages: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024
-/** The connection stops being read while the unacknowledged messages exceed this size. */
+/** Reading from the connection pauses while the unacknowledged messages exceed this size. */
 const UNACKNOWLEDGED_BYTES = 4 * DELIVERY_BYTES_MAX
 /** Delay before the next attempt to connect or subscribe. */
 const PAUSE_MS = 1_000
@@ -22,7 +22,7 @@ export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password
   readonly url: string
   readonly topics: Topics
   readonly clientId: ClientId
-  /** 4 stands for MQTT 3.1.1. */
+  /** The MQTT protocol level: 4 for MQTT 3.1.1, or 5 for MQTT 5. */
   readonly protocolVersion: 4 | 5
   /** Overrides `PAUSE_MS`. */
   readonly pauseMs?: number
@@ -32,7 +32,7 @@ export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password
 interface Group {
   readonly synced: Promise<void>
   readonly stream: MqttClient['stream']
-  /** Packet ids. Messages with QoS 0 have none. */
+  /** The packet ids to acknowledge. Messages with QoS 0 have none. */
   readonly ids: number[]
   messages: number
   bytes: number
@@ -115,7 +115,8 @@ export class MqttInput implements Input {
     this.#group.bytes += payload.length
     this.#messages += 1
     this.#bytes += payload.length
-    // A broker can exceed the receive maximum: it does not apply to QoS 0, and MQTT 3.1.1 cannot announce it.
+    // Pause reading if too many messages are unacknowledged. MQTT's Receive Maximum does not prevent this, because it
+    // does not apply to QoS 0 and does not exist in MQTT 3.1.1.
     if (this.#isOverrun()) this.#resume = readOn
     else readOn()
   }

@@ -14,7 +14,7 @@ const SHORT_CONNECTIONS = 3
  * one `pauseMs`.
  */
 const SHORT_PAUSES = 5
-/** Minimum interval between two warnings about messages on an old topic. */
+/** Minimum interval between two warnings about messages on a topic that is no longer configured. */
 const WARNING_PAUSE_MS = 600_000
 const HOW_TO_END = 'to end it, start once with its filter as --topic, and then without it'
 
@@ -148,7 +148,8 @@ export class Session {
       signal.throwIfAborted()
     }
     const known = await store.get(clientId.noteKey)
-    // A provisional id was just derived from the topics, so an existing session with that id has the same topics.
+    // Detect a session whose subscriptions are unknown. This cannot happen with a provisional id: it was just derived
+    // from the topics, so an existing session with that id has the same topics.
     const isInherited = sessionPresent && known?.clientId !== clientId.value && !clientId.isProvisional
     if (isInherited && topics.unshared.length > 0) {
       const doubt = `the session ${clientId.value} may have an earlier subscription such as ${topics.unshared[0]}`
@@ -216,7 +217,8 @@ export class Session {
     const { clientId, pauseMs } = this.#options
     const isShort = performance.now() - (this.#connection?.sinceMs ?? -Infinity) < SHORT_PAUSES * pauseMs
     this.end()
-    // Not every broker gives a reason, and none can in MQTT 3.1.1.
+    // Count short connections that end without a reason code as a sign of a client id conflict. Not every broker
+    // reports a takeover, and MQTT 3.1.1 has no way to do so.
     this.#shortConnections = isShort && reasonCode === undefined ? this.#shortConnections + 1 : 0
     if (reasonCode === SESSION_TAKEN_OVER) this.#shortConnections = SHORT_CONNECTIONS
     const id = clientId.value

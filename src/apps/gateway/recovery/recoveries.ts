@@ -10,7 +10,7 @@ import type { Anchored, Recovery } from '../store/rows.js'
 
 /** Timeout for fetching a page of views from a replica. */
 const TIMEOUT_MS = 2_000
-/** How long `learnIfStale` stops asking after no replica has responded. */
+/** How long `learnIfStale` waits before asking again if no replica responded. */
 const SILENT_MS = 30_000
 
 /** Tracks the recoveries of a gateway's network (ADR 12). */
@@ -20,7 +20,7 @@ export class Recoveries {
   #learning: Promise<void> | undefined
   /** Monotonic time from which `learnIfStale` asks the replicas again. */
   #staleMs = 0
-  /** Set if the client rejected the views of every replica that responded last time. It holds the reason. */
+  /** If the client rejected the views of every replica that responded last time, this holds the reason. */
   #conflict: string | undefined
 
   /** @param freshMs how long `learnIfStale` relies on the last responses */
@@ -53,7 +53,10 @@ export class Recoveries {
     return this.#learning
   }
 
-  /** Like `learn`, but relies on recent answers, so that many readers do not cause many requests. */
+  /**
+   * Like `learn`, but does nothing if the replicas were asked recently, so that many readers do not cause many
+   * requests.
+   */
   async learnIfStale(): Promise<void> {
     if (performance.now() >= this.#staleMs) await this.learn()
   }
@@ -91,8 +94,8 @@ export class Recoveries {
 
   /**
    * Returns whether a known recovery has discarded a receipt's block. The height alone does not show this, because a
-   * recovery reuses the heights above its base. A receipt stays valid if its views include the recovery, or if they end
-   * before it and its certificate is at or below the base.
+   * recovery reuses the heights above its base block. A receipt stays valid if its view links include the recovery, or
+   * if they end before the recovery and its certificate is at or below the base.
    */
   isLeftBehind({ receipt }: Anchored): boolean {
     const { proven } = this

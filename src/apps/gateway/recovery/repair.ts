@@ -55,8 +55,8 @@ export class Repair {
       if (!hasRequeued) break
       signal.throwIfAborted()
     }
-    // Skip the check for missing records in the blocks made during the repair, because `missingIn` would not find the
-    // roots of the old batches that they anchor again.
+    // Catch up without checking for missing records. The blocks made during the repair re-anchor old batches, and
+    // `missingIn` would wrongly report those as missing.
     await this.#follower.catchUp()
     const { trimmedHeight, recoveries: repaired } = store.counts
     const isBeyondRepair = proven.some(
@@ -83,7 +83,7 @@ export class Repair {
   async #repairGroup(number: number): Promise<number> {
     const { store, logger } = this.#modules
     const key = KEYS.done(number)
-    // This lets the gateway serve requests between two groups.
+    // Yield to the event loop, so that the gateway can serve requests between groups.
     await new Promise(setImmediate)
     const done = await store.read((rows) => need(rows, key))
     const isClosed = number < store.counts.closedDone
@@ -141,8 +141,8 @@ function requeueBatch(change: Change, { firstPage, lastPage }: Batch): void {
 }
 
 /**
- * Requeues the records of the last waiting page, because their keys may have been entitled only by a lost block. The
- * pages of a sealed batch are left alone, since it may be anchored already.
+ * Requeues the records of the last page that is waiting for a batch, because a discarded block may have been what
+ * entitled their keys. Pages in a sealed batch are left alone, since that batch may already be anchored.
  * @returns whether there was such a page
  */
 function requeueWaitingPage(change: Change): boolean {

@@ -53,7 +53,7 @@ export class RequestForwarder {
     }
   }
 
-  /** Deletes the requests that nobody waits for. */
+  /** Deletes the forwarded requests whose senders are gone or are no longer waiting. */
   deleteAbandoned({ orders, members }: Sharing): void {
     for (const [id, { member }] of Object.entries(orders)) {
       const isOwn = member === this.#modules.store.engine.member
@@ -82,7 +82,7 @@ export class RequestForwarder {
         if (stored !== undefined) stored.answer = answer
       })
     } catch {
-      // The request is still unanswered, so this leader or the next one serves it again.
+      // Ignore the error. The request remains unanswered, so this leader or the next one will serve it again.
     }
     if (this.#served.get(id) === term) this.#served.delete(id)
   }

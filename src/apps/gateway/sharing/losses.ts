@@ -17,10 +17,10 @@ export interface DatedEvent {
 interface Anchoring {
   readonly organization: string
   readonly height: Height
-  /** Set for a batch. */
+  /** `root` and `count` are set if a batch was anchored. */
   readonly root?: string
   readonly count?: number
-  /** Set for a single record. */
+  /** `instrument` and the following fields are set if a single record was anchored. */
   readonly instrument?: string
   readonly key?: number
   readonly counter?: number
@@ -37,7 +37,8 @@ export async function missingIn(
     .map(({ data, height }) => ({ ...(data as Anchoring), height }))
     .filter((it) => it.organization === organization)
   if (own[0] === undefined) return []
-  // The leader checks new blocks whenever it refreshes the directory, so they can contain only the newest batches.
+  // Only the newest batches need to be searched, because the leader checks new blocks every time it refreshes the
+  // directory.
   const roots = new Set([(await store.get(KEYS.sealed))?.root])
   let batch = await store.get(KEYS.batch(store.counts.pages.first - 1))
   while (batch !== undefined && batch.height >= own[0].height) {

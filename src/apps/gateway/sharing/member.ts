@@ -26,7 +26,7 @@ const BEAT_MS_MIN = 200
 const READS_PER_PASS = 5
 /** A database that has not responded for this long is reported as failing. */
 const SLOW_MS = 5_000
-/** The components that run only on the leader. All members report their problems. */
+/** The components that run only on the leader. Every member includes their problems in its own health status. */
 const LEADERS_PARTS = ['network', 'archive'] as const
 
 export interface MemberOptions extends LeaderOptions {
@@ -38,8 +38,8 @@ type Modules = LeaderModules & { readonly spillFolder: string }
 
 /**
  * One of the gateways that share a database. It writes heartbeats, removes members that have stopped writing, and
- * becomes the leader if there is none. It never compares clocks between machines. Wrongly suspecting the leader costs
- * only time, because `Term` fences off the old leader.
+ * becomes the leader if there is none. It never compares clocks between machines. Wrongly taking the leader for dead
+ * causes only a delay, because `Term` fences off the old leader.
  */
 export class Member implements Leadership {
   readonly #options: MemberOptions
@@ -71,8 +71,8 @@ export class Member implements Leadership {
     if (this.#leading === undefined) return this.#forwarder.ask(name, ...args)
     const { leader, term } = this.#leading
     return leader.ask(name, ...args).catch(async (error: unknown) => {
-      // If this gateway has lost the leadership, the error may be misleading. An empty write fails in that case, with
-      // an error that tells the sender to retry.
+      // The error may be misleading if this gateway has lost the leadership. Test for that with an empty write, which
+      // then fails with an error that tells the sender to retry.
       await term.update(() => undefined)
       throw error
     })

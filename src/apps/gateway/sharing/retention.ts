@@ -13,8 +13,9 @@ export function keepOfArchive(ownMs: number, { keeps = {}, disputedKeep }: Shari
 }
 
 /**
- * Stores a member's `--keep`. A disagreement stays recorded until as many gateways agree as took part in it, so that
- * the shorter time does not win while the gateway with the longer one is down.
+ * Stores a member's `--keep`. If the members' values differ, the longest one is recorded with the number of gateways
+ * involved, and applies until that many gateways agree. Otherwise the shorter time would win whenever the gateway with
+ * the longer one is down.
  * @param running the members known to be running. A crashed member stays listed for a while, but cannot start a
  * disagreement
  */

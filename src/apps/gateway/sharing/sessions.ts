@@ -54,7 +54,7 @@ export class SharedSessions implements Input {
     const { member = '' } = store.engine
     const wanted = structuredClone(store.counts.sharing)
     if (wanted.members[member] === undefined) return
-    // Claiming on a copy shows whether a write is needed.
+    // Run the claim on a copy of the state first, to find out whether a write is needed.
     this.#claim(wanted, member)
     if (!isSameJson(wanted.sessions, store.counts.sharing.sessions)) {
       const orphaned = await store.update(({ counts }) => this.#claim(counts.sharing, member))
@@ -77,7 +77,7 @@ export class SharedSessions implements Input {
 
   /**
    * Returns whether this gateway serves a session. If two gateways were given the same client id, both serve it, and
-   * they report the conflict.
+   * both report the conflict.
    */
   #isHeld(clientId: string): boolean {
     const { counts, engine } = this.#modules.store

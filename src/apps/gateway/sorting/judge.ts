@@ -35,7 +35,7 @@ export interface Judging {
 export interface Approved {
   readonly accepted: Accepted
   readonly facts: TrackedFacts
-  /** Its leaf in a batch, in base64. */
+  /** The record's leaf hash in a batch's Merkle tree, in base64. */
   readonly leaf: string
   /** Present if the record is to be anchored in its own transaction. */
   readonly single?: { readonly timeMs: TimeMs | undefined; readonly namesUser: boolean } | undefined
@@ -43,15 +43,15 @@ export interface Approved {
 
 export interface Refused {
   readonly reason: Reason
-  /** The directory names whose changes could alter the judgement. */
+  /** The directory names (ids, serial numbers and keys) for which a change could alter the judgement. */
   readonly awaits: readonly string[]
   /** The directory rows that the refusal is based on, as JSON. If one has changed, the record is judged again. */
   readonly basis: readonly (readonly [key: string, value: string | null])[]
 }
 
 /**
- * The verdict on one record. `objected` contains the record once for each key that signed it but under which it may not
- * be anchored at present. If the store accepted it earlier under such a key, it is a duplicate.
+ * The verdict on one record. `objected` has one entry for each key that signed the record but is not currently allowed
+ * to anchor it. If the store accepted the record earlier under such a key, it is a duplicate.
  */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 
@@ -65,9 +65,9 @@ type Row = string | undefined
 /** A judgement in progress, which is suspended whenever it needs a row. */
 interface Unfinished {
   readonly steps: ReturnType<typeof judge>
-  /** The key of the row that it waits for. Empty before its first step. */
+  /** The key of the row that the judgement is waiting for. Empty before the first step. */
   key: string
-  /** The judgement goes to `records[index]`. */
+  /** The finished judgement is stored in `records[index]`. */
   readonly records: Judgement[]
   readonly index: number
 }
@@ -141,7 +141,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
     const ids = idIn(name) ?? (yield* lookUp(KEYS.name(name), basis)) ?? []
     for (const id of ids) {
       const byId = KEYS.instrument(id)
-      // Another name has led to this instrument already.
+      // Skip an instrument that was already tried under another name.
       if (basis.has(byId)) continue
       const instrument = yield* lookUp(byId, basis)
       if (instrument === undefined) continue
@@ -224,7 +224,7 @@ function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, 
  * of `pki.anchor`, which are applied again when the proof of a batched record is verified.
  */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // The time on which the replicas agree may be earlier than the time of the block that activated the key.
+  // Use the later of the two times, because the network time may lag behind the block that activated the key.
   const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)

@@ -49,7 +49,7 @@ export function keysFor(rows: readonly JudgedRow[], { isTrimmed, hasErased }: Ch
  */
 export class Placer {
   readonly sorted: Sorted[] = []
-  /** Whether a record that contains a user id is about to go on the ledger. */
+  /** Whether any record that contains a user id is about to be published on the ledger. */
   namesUser = false
   readonly #change: Change
   readonly #tracker: FindingTracker
@@ -127,7 +127,7 @@ export class Placer {
 
   #isStored(accepted: Accepted): boolean {
     const { id, instrument, counter, isClosed } = accepted
-    // Most records have a counter that is new, and need no lookup.
+    // Fast path: a record with a counter that has not been seen cannot be stored already.
     if (counter !== null && !this.#tracker.hasSeen(accepted, counter)) return false
     if (this.#paged.has(id) || this.#change.get(KEYS.record(id)) !== undefined) return true
     if (counter === null || isClosed === true) return false

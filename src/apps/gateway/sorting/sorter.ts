@@ -17,7 +17,7 @@ const ROUND_ROWS = 256
 const ROWS_AT_ONCE = 8
 /** Rows are collected into one job, which is judged and written as a unit, until they total this many characters. */
 const JOB_LENGTH = 192 * 1024
-/** Several jobs per worker keep it busy while one of them waits for directory rows. */
+/** Number of concurrent jobs per worker. Having several keeps the worker busy while one waits for directory rows. */
 const JOBS_PER_WORKER = 3
 /** How many times per pass an idle sorter checks for work. */
 const LOOKS_PER_PASS = 20
@@ -39,7 +39,7 @@ export interface SortingEvents {
 
 type Modules = CommonModules & { readonly network: Network; readonly events: SortingEvents }
 
-/** The rows at the head of a queue. */
+/** The rows at the head of a queue that are sorted in one round. */
 interface Round {
   readonly queue: Queue
   /** Keys of the rows that are not known to be sorted, in queue order. */
@@ -54,8 +54,8 @@ interface Round {
 const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
 
 /**
- * Sorts the deliveries that the leader has admitted: has their records judged by the `JudgePool`, and writes the
- * results in arrival order.
+ * Sorts the deliveries that the leader has released for sorting. It sends their records to the `JudgePool`, and writes
+ * the results in arrival order.
  */
 export class Sorter {
   readonly #options: SorterOptions
@@ -106,8 +106,8 @@ export class Sorter {
   }
 
   /**
-   * Returns whether this gateway should sort a row. A row goes to the gateway where requests are waiting for it, and
-   * all other rows are distributed by row number.
+   * Returns whether this gateway should sort a row. If HTTP requests are waiting for a row's outcomes, it goes to the
+   * gateway that holds those requests. All other rows are distributed by row number.
    */
   #isOwn(key: string): boolean {
     const { counts, engine } = this.#modules.store
@@ -121,8 +121,8 @@ export class Sorter {
     const { store, network } = this.#modules
     const { mode, workers = 0 } = this.#options
     const own = round.left.filter((key) => this.#isOwn(key))
-    // A gateway advances the queue only past rows that it knows are sorted, so a shared queue's position can lag. An
-    // empty write moves it forward.
+    // A gateway advances the queue only past rows that it knows are sorted, so a shared queue's position can lag. If
+    // this gateway has no rows to sort, advance it with an empty write.
     if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
     const running: Promise<readonly JudgedRow[]>[] = []
     for await (const rows of this.#jobsOf(own)) {

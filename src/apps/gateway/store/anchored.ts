@@ -46,7 +46,7 @@ export async function* recordsIn(
     const numbers = pagesOf({ firstPage: first, lastPage: Math.min(first + PAGES_AT_ONCE - 1, lastPage) })
     const pages = await store.needAll(numbers.map(KEYS.page))
     for (const [offset, records] of pages.entries()) {
-      // The records were just parsed, so `place` can be added to them without making copies.
+      // The records were just parsed and are not shared, so it is safe to add `place` to them without copying.
       const page = first + offset
       yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
     }
@@ -63,7 +63,7 @@ export async function* unclosedOf(store: Store, instrument: string): AsyncGenera
       const [number, index] = row
       if (page?.number !== number) page = { number, records: await store.get(KEYS.page(number)) }
       const accepted = page.records?.[index]
-      // A repair may have reused the page number since the row was read.
+      // Check the instrument, because a repair may have reused the page number since the row was read.
       if (accepted?.instrument === instrument) yield { ...accepted, place: row }
     }
   }
@@ -79,8 +79,8 @@ export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void 
 }
 
 /**
- * Returns whether a record can be recognized by its counter and time after it has been trimmed. For all other records,
- * the id is kept instead.
+ * Returns whether a repeat of this record can be recognized by its counter and time after `--keep` has trimmed it. For
+ * all other records, the id is kept instead.
  */
 export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
   accepted.counter !== null && hasPlausibleTime(accepted)

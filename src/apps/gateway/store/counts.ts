@@ -21,7 +21,7 @@ export interface ForwardedRequest {
 
 /** The state shared by the gateways that use one database. It stays empty in a data folder. */
 export interface Sharing {
-  /** Grows with every commit. */
+  /** A version number that increases with every commit. */
   version: number
   /** Maps each running gateway to the version of its last commit. */
   members: Record<string, number>
@@ -35,7 +35,7 @@ export interface Sharing {
   }
   /** For each member with unread files in its input folder, the time since which files have been waiting. */
   piles: Record<string, TimeMs>
-  /** The requests that members have passed on to the leader, by a random id. */
+  /** The requests that members have forwarded to the leader, keyed by a random id. */
   orders: Record<string, ForwardedRequest>
   /**
    * The broker sessions, indexed by client id. `isOwn` is false if the member has only taken the session over from a
@@ -59,13 +59,13 @@ export interface Sharing {
 export interface Counts {
   inbox: Span
   retries: Span
-  /** `null` until the directory is filled, and during a repair. */
+  /** How far the queues have been released for sorting. `null` until the directory is filled, and during a repair. */
   admitted: Admitted | null
   /** The pages that are not in an anchored batch yet. */
   pages: Span
-  /** The groups of anchored records that are not trimmed yet. */
+  /** The range of `done` rows: the groups of anchored records that have not been trimmed yet. */
   done: Span
-  /** Deliveries in `inbox` and `retries`. */
+  /** Number of deliveries in `inbox` and `retries`. */
   unread: number
   /**
    * Number of accepted records that are not anchored yet. `singles` counts those that get their own transaction, and
@@ -78,7 +78,7 @@ export interface Counts {
   /** The set-aside entries below this number have an `AsideDate`. */
   datedAside: number
   instruments: number
-  /** The directory reflects at least this block. `null` before it is first filled. */
+  /** The directory is up to date at least as of this height. `null` until it is first filled. */
   height: Height | null
   /** Progress of a full listing of the instruments, or `null` if none is in progress. */
   filling: { readonly height: Height; readonly after?: string } | null
@@ -92,7 +92,7 @@ export interface Counts {
   hasUntimedFloors?: true
   /** Height of the newest block that anchored a trimmed record. */
   trimmedHeight: Height
-  /** The recoveries against which all records were checked. */
+  /** The network recoveries for which the store has been repaired. */
   recoveries: readonly Recovery[]
   /** The state of the archive. */
   books: ArchiveState
@@ -109,13 +109,13 @@ export interface Counts {
   hasErased: boolean
   /** How many times a purge has been scheduled, either by an erasure or by a repeated delivery of an erased record. */
   purgesAsked: number
-  /** Whether the files may still have erased records. */
+  /** Whether the database files may still contain erased records. */
   isPurgeDue: boolean
   /** The key up to which an `etalon-gateway-1` store has been converted, or `null` if nothing is left to convert. */
   migrated: string | null
   /**
-   * Up to this closing, the run index covers every time under which a record can be looked up. Release 0.3.0 indexed
-   * only one time per record, and its runs cannot be distinguished from those of 0.4.0.
+   * The closing up to which the run index is complete, covering every time under which a record can be looked up.
+   * Release 0.3.0 indexed only one time per record, and its runs cannot be distinguished from those of 0.4.0.
    */
   indexed: number
   sharing: Sharing

@@ -29,7 +29,7 @@ export interface Engine {
   readonly counts: Counts
   /** Identifies this process among those that share the database. Absent if the database cannot be shared. */
   readonly member?: string
-  /** Changes after a failover or a restore, either of which may invalidate data that was read earlier. */
+  /** A value that changes after a failover or a restore, either of which may invalidate data that was read earlier. */
   readonly epoch?: string
   /** Total time for which this process has held the write lock, in ms. */
   readonly lockedMs?: number

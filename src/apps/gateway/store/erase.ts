@@ -194,8 +194,9 @@ export async function purgeErased(store: Store): Promise<void> {
 }
 
 /**
- * Deletes the row under a record's id, because the id includes a hash from which the content could be guessed. If the
- * erased period alone does not identify the record, it stores a marker that rejects the record in future.
+ * Deletes the row stored under a record's id, because the id includes a hash from which the content could be guessed.
+ * If the erased period is not enough to recognize the record, it stores a marker so that the record is rejected if it
+ * arrives again.
  */
 function deleteId(change: Change, archived: ArchivedRecord, selection: Selection): void {
   change.delete(KEYS.record(archived.id))
@@ -245,7 +246,7 @@ function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean
   })
 }
 
-/** Deletes the period's findings, the last register values, and the noted ids of refused records. */
+/** Deletes the erased period's findings, last register values, and the ids remembered for refused records. */
 async function eraseNotes(store: Store, selection: Selection): Promise<void> {
   const { instrument } = selection
   const isOfPeriod = (it: Finding | undefined): boolean =>

@@ -31,10 +31,10 @@ export type Key<T> = string & { readonly value?: T }
 /** Zero-pads a number, because keys sort as strings. */
 const sorted = (number: number): string => String(number).padStart(16, '0')
 
-/** Sorts after every character that follows a prefix. */
+/** A character that sorts after any that can follow a key prefix. It is used as the upper bound of a range. */
 const END = '\u007f'
 
-/** The keys after `gt` and before `lt`. */
+/** The range of keys greater than `gt` and less than `lt`. */
 export interface Range<T> {
   readonly gt: Key<T>
   readonly lt: Key<T>
@@ -46,7 +46,7 @@ export const within = <T>(prefix: string): Range<T> => ({ gt: prefix, lt: prefix
 /** Returns the id prefix shared by all of an instrument's records with this counter. */
 export const idPrefix = (instrument: string, counter: number | null): string => `${instrument}~${counter ?? ''}~`
 
-/** Returns the rest of a range after a key. */
+/** Returns the part of a range that comes after a key. */
 export const rangeAfter = <T>(range: Range<T>, key: string): Range<T> =>
   key > range.gt ? { ...range, gt: key } : range
 
@@ -60,7 +60,10 @@ export const KEYS = {
   /** A row of deliveries in a queue. @param member the gateway where requests are waiting for the outcomes */
   queued: (queue: Queue, number: number, member?: string): Key<readonly Delivery[]> =>
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
-  /** Directory names that have changed. They are kept until the set-aside entries waiting for them are retried. */
+  /**
+   * The directory names whose entries have changed. They are kept until the set-aside entries waiting for them have
+   * been retried.
+   */
   changedNames: 'changed-names' as Key<readonly string[]>,
   /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
@@ -72,7 +75,7 @@ export const KEYS = {
   leaves: (page: number): Key<PageLeaves> => `leaves/${sorted(page)}`,
   batch: (lastPage: number): Key<Batch & Anchored> => `batch/${sorted(lastPage)}`,
   done: (number: number): Key<AnchoredGroup> => `done/${sorted(number)}`,
-  /** Highest counter of the trimmed records that have a plausible time. */
+  /** Holds a stream's highest counter among the trimmed records that have a plausible time. */
   floor: ({ instrument, key, stream }: Accepted): Key<number> => `floor/${instrument} ${key} ${stream}`,
   aside: (number: number): Key<Aside> => `aside/${sorted(number)}`,
   /** Maps a delivery's hash to the number of its set-aside entry. */
@@ -84,14 +87,19 @@ export const KEYS = {
   name: (name: string): Key<readonly string[]> => `name/${name}`,
   /** The counters and last values seen from an instrument, indexed by `streamName`. */
   seen: (instrument: string): Key<Record<string, Seen>> => `seen/${instrument}`,
-  /** Holds the time of a record whose counter is in `seen`, but which is no longer in the store. */
+  /**
+   * Marks a record that is no longer in the store although its counter is in `seen`. The value is the record's time.
+   */
   noted: (id: string): Key<TimeMs> => `noted/${id}`,
   finding: ({ instrument, key, stream }: Accepted, counter: number, code: FindingCode): Key<Finding> =>
     `finding/${instrument} ${key} ${stream} ${sorted(counter)} ${code}`,
   closing: (sequence: number): Key<Closing> => `closing/${sorted(sequence)}`,
   /** Holds the number of the first `done` row after a closing. */
   closedDone: (sequence: number): Key<number> => `closed-done/${sorted(sequence)}`,
-  /** Sorted by closing, so that new runs do not make LevelDB rewrite the old ones. */
+  /**
+   * A run of records. The key starts with the closing, so that new runs sort last and do not make LevelDB rewrite old
+   * ones.
+   */
   run: (sequence: number, instrument: string, part: number): Key<Uint8Array> =>
     `run/${sorted(sequence)} ${instrument} ${part}`,
   runIndex: (instrument: string, sequence: number): Key<RunIndex> =>

@@ -31,7 +31,7 @@ export class LevelEngine implements Engine, Transaction {
   readonly getSync: NonNullable<Transaction['getSync']> = (key) =>
     isBinary(key) ? this.#level.getSync<string, Uint8Array>(key, AS_BYTES) : this.#level.getSync(key)
 
-  /** LevelDB looks the keys up in another thread, which pays off for more than one. */
+  /** LevelDB's `getMany` runs in another thread, which is worth the overhead only for several keys. */
   readonly getMany: Transaction['getMany'] = async (keys) =>
     keys.length <= 1 || keys.some(isBinary) ? keys.map(this.getSync) : this.#lock.read(this.#level.getMany([...keys]))
 
@@ -98,12 +98,12 @@ export class LevelEngine implements Engine, Transaction {
     await this.compact([counts])
     await this.#delete([])
     await this.compact([counts, ...ranges])
-    // An open iterator keeps a replaced table on the disk until the next compaction.
+    // Wait for open iterators, which keep replaced table files on disk. The next compaction then deletes those files.
     await this.#lock.readsEnded()
     await this.compact([{ gt: '', lt: '' }])
   }
 
-  /** Completes the writes that were begun, and refuses later ones. */
+  /** Waits for the writes in progress, closes the database, and rejects later writes. */
   close(): Promise<void> {
     return this.#lock.write(() => {
       this.#isClosed = true

@@ -55,7 +55,8 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   const found = existsSync(path) ? readMarker(path, network) : undefined
   if (found?.isMoved === true && network !== undefined) throw movedError(folder)
   createPrivateFolder(folder)
-  // A store that has lost its files must not pass for a new one, which would anchor records again.
+  // Create the database only for a new folder. A store that has lost its files must not be mistaken for a new one, or
+  // it would anchor records again.
   const createIfMissing = found === undefined
   const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, ...LEVEL_OPTIONS })
   await level.open().catch((error: Error) => {
@@ -73,7 +74,7 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   })
   if (found !== undefined) {
     const marker: Marker = { ...found, format: FORMAT }
-    // The marker changes before the first row is converted, so that an earlier release refuses the folder from then on.
+    // Update the marker before converting any row, so that earlier releases reject the folder from then on.
     if (found.format !== FORMAT) write(marker)
     return opened(marker)
   }
@@ -112,7 +113,7 @@ export const movedError = (folder: string): EtalonError =>
     remedy: `Pass that database as --data. If it is lost, remove "isMoved" from ${join(folder, MARKER_FILE)}.`,
   })
 
-/** Returns whether `--data` names a database. */
+/** Returns whether the `--data` value is a PostgreSQL URL. */
 export const isDatabase = (data: string): boolean => /^postgres(ql)?:/i.test(data)
 
 function readMarker(path: string, network?: string): Marker {

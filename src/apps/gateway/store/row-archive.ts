@@ -24,7 +24,7 @@ import { need, type Store } from './store.js'
 
 /** Number of rows that are read or deleted at once. */
 const ROWS_AT_ONCE = 64
-/** Roughly the largest fraction of its time that a gateway spends on background purges of erased records. */
+/** The approximate maximum fraction of time that a gateway spends purging erased records in the background. */
 const PURGE_SHARE = 0.1
 
 /** Implements `ArchiveStore` on top of the gateway's store, which also holds the records that are not closed yet. */
@@ -215,8 +215,8 @@ export class RowArchive implements ArchiveStore {
       await store.update((change) => {
         change.counts.pagedDone = number
         for (const key of pages.map(KEYS.page)) {
-          // A single record that was already closed when a recovery moved it into a batch is not in any run of this
-          // closing, so its page must stay.
+          // Keep the page if it holds a record that was already closed as a single record before a recovery moved it
+          // into a batch. Such a record is in none of this closing's runs.
           const mustStay = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
           if (mustStay !== true) change.delete(key)
         }
@@ -273,7 +273,10 @@ export class RowArchive implements ArchiveStore {
     return records
   }
 
-  /** Replaces the records of a run by their hashes. @returns their number */
+  /**
+   * Replaces the records in a run with their hashes.
+   * @returns the number of records replaced
+   */
   async #keepHashes(key: Key<Uint8Array>): Promise<number> {
     const [bytes] = await this.#store.needAll([key])
     const entries = decodeRun(runOfKey(key).instrument, bytes as Uint8Array)
@@ -306,8 +309,8 @@ export class RowArchive implements ArchiveStore {
 }
 
 /**
- * Returns the records of a run that must be passed to `trimRecord`: all that are remembered by id or have their own
- * row, the one with the highest counter for each key and stream, and the newest one.
+ * Returns the records in a run that must be passed to `trimRecord`. These are the records that are remembered by id or
+ * have their own row, the record with the highest counter for each key and stream, and the newest record.
  */
 function recordsToRemember(entries: readonly ArchivedRecord[]): readonly ArchivedRecord[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))

@@ -10,7 +10,7 @@ export type Mode = 'single' | 'batch'
 
 /** The data that an input received in one piece: a record, or a container of records. */
 export interface Delivery {
-  /** The input that received it, followed by the file name, topic or sender address. */
+  /** The name of the input that received the delivery, followed by the file name, topic or sender address. */
   readonly source: string
   readonly receivedMs: TimeMs
   readonly text: string
@@ -18,13 +18,11 @@ export interface Delivery {
   readonly instrument?: string | undefined
   /** The public key that a container gave for the record. It is untrusted: anyone could have written it. */
   readonly publicKey?: string | undefined
-  /** Set if the input could not keep the text. It holds the reason. */
+  /** If the input could not store the text, this holds the reason. */
   readonly problem?: string | undefined
   /** Identifies the HTTP request that is waiting for the outcome. */
   readonly ticket?: string | undefined
-  /**
-   * Set if the record is being resubmitted after a network recovery. It holds the mode in which it was first accepted.
-   */
+  /** If the record is being resubmitted after a network recovery, this is the mode in which it was first accepted. */
   readonly again?: Mode | undefined
   /** Whether such a resubmitted record is already part of a closing. */
   readonly isClosed?: boolean | undefined
@@ -90,7 +88,7 @@ export const streamName = ({ key, stream }: Pick<ArchivedRecord, 'key' | 'stream
 /** The counters and register values received so far for one key and stream. */
 export interface Seen {
   readonly ranges: readonly CounterRange[]
-  /** Below this counter, `ranges` is inexact: it includes counters that never arrived. */
+  /** Below this counter, `ranges` is inexact, and may include counters that never arrived. */
   readonly exactFrom?: number
   /** The last value of each register, kWh. */
   readonly values: Readonly<Record<string, string>>
@@ -112,7 +110,7 @@ export interface Finding extends Pick<ArchivedRecord, 'instrument' | 'key' | 'st
 export interface PageLeaves {
   readonly count: number
   readonly writtenMs: TimeMs
-  /** Leaf hashes, one after another, in base64. */
+  /** The concatenated leaf hashes, in base64. */
   readonly leaves: string
 }
 
@@ -126,13 +124,13 @@ export interface Batch {
   readonly organization: string
 }
 
-/** Why a record is not anchored. */
+/** Consecutive pages that are anchored under one Merkle root. */
 export interface Reason {
   readonly code: string
   readonly detail: string
 }
 
-/** A delivery that was set aside. */
+/** The organization that first submitted the batch. */
 export interface Aside extends Reason {
   readonly number: number
   readonly asideMs: TimeMs
@@ -141,34 +139,40 @@ export interface Aside extends Reason {
   readonly awaits: readonly string[]
 }
 
-/** Dates the set-aside entries numbered below `before`: they were set aside before the block with time `timeMs`. */
+/**
+ * Records that all set-aside entries numbered below `before` already existed before the block with time `timeMs`.
+ * `--keep` measures their age from that time.
+ */
 export interface AsideDate {
   readonly before: number
   readonly timeMs: TimeMs
 }
 
-/** A recovery of the network. `height` is its base. */
+/** A network recovery. `height` is that of its base block, the last one that it keeps. */
 export type Recovery = Pick<ProvenRecovery, 'view' | 'height' | 'timeMs'>
 
-/** The stored state of a broker session: its client id, and every topic filter that it may be subscribed to. */
+/** The stored state of a broker session: its client id, and every topic filter that it may still be subscribed to. */
 export interface SessionNote {
   readonly clientId: string
   readonly filters: readonly string[]
 }
 
-/** Anchored records that are trimmed together. `doneMs` comes from the local clock, and is never compared. */
+/**
+ * A group of anchored records that are trimmed together. `doneMs` comes from the local clock, so it is never used to
+ * decide their age.
+ */
 export type AnchoredGroup = { readonly doneMs: TimeMs } & (
   | { readonly ids: readonly string[] }
   | { readonly batch: Batch }
 )
 
-/** The numbers of the rows of a queue: `first` up to, but not including, `next`. */
+/** A range of row numbers, from `first` (inclusive) to `next` (exclusive). */
 export interface Span {
   first: number
   next: number
 }
 
-/** The queues of deliveries, in the order in which they are read. Retries are older. */
+/** The delivery queues, in the order in which they are read. Retries come first, because they are older. */
 export const QUEUES = ['retries', 'inbox'] as const
 export type Queue = (typeof QUEUES)[number]
 

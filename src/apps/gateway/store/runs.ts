@@ -50,7 +50,7 @@ export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Arch
   return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
 }
 
-/** Caches decoded runs, because a delivery may repeat every record of a run, and each is looked up by itself. */
+/** Caches decoded runs, because a delivery may repeat every record in a run, and each one is looked up separately. */
 const decoded = new WeakMap<Uint8Array, Run['entries']>()
 
 export function readRun(

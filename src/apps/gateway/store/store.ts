@@ -113,7 +113,8 @@ export class Store {
   }
 
   read<T>(task: (rows: Rows) => T, expected: readonly string[] = []): Promise<T> {
-    // An embedded database has no snapshot here, and a write could slip in after a prefetch, so skip prefetching.
+    // Skip prefetching for an embedded database. It reads without a snapshot, so a write could make the prefetched rows
+    // stale.
     return this.engine.read((it) => run(it, it.getSync ? [] : expected, (rows) => task(new Change(rows, it.counts))))
   }
 
@@ -126,7 +127,7 @@ export class Store {
     return this.read((rows) => keys.map((key) => need(rows, key)), keys)
   }
 
-  /** Returns rows in JSON without parsing them. */
+  /** Returns the values of rows as unparsed JSON strings. */
   texts(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
     return this.engine.read((it) => it.getMany(keys)) as Promise<readonly (string | undefined)[]>
   }

@@ -24,7 +24,7 @@ export interface CheckedBill {
   readonly signedKWh: string
   /** A sentence that states the verdict, or why there is none. */
   readonly sentence: string
-  /** Codes of the findings. */
+  /** The codes of the findings for this bill. */
   readonly findings: readonly string[]
   /** The content of each series file, indexed by instrument. */
   readonly series: ReadonlyMap<string, string>
@@ -86,7 +86,8 @@ async function checkByTimes(bill: Bill, others: Others, checker: Checker): Promi
   const charges = around.energy?.charges ?? []
   if (bill.user !== undefined && charges.length > 0 && charges.every(({ user }) => user === null)) {
     const sentence = 'The meter signs no card, so nothing proves who charged.'
-    // Without a card, the times can still identify a single session, but not one customer's share of a period.
+    // Without a card id, the times can still identify a single charging session, but not one customer's share of a
+    // billing period.
     if (!checker.isOfCharges) return undecided(checked, { sentence })
     return withNote(await checkByTimes({ ...bill, user: undefined }, others, checker), sentence)
   }
@@ -119,8 +120,8 @@ async function checkByDays(bill: Bill, others: Others, checker: Checker): Promis
   )
   if (rival !== undefined) return undecided(checked, billedTwice(rival))
   if (checked.result !== 'differs') return checked
-  // The amount is never used to select a charge. But if it may match another charge on those dates, the result is
-  // `undecided` instead of `differs`, because the selection was only inferred from the other rows.
+  // The amount is never used to select a charge. However, the selected charge was only inferred from the other rows. So
+  // if the amount may match another charge on those dates, the result is `undecided` instead of `differs`.
   if (touching.some((it) => it !== fitting[0] && mayHaveAmount(it, bill))) {
     return undecided(checked, {
       sentence: 'The row has only dates, and its amount may be that of another session on them. Add the times of day.',

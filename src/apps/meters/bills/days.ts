@@ -21,7 +21,7 @@ const begins: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
 const ends: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
   (endMs ?? (beginMs ?? 0) + DAY_MS) >= fromMs && (endMs ?? beginMs ?? 0) < toMs
 
-/** A day has 23 to 25 hours. */
+/** Returns whether a bill covers a single day. With daylight saving time, a day can have 23 to 25 hours. */
 const isOneDay = ({ fromMs, toMs }: Bill): boolean => toMs - fromMs < 1.5 * DAY_MS
 
 const spans: Dating = (row, charge) =>
@@ -34,7 +34,7 @@ export interface DayFit {
   readonly touching: readonly SeriesCharge[]
   /** The subset of those charges that fit the table's dating convention. */
   readonly fitting: readonly SeriesCharge[]
-  /** The line of another row that fits only the same charge. */
+  /** The line number of another row whose only fitting charge is the same one, if any. */
   readonly rival: number | undefined
 }
 
@@ -58,7 +58,7 @@ function fitAmong(bill: Bill, near: Others, around: SeriesVerdict): DayFit {
   const touchingOf = (row: Bill): SeriesCharge[] =>
     charges.filter((it) => (begins(row, it) || ends(row, it)) && otherParty(row, it, charges) === undefined)
   const rows = [bill, ...near.map(([, it]) => it)].map((row) => ({ row, touching: touchingOf(row) }))
-  // A row without any charge is no evidence for or against a convention.
+  // A row that has no charges on its dates is not evidence for or against a convention.
   const explains = (dating: Dating): boolean =>
     rows.every(({ row, touching }) => touching.length === 0 || touching.some((it) => dating(row, it)))
   const hasBothDates = rows.some(({ row }) => !isOneDay(row)) && explains(spans)

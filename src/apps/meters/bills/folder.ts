@@ -25,7 +25,7 @@ const PROGRESS_FILE = 'progress.json'
 const TITLES = ['check result', 'check signed energy', 'check explanation', 'check findings', 'check files']
 
 interface Progress {
-  /** Identifies the table and the options. */
+  /** A fingerprint of the input table and the options, which identifies the run. */
   readonly run: string
   /** The last line of the input table that has been checked. */
   line: number
@@ -41,7 +41,10 @@ export class BillFolder {
   /** File descriptors of the two result tables: all results, and mismatches only. */
   readonly #descriptors: readonly number[]
 
-  /** Begins a run, or continues the same one from its last checkpoint. @throws EtalonError `cli/usage` */
+  /**
+   * Starts a run, or resumes an identical earlier run from its last checkpoint.
+   * @throws EtalonError `cli/usage`
+   */
   constructor(path: string, table: BillTable, run: string) {
     this.#path = path
     this.#table = table

@@ -11,7 +11,7 @@ import { isSameUser } from '../../../metrology/formats/user.js'
 import type { Bill } from '../../readers/lists/bills.js'
 import type { Checker, Others } from './nearby.js'
 
-/** Fetches the series of one bill, and verifies it as its customer will. */
+/** Fetches the series for one bill, and verifies it in the same way as the customer will. */
 
 /**
  * Successive meters whose series a billing run adds up for one bill.

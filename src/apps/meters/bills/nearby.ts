@@ -10,8 +10,8 @@ import type { Bill, BillTable } from '../../readers/lists/bills.js'
 import type { Wording } from '../../verify/bill/wording.js'
 
 /**
- * Examines all charges around a row, including those that the customer's series hides, to find the row's charge or
- * explain why it has none.
+ * Examines all charges near a row's period, including those hidden from the customer's series, to find the row's charge
+ * or explain why it has none.
  */
 
 export interface Checker {
@@ -24,7 +24,7 @@ export interface Checker {
   readonly shared: BillTable['shared']
 }
 
-/** The other rows of a meter. */
+/** The other rows for the same meter, each with its line number. */
 export type Others = readonly (readonly [line: number, bill: Bill])[]
 
 export interface Cause {
@@ -56,7 +56,10 @@ export function otherParty(bill: Bill, charge: SeriesCharge, all: readonly Serie
   return all.some(isOfMeter) && !isOfMeter(charge) ? `the meter ${charge.serial}` : undefined
 }
 
-/** Whether the counters show that records are missing, or cannot show that none are. */
+/**
+ * Returns whether records may be missing from a series: its counters have a gap or have restarted, or a record is
+ * hidden.
+ */
 export const hasLosses = ({ findings }: SeriesVerdict): boolean =>
   findings.some(({ code }) => code === 'counter-gap' || code === 'counter-restarted' || code === 'record-hidden')
 

@@ -3,7 +3,7 @@ import { type CheckedBill, checkBill } from './check.js'
 import type { BillFolder } from './folder.js'
 import type { Checker } from './nearby.js'
 
-/** Two at a time, so that the gateway can write the next series while the current one is verified. */
+/** Check two bills at a time, so that the gateway can write the next series while the current one is being verified. */
 const BILLS_AT_ONCE = 2
 const CHECKPOINT_MS = 1_000
 

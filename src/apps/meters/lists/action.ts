@@ -26,7 +26,7 @@ export type Plan = 'already' | Refusal | { readonly send: object }
 
 export interface Action<Args = object> {
   readonly method: ListMethod
-  /** Past participle for messages. */
+  /** The action's past participle, such as `endorsed`, for use in messages. */
   readonly done: string
   readonly fields: Fields
   /** Required fields, which must come from a column or a command-line option. */

@@ -18,7 +18,10 @@ import type { Registry } from './registry.js'
 
 /** Number of rows that fetch their state concurrently. */
 const LANES = 16
-/** Key prefix of the serial number index. No refusal depends on it, so it is not worth a request per row. */
+/**
+ * Key prefix of the serial number index. No refusal depends on this index, so the dry run does not fetch it, which
+ * saves one request per row.
+ */
 const SERIALS = 'pki/serials/'
 
 type Value = Uint8Array | undefined
@@ -48,7 +51,7 @@ export class DryRun {
     const { bytes, validUntilMs: timeMs } = await client.encode('pki', method, {}, 0)
     const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)
     if (isRefused(call)) throw new EtalonError(call.refused, call.detail)
-    // The genesis may name contracts that this program does not have.
+    // Load only `pki`, because the genesis may name other contracts that this program does not have.
     const contracts = { pki: genesis.contracts?.pki ?? pki.version }
     const runtime = createRuntime({
       contracts: [identity, pki],

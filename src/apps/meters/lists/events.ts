@@ -34,7 +34,7 @@ export interface EventArgs {
 interface Target {
   readonly args: Request<EventArgs>['args']
   readonly record: InstrumentRecord
-  /** Number of the key that the row refers to, either by number or by public key. */
+  /** The number of the key that the row refers to. The row may give either that number or the public key. */
   readonly named: number | undefined
   readonly organization: string
 }
@@ -154,7 +154,8 @@ const revoke = event(
   (cells) => ({ invalidSinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),
   ({ args, record, named }) => {
     const { reason, invalidSinceMs: since = 0 } = args
-    // A second run must not revoke the key that has replaced the revoked one.
+    // Look for an earlier revocation, because running the list a second time must not revoke the key that has since
+    // replaced the revoked one.
     const earlier = record.history.find((it) => it.event === 'revoked' && it.sinceMs === since && it.reason === reason)
     const current = defaultKey(record)
     const isReplaced = record.history.some(

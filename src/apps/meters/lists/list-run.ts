@@ -28,7 +28,7 @@ const OF_SUBMITTER =
  */
 const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
 
-/** Explanations to prepend for refusals whose cause the contract conveys only through the code. */
+/** Explanations to prepend to the refusals whose message does not state the cause. */
 const CAUSES: Readonly<Record<string, string>> = {
   'pki/bad-validity': 'valid-until has passed; ',
   'pki/invalid-since-in-future': 'the time is in the future; ',

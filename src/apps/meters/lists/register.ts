@@ -57,7 +57,7 @@ function differenceOf(
   if (record.organization !== organization) return `by ${record.organization}`
   if (first === undefined || first.key !== key?.key || first.curve !== key.curve) return 'with another key'
   const hasNewSeals = record.history.some(({ event }) => event === 'seal-renewed')
-  // The row may be older than a transfer or a correction.
+  // Accept a former operator or serial number too, because the row may predate a transfer or a correction.
   const isFormer = (field: 'from' | 'previousSerial', stated: string | undefined) =>
     stated !== undefined && record.history.some((entry) => entry[field] === stated)
   const set = (list: readonly string[] | undefined) => list && [...new Set(list)].sort().join(', ')

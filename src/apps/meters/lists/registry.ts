@@ -18,7 +18,7 @@ export class Registry {
   readonly #height: Height
   readonly #signal: AbortSignal
   readonly #exists = new Map<string, Promise<boolean>>()
-  /** pki 2.0.0 lacks the query for several instruments. */
+  /** Whether the network supports the query for several instruments at once, which pki 2.0.0 lacks. */
   #hasLookUp = true
 
   /**
@@ -40,7 +40,7 @@ export class Registry {
     return records
   }
 
-  /** Fetches the records for a prefix of `ids`, which covers at least the first one. */
+  /** Fetches the records for the first few `ids`, always at least one. */
   async #some(ids: readonly string[], minHeight: Height): Promise<readonly (InstrumentRecord | null)[]> {
     try {
       const found = this.#hasLookUp

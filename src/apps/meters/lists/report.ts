@@ -4,7 +4,7 @@ import type { ListFile } from '../../readers/lists/list-file.js'
 import type { Row } from '../../readers/table/records.js'
 import type { Refusal } from './action.js'
 
-/** Titles of the columns that a report puts before those of its list. */
+/** The titles of the columns that a report adds in front of the list's own columns. */
 export const REPORT_TITLES = ['refused line', 'refused code', 'refused because']
 
 /** Writes a list's refused rows to a file that the same command accepts as input. */

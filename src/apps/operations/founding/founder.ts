@@ -9,7 +9,7 @@ import { ROLES, type Role } from '../../../protocol/types/index.js'
 
 const Closed = { additionalProperties: false } as const
 
-/** Public file of a founding organization. */
+/** Schema of a founding organization's public file. */
 const FounderSchema = Type.Object(
   {
     format: Type.Literal('etalon-founder-1'),

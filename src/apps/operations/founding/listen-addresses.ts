@@ -3,7 +3,10 @@ import { parsePeerAddress, webSocketAddress } from '../../../net/peer-address.js
 
 const WILDCARD = { ip4: '0.0.0.0', ip6: '::' } as const
 const LOOPBACK = { ip4: '127.0.0.1', ip6: '::1' } as const
-/** A reverse proxy on the same machine terminates TLS, and connects to this address. */
+/**
+ * The listen address for a replica behind a reverse proxy. The proxy runs on the same machine, terminates TLS, and
+ * connects to this address.
+ */
 const BEHIND_PROXY = '/ip4/127.0.0.1/tcp/4011/ws'
 
 type Family = keyof typeof WILDCARD
@@ -28,7 +31,8 @@ export function listenAddresses(addresses: readonly string[]): string[] {
       port: scheme === 'ws' ? `${port}/ws` : `${port}`,
     }))
   })
-  // The system refuses a second socket on a port that a wildcard already covers.
+  // The operating system refuses a second socket on a port that a wildcard address already covers, so the wildcard
+  // replaces any such address.
   const wildcards = sockets.filter(({ family, ip }) => ip === WILDCARD[family])
   const texts = sockets.map((socket) => {
     const { family, ip, port } =

@@ -46,7 +46,10 @@ export function checkLedger(ledger: Ledger, link: RecoveryLink): void {
   )
 }
 
-/** Returns whether this statement was applied before. @throws EtalonError `recovery/second-statement` */
+/**
+ * Returns whether this statement has already been applied. Throws if a conflicting statement has.
+ * @throws EtalonError `recovery/second-statement`
+ */
 export function checkFirst(
   config: NodeConfig,
   ledger: Ledger,

@@ -60,7 +60,7 @@ const CandidateSchema = Type.Object(
     network: Hex32,
     replica: ReplicaNumber,
     organization: Text,
-    /** New key, which no view contains yet. */
+    /** A new consensus key, which is not yet part of any view. */
     consensusKey: Hex32,
     peerId: Text,
     /** Newest block of the ledger, or null if the ledger is missing or empty. */

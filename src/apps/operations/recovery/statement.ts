@@ -14,11 +14,11 @@ const { sha256 } = nativeSuite
 /** A statement file that was verified against the genesis, including its signatures. */
 export interface Statement {
   readonly document: StatementDocument
-  /** The link to the new view without signatures. */
+  /** The link to the new view, without its signatures. */
   readonly unsigned: RecoveryLink
   /** The view that the recovery ends. */
   readonly old: View
-  /** Valid signatures, one per organization, ascending by organization. */
+  /** The valid signatures, one per organization, sorted by organization. */
   readonly signatures: readonly RecoverySignature[]
   /** Number of organizations that must sign. */
   readonly needed: number
@@ -71,7 +71,7 @@ function readLink(path: string, document: unknown): ViewLink {
     const link = readViewLink(sha256, document as ViewLinkDocument)
     if (link !== undefined) return link
   } catch {
-    // The header is in another format, which is reported as malformed below.
+    // The header is in a different format. The link is reported as malformed below.
   }
   throw badFile(path, 'a link between views is malformed')
 }

@@ -9,7 +9,10 @@ import { columnNamed, plainTitle, titleList } from '../table/table.js'
 /** The accepted titles for each column role, separated by commas, in order of preference. */
 export type Titles<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
-/** Fallback titles for some roles, as regular expressions over titles without spaces. A unit may follow the match. */
+/**
+ * Fallback patterns for some roles: regular expressions that are matched against a title with its spaces removed. A
+ * unit may follow the match.
+ */
 export type Forms<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
 const UNIT = '(?:(?:in)?(?:l|lt|ltr|lit(?:er|re|ro)s?|gal|gallons|km|mi|miles|pct|percent|utc|local))?'
@@ -42,7 +45,8 @@ export class Columns<Role extends string> {
       forms?.[role] ? { role, form: new RegExp(`^(?:${forms[role]})${UNIT}$`) } : [],
     )
     const isKnown = (key: string): boolean => known.has(key) || patterns.some(({ form }) => form.test(key))
-    // Most cells are numbers or dates, and normalizing them would take most of the time for a small file.
+    // Skip cells that start with a digit. Most cells are numbers or dates, and normalizing them would dominate the time
+    // for a small file.
     const mayBeTitle = (cell: string): boolean => cell !== '' && (chosen.size > 0 || !/^-?\d/.test(cell))
     const scores = head.map(({ cells }) => cells.filter((cell) => mayBeTitle(cell) && isKnown(keyOf(cell))).length)
     const header = head[scores.indexOf(Math.max(...scores))]
@@ -85,7 +89,7 @@ export class Columns<Role extends string> {
     const index = this.#indexes.get(role)
     const text = index === undefined ? '' : unmarked(cells[index] ?? '')
     if (isBlank(text) || isSpreadsheetError(text)) return ''
-    // Programs that treat a column of ids as numbers write 1001 as 1001.0.
+    // Strip the `.0` that programs add when they treat a column of ids as numbers, as in `1001.0`.
     return /^\d+\.0$/.test(text) ? text.slice(0, -2) : text
   }
 

@@ -42,7 +42,10 @@ export const PLACE_FORMS = {
   'tax-id': '(?:tax|vat)(?:no|number)|vatid|nif|cif|siret|partitaiva|ustidnr',
 } as const
 
-/** A spreadsheet shows a long number as 1,23457E+13, and may save it so, or with zeros for its last digits. */
+/**
+ * Matches a long number that a spreadsheet has rounded: either to a form like 1,23457E+13, or by replacing its last
+ * digits with zeros.
+ */
 const ROUNDED = /^(?:\d(?:[.,]\d+)?E\+\d\d|[1-9]\d{4,6}0{7,})$/i
 
 /**
@@ -64,10 +67,13 @@ export const plainNumber = (text: string): string => plainText(text).replaceAll(
 /** Returns a key that identifies a station. The id alone is not enough, because a whole chain may share one id. */
 export function placeKey({ id, name, address, city, taxId }: Place): string {
   const number = plainNumber(id) || plainNumber(taxId)
-  // A name changes with the owner, so it is used only if the number or the address is missing.
+  // A station's name changes with its owner, so the name is used only if the id or the address is missing.
   const isNameNeeded = number === '' || address === ''
   return [number, isNameNeeded ? plainText(name) : '', plainText(address), plainText(city)].join('|')
 }
 
-/** Returns the id of a station in its statement, or else its name. It is empty if the statement has neither. */
+/**
+ * Returns a station's id in its statement, or else its name, or else its tax id. It is empty if the statement has none
+ * of them.
+ */
 export const placeLabel = ({ id, name, taxId }: Place): string => (plainNumber(id) === '' ? name || taxId : id)

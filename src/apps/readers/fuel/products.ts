@@ -6,7 +6,10 @@ import type { Reading } from './reading.js'
 /** `gas` is any vehicle fuel that is not sold by the litre. `other` is anything that is not a fuel. */
 export type Product = FuelProduct | 'gas' | 'other'
 
-/** The first match wins, because "diesel exhaust fluid" is not diesel and "unleaded ethanol" is gasoline. */
+/**
+ * Keywords for each product. The first match wins, so the order matters: "diesel exhaust fluid" is not diesel, and
+ * "unleaded ethanol" is gasoline.
+ */
 const WORDS: readonly (readonly [Product, RegExp])[] = [
   ['other', /\b(?:arla|ad ?blue|def\b|exhaust|aditivo|additive|lubri|filtro|lavagem|wash|non fuel|servic)/],
   ['gas', /\b(?:gnv|gnc|[cl]ng|lpg|gpl|glp|autogas|erdgas|metano|propane|gas natural|natural gas)\b/],
@@ -19,7 +22,10 @@ const WORDS: readonly (readonly [Product, RegExp])[] = [
 
 /** Exhaust fluids often have "diesel" in their name, but are never fuel. */
 const EXHAUST_FLUID = /\b(?:arla|ad ?blue|def|exhaust)\b/
-/** Words for fuel grades and brands. Any other word may mean that the fuel went elsewhere, as in "reefer diesel". */
+/**
+ * Matches the words for fuel grades and brands. Any other word in a product name may mean that the fuel did not go into
+ * the vehicle's tank, as in "reefer diesel".
+ */
 const GRADE =
   /^(?:[a-z]?\d*|no|fuel|oil|oleo|kraftstoff|regular|premium|plus|extra|mid|grade|midgrade|special\w*|ultra|low|sul(?:f|ph)ur|ulsd|blend|bio|clear|on|road|highway|truck|lkw|pkw|winter|ron|bleifrei|sans|plomb|sin|plomo|senza|piombo|self|servito|comum|aditivad[oa]|hidratado|podium|grid|power|ultimate|excellium|supreme|shell|bp|aral|esso)$/
 

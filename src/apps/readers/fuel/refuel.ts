@@ -31,12 +31,15 @@ export interface Refuel {
   readonly line: number
   readonly vehicle: string
   readonly timeMs: number
-  /** Rows of one station share one object. */
+  /** The station. All rows for the same station share one object. */
   readonly place: Place | undefined
   readonly product: Exclude<Product, 'other'>
   /** Billed volume. It is negative if the row cancels another. */
   readonly litres: number
-  /** The driver probably asked for this volume or amount, and did not fill the tank. */
+  /**
+   * Whether the tank was probably not filled up: the volume or the price is a round number, or a fuel log does not mark
+   * the refuel as a full tank of one fuel.
+   */
   readonly isRound: boolean
   /** Odometer and fuel counter may have any unit, because each vehicle is compared only with itself. */
   readonly odometer: number
@@ -44,11 +47,14 @@ export interface Refuel {
   /** How much the tank level rose, in any unit. `level` is the level after the refuel. */
   readonly rise: number
   readonly level: number
-  /** The club member who logged it. Only a pool has members. */
+  /** The club member who logged the refuel. Set only in a club's pooled data. */
   readonly member?: string
-  /** The vehicle may have refuelled since the previous row, so the distance and fuel use since then are unusable. */
+  /**
+   * Set if the vehicle may have had an unlisted refuel since the previous row, which makes the distance and fuel use
+   * since then unusable.
+   */
   readonly followsGap?: true
-  /** Set if a log paused across the refuel, which then happened between this time and `timeMs`. */
+  /** Set if the refuel happened during a pause in a log. It then took place between this time and `timeMs`. */
   readonly earliestMs?: number
 }
 
@@ -61,7 +67,10 @@ export interface FileRefuels {
 
 export const orZero = (value: number): number => (Number.isNaN(value) ? 0 : value)
 
-/** Sorts by time. The other keys make the result independent of the order of files and rows. */
+/**
+ * Compares refuels by time. Ties are broken by other fields, so that the result does not depend on the order of files
+ * and rows.
+ */
 export const inOrder = (a: Refuel, b: Refuel): number =>
   a.timeMs - b.timeMs || orZero(a.odometer) - orZero(b.odometer) || orZero(b.litres) - orZero(a.litres)
 
@@ -70,6 +79,9 @@ const FIXED_TIME_ROWS_MIN = 10
 
 export const hasClock = (refuels: readonly Refuel[]): boolean => refuels.some(({ timeMs }) => timeMs % DAY_MS !== 0)
 
-/** Whether all rows have one time of day, such as 23:59, or two because of summer time. */
+/**
+ * Returns whether the times of day are only placeholders: all rows have the same one, such as 23:59, or one of two
+ * because of daylight saving time.
+ */
 export const hasFixedTime = (refuels: readonly Refuel[]): boolean =>
   refuels.length >= FIXED_TIME_ROWS_MIN && new Set(refuels.map(({ timeMs }) => timeMs % DAY_MS)).size <= 2

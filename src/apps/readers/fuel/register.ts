@@ -84,7 +84,7 @@ export async function readLocatedStations(path: string, options: RegisterOptions
   })
 }
 
-/** `rows[i]` is the source row of `entries[i]`. */
+/** A parsed register with its source rows: `entries[i]` was read from `rows[i]`. */
 type RegisterTable = Omit<Register, 'columns'> & { readonly rows: readonly Row[]; readonly columns: Columns<Role> }
 
 async function readTable(path: string, titles: Titles<Role>, options: RegisterOptions): Promise<RegisterTable> {

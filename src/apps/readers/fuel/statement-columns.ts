@@ -24,7 +24,7 @@ export const TITLES = {
   measured: 'derived volume, measured volume',
 } as const
 
-/** The additional columns in a club's pool. */
+/** The additional columns in a club's pool, the file that combines its members' refuels. */
 const POOL_TITLES = { member: 'member', full: 'full' } as const
 
 export type Role = keyof typeof TITLES | keyof typeof POOL_TITLES
@@ -69,7 +69,7 @@ export function needBill(columns: Columns<Role>): void {
 export function columnsOf(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
   if (reading >= 3) {
     const pool = new Columns(head, { ...TITLES, ...POOL_TITLES }, named, WITH_PLACES)
-    // A cooperative's card statement may have a column "Member" too.
+    // A "Member" column alone does not identify a pool, because a cooperative's card statement may have one too.
     if (pool.has('member') && (pool.has('full') || named.some((it) => it.startsWith('member=')))) return pool
   }
   return fleetColumns(
@@ -82,7 +82,8 @@ export function columnsOf(head: readonly Row[], named: readonly string[], readin
 function fleetColumns(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
   const plain = new Columns<Role>(head, TITLES, named)
   if (reading === 1) return plain
-  // Detecting another station column would change the stations' keys and invalidate the fleet's table of matches.
+  // If the exact titles already give all needed columns, do not search for more station columns. Finding one would
+  // change the stations' keys, and invalidate the fleet's table of matched stations.
   const isWhole =
     isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
   return new Columns<Role>(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)

@@ -112,13 +112,16 @@ export class RowReader {
     const key = placeKey(read)
     const place = this.#places.get(key) ?? read
     this.#places.set(key, place)
-    // The spelling that is shown must not depend on the order of the files.
+    // Keep the spelling that sorts first, so that the one shown does not depend on the order of the files.
     if (this.#isJoined && JSON.stringify(read) < JSON.stringify(place)) Object.assign(place, read)
     return place
   }
 }
 
-/** `full` is yes, no, or `first` for a full tank that follows a refuel which the member did not log. */
+/**
+ * Reads a pool's extra columns. `full` is yes, no, or `first`, which means a full tank after a refuel that the member
+ * did not log.
+ */
 function pooledOf(row: Row, columns: Columns<Role>): Pooled {
   const [member, full] = [plainText(columns.cell(row, 'member')), columns.cell(row, 'full')]
   if (member === '') throw badTable('the row has no member', 'Make the pool again with `etalon fuel pool`.', row.line)
@@ -174,7 +177,10 @@ function refuelsOf(
 const lastPlaceOf = (number: number): number =>
   [1, 0.1, 0.01].find((place) => Math.abs(number / place - Math.round(number / place)) < 1e-6) ?? 0.001
 
-/** Brazilian cards write the day first, and WEX the month. */
+/**
+ * Returns the usual date order for a known layout. Brazilian card issuers write the day first, and the US issuer WEX
+ * writes the month first.
+ */
 function usualOrder(columns: Columns<Role>): DateOrder | undefined {
   if (/^data\b/.test(plainText(columns.title('date')))) return 'dmy'
   return plainText(columns.title('station')) === 'merchant site id' ? 'mdy' : undefined

@@ -32,7 +32,7 @@ export type StatementOptions = {
   readonly part?: readonly string[] | undefined
   /** Files or parts to treat as telematics exports instead of bills, even if they have volumes and locations. */
   readonly telematics?: readonly string[] | undefined
-  /** Joins the files even if they disagree on most refuels. */
+  /** Whether to join the files even if they disagree on most refuels. */
   readonly forceJoin?: boolean | undefined
 }
 
@@ -73,7 +73,10 @@ export async function readStatement(
 
 const isMeasured = (columns: Columns<Role>): boolean => MEASURE_ROLES.some((role) => columns.has(role))
 
-/** Returns the column options for a telematics export, in which a volume is what the vehicle measured. */
+/**
+ * Returns the `--column` options for reading a file as a telematics export, whose volumes were measured by the vehicle
+ * rather than billed.
+ */
 function asTelematics(columns: Columns<Role>): string[] {
   const isOnlyRise = columns.has('volume') && !columns.has('level-before') && !columns.has('measured')
   return isOnlyRise ? ['volume=', `measured=${columns.indexOf('volume') + 1}`] : ['volume=']
@@ -111,7 +114,8 @@ class StatementReader {
     const hasEvents = isBill(columns) || titled.has('level-after') || titled.has('measured')
     if (this.#reading >= 3 && this.#isJoined && !hasEvents && isLevelLog(head, named)) {
       const log = await readLevelLog(table, { part, name, named, order, earlier: this.#logs })
-      // Refuelling events with a counter or an odometer may have a level too.
+      // A level column does not prove that this is a log, because a list of refuelling events with a fuel counter or an
+      // odometer may have one too.
       if (log.isPeriodic || !isMeasured(columns)) {
         this.#logs.push(log)
         return

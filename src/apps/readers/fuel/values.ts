@@ -21,7 +21,7 @@ export function cachedByText<T>(compute: (text: string) => T): (text: string) =>
   }
 }
 
-/** A currency before a number, and a currency or unit after it. */
+/** Matches a currency before a number, and a currency or unit after it. */
 const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc}%]{1,8}$/gu
 
 /**
@@ -41,7 +41,10 @@ export function numbersOf(cells: readonly string[], ambiguousAs: 'decimal' | 'th
 
 export const GALLON_LITRES = 3.785_411_784
 
-/** Reads a yes or a no, as apps and spreadsheets write them. @throws EtalonError `cli/bad-table` */
+/**
+ * Parses a yes/no value in the forms that apps and spreadsheets use.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function flagOf(cell: string, line: number): boolean {
   if (/^(?:1(?:[.,]0+)?|y|yes|true|wahr|ja|sim|s[iíì]|oui|tak)$/i.test(cell)) return true
   if (/^(?:|0(?:[.,]0+)?|n|no|false|falsch|nein|nee|n[aã]o|non|nie)$/i.test(cell)) return false
@@ -50,7 +53,7 @@ export function flagOf(cell: string, line: number): boolean {
 
 const DAY_AND_CLOCK = /^(.*?\d)(?:T|,? +)(\d\d?:\d\d.*)$/
 
-/** A column of dates. A time without an offset counts as UTC. */
+/** Parses a column of dates. A time without an offset is treated as UTC. */
 export class DateColumn {
   readonly #days: string[] = []
   readonly #clocksMs: number[] = []

@@ -6,7 +6,10 @@ import { isTime } from './time-columns.js'
 import { unitIn } from './units.js'
 import { directionsIn, LABELS, says } from './words.js'
 
-/** Collects metadata about a file's values from outside their column title: above the header, and in other columns. */
+/**
+ * Collects metadata about a file's values from places other than their column title: the lines above the header, and
+ * other columns.
+ */
 
 export interface Annotation {
   readonly line: number
@@ -20,8 +23,8 @@ export const cited = ({ line, text }: Annotation): string => `line ${line} says 
 const isLabel = (cell: string): boolean => !/[:=]./.test(cell) && Object.values(LABELS).some((it) => says(it, cell))
 
 /**
- * Returns whether a short row holds the labels for the row below it. Usually such a row holds a label and its value
- * instead. A row of labels is recognized by a label in its last cell, or by a date or an address below its first cell.
+ * Returns whether a short row holds the labels for the row below it, rather than the usual label followed by its value.
+ * A row of labels is recognized by a label in its last cell, or by a date or an address below its first cell.
  */
 function isShortLabelRow(row: Row, { cells: [below = ''] }: Row): boolean {
   const [first = '', last = ''] = [row.cells[0], row.cells[widthOf(row) - 1]]
@@ -56,7 +59,7 @@ export function remarkAnnotations({ remarks }: Layout): Annotation[] {
   return annotations.filter(({ label, text }) => !isBlank(text) && !says(LABELS.party, label))
 }
 
-/** Returns the first filled cells of a column. */
+/** Returns the first few non-empty cells in a column. */
 export function sampleOf(rows: readonly Row[], index: number): string[] {
   const sample: string[] = []
   for (const { cells } of rows) {

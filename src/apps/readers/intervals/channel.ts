@@ -21,7 +21,7 @@ import {
 /** Selects the columns and rows that hold the requested energy, since a table may contain several kinds. */
 
 export interface Channel {
-  /** The columns with the values. Several are added up. */
+  /** The indexes of the value columns. If there are several, their values are summed. */
   readonly columns: readonly number[]
   /** The columns that describe the values, such as their unit or status. */
   readonly describing: readonly number[]
@@ -34,7 +34,7 @@ export interface Channel {
 export const DIRECTION_NAMES = { import: 'consumption', export: 'feed-in' } as const
 
 /**
- * @param times the columns that have times
+ * @param times the indexes of the time columns
  * @throws EtalonError `cli/bad-table`, `cli/usage`
  */
 export function channelOf(all: Layout, times: readonly number[], options: ParsedOptions, notes: string[]): Channel {

@@ -4,14 +4,14 @@ import type { Table } from '../table/table.js'
 import { unitIn } from './units.js'
 import { END, START, says } from './words.js'
 
-/** Tables with one row for each day, and one column for each of its intervals. */
+/** Reads tables that have one row per day and one column per interval. */
 
 const CLOCK = String.raw`\d\d?:\d\d(?::00)?(?: ?[ap]m)?`
 const SLOT = new RegExp(String.raw`^(\D{0,40}?)(${CLOCK}(?: ?(?:[-–]|to|bis) ?${CLOCK})?|\d{1,3})(\D{0,40})$`, 'i')
 
 interface Slot {
   readonly index: number
-  /** A time of day, a range of two, or the number of the interval. */
+  /** The time in the column title: a time of day, a time range, or an interval number. */
   readonly time: string
   /** The rest of the title, such as a unit. */
   readonly words: string
@@ -49,7 +49,8 @@ export function withRowPerInterval(table: Table): Table {
   const endsAtMidnight = /^0?0:00|^12:00 ?am/i.test(slots.at(-1)?.time ?? '')
   const dropped = [...table.dropped]
   const rows: Row[] = []
-  // Slots beyond a multiple of 24 are for the hour that clocks repeat, so they are empty on most days.
+  // Any columns beyond a multiple of 24 are for the hour that repeats when clocks go back, so they are empty on most
+  // days.
   const usualCount = slots.length - (slots.length % 24)
   for (const { line, cells } of table.rows) {
     const filled = slots.filter(({ index }) => !isBlank(cells[index] ?? ''))

@@ -18,7 +18,7 @@ import { isTime } from './time-columns.js'
 import { intervalMinutesOf } from './timeline.js'
 import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
 
-/** The values of interval data, and their exact energy. */
+/** Parses the values in interval data, and converts them to exact energies. */
 
 /**
  * Energy per interval, as limited by the contract.
@@ -88,7 +88,7 @@ function amountOf(text: string, mark: DecimalMark | undefined, line: number): De
 
 export const READ_PARTS = 'If the meter was exchanged or the reading is faulty, read each part with --from and --until.'
 
-/** Returns the differences between the readings of a register. */
+/** Returns the differences between consecutive register readings. */
 export function differences(readings: readonly Value[]): Value[] {
   return readings.slice(1).map(({ line, amount }, i) => {
     const rise = subtractDecimals(amount, readings[i]?.amount ?? amount)

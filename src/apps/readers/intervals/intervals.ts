@@ -89,7 +89,7 @@ export function intervalsOf(text: string, rawOptions: IntervalOptions): Interval
     }
     refuseRegister(read, unit, minutes, description)
   }
-  // These two errors ask the user for an option. They come last, because no such option would fix the faults above.
+  // These two errors ask the user for an option. They are checked last, because no option would fix the errors above.
   if (rows[0]?.end !== undefined && edge !== 'start') {
     const why = isRegister ? 'a register reading has one time, not two' : 'the table has starts and ends'
     throw badTable(why, 'Choose the time with --time-column.', headerLine || undefined)
@@ -162,7 +162,8 @@ function refuseRegister(
   { rows, remarks }: ValueDescription,
 ): void {
   const fall = firstFall(values)
-  // Interval exports may mention a register too, so a mention counts only if the values never fall.
+  // Interval exports may also mention a register, so such a mention counts as evidence only if the values never
+  // decrease.
   const named =
     fall === undefined
       ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', '')))

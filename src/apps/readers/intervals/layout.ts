@@ -62,8 +62,8 @@ export function layoutOf(text: string, notes: string[]): Layout {
     headerRow === undefined ? 0 : widthOf(headerRow),
   )
   if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
-  // Short rows count at full width, and a per-day row expands to one row per interval, so this can exceed the number of
-  // cells in the file.
+  // Check the size of the expanded table. It can exceed the number of cells in the file, because short rows are padded
+  // and a per-day row becomes one row per interval.
   const slots = days === undefined ? 1 : slotsOf(days.cells).length
   if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
     throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
@@ -110,8 +110,8 @@ function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; 
     ''
   const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
   const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
-  // A line above the header may have the shape of data, such as a date and a power. If the header follows it, and it has
-  // no time of day, it is not the first row.
+  // A line above the header may look like data, for example if it has a date and a power value. It is not treated as
+  // the first data row if it has no time of day and the header follows it.
   const isPreamble = ([row, next]: readonly Row[]): boolean =>
     next !== undefined &&
     isText(next) &&

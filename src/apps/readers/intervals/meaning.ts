@@ -66,7 +66,8 @@ export function unitOf({ titles, rows, remarks }: ValueDescription, given: Unit 
       )
     if (own !== (given ?? own)) throw badTable(`the unit is ${own}, not ${given}`, 'Leave out --unit.', line)
   }
-  // Only single words and labelled kinds count. In a phrase, "power" may name a company or the contracted power.
+  // Consider only single words and labelled values. Within a phrase, "power" may be part of a company name or refer to
+  // the contracted power.
   const words = [...rows, ...remarks].filter(({ label, text }) => says(LABELS.kind, label) || !text.includes(' '))
   const power = [...titles, ...words].find(({ text }) => isPowerText(text))
   if (unit !== undefined && (first !== undefined || power === undefined || isPower(unit))) return unit

@@ -5,12 +5,12 @@ import { instantsOf, type Zone } from '../table/zones.js'
 import type { Edge, WrittenTime } from './timeline.js'
 import { END, HOUR, START, says } from './words.js'
 
-/** Intervals that have a date and a number, such as the hours from 1 to 24. */
+/** Reads intervals that are identified by a date and a number, such as the hours 1 to 24. */
 
 const PERIOD = /period|interval|slot|viertelstunde|quarter/
 const numberIn = (cell = ''): number | undefined => (/^\d{1,3}$/.test(cell) ? Number(cell) : undefined)
 
-/** Returns the index of the column that counts the intervals of each day, or -1. */
+/** Returns the index of the column that numbers the intervals within each day, or -1 if there is none. */
 export function numberedColumn({ header, rows }: Table): number {
   return header.findIndex((title, i) => {
     if (!says(HOUR, title) && !says(PERIOD, title)) return false
@@ -58,7 +58,8 @@ export function numberedTimes(
       continue
     }
     const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
-    // On a day on which clocks change, the numbers may count the elapsed time, and so end at 23 or 25 hours.
+    // On the day of a clock change, the numbers may count elapsed time rather than clock time. The last one then
+    // corresponds to 23 or 25 hours.
     const countsElapsed = end - start !== DAY_MS && (lastOfDay.get(local) ?? 0) * stepMs === end - start && !hasZero
     if (countsElapsed) {
       const instant = start + sinceMs

@@ -32,7 +32,7 @@ export interface IntervalOptions {
   readonly times?: string | undefined
   /** `intervals`, or `register` for cumulative readings. */
   readonly values?: string | undefined
-  /** Minutes from one row to the next. */
+  /** The length of an interval: the number of minutes from one row to the next. */
   readonly minutes?: string | undefined
   /** Start of the period in the table's own time, such as `2026-03-01` or `2026-03-01T06:00`. */
   readonly from?: string | undefined
@@ -54,7 +54,7 @@ export interface ParsedOptions extends Pick<IntervalOptions, 'column' | 'timeCol
   readonly edge: Edge | undefined
   readonly values: 'intervals' | 'register' | undefined
   readonly minutes: number | undefined
-  /** `from` and `until` are local times, in ms. */
+  /** `from` and `until` are local wall-clock times, in ms (see table/zones.ts). */
   readonly from: number | undefined
   readonly until: number | undefined
 }

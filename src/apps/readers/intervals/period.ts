@@ -4,7 +4,10 @@ import { titleList } from '../table/table.js'
 import type { ParsedOptions } from './options.js'
 import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type TimedRow } from './timeline.js'
 
-/** The rows between `--from` and `--until`, as consecutive intervals that one result can cover. */
+/**
+ * Selects the rows between `--from` and `--until`, and checks that they form consecutive intervals that one result can
+ * cover.
+ */
 
 /**
  * Returns the rows between `--from` and `--until`.
@@ -21,7 +24,10 @@ export function rowsInPeriod(
   return all.filter(({ time }) => time.local - shift >= (from ?? Number.NEGATIVE_INFINITY) && time.local - shift < end)
 }
 
-/** Checks that the rows follow each other, and returns the start of the first interval. @throws EtalonError `cli/bad-table` */
+/**
+ * Checks that the rows are consecutive, and returns the start of the first interval.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function startOf(
   rows: readonly TimedRow[],
   edge: Edge | 'reading',
@@ -66,7 +72,7 @@ export function refusePartialInterval(startMs: number, steps: number, minutes: n
 export function refuseMixedRows(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))
   const repeated = rows.filter((row) => firsts.get(row.time.text) !== row)
-  // Times repeat when clocks are set back, but only within two hours of the day.
+  // Repeats within at most two hours of the day can be explained by clocks being set back.
   if (new Set(repeated.map(({ time }) => Math.floor(time.local / 3_600_000) % 24)).size <= 2) return
   for (const [i, title] of header.entries()) {
     const apart = repeated.filter(({ time, cells }) => firsts.get(time.text)?.cells[i] !== cells[i])

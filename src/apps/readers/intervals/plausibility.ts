@@ -27,11 +27,13 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   const rises = steps.filter((it) => it > 0).length
   const falls = steps.filter((it) => it < 0).length
   const isSmall = (step: number, i: number): boolean => Math.abs(step) * 100 < (levels[i] ?? 0)
-  // Consumption can also be nearly constant. That is unlikely above 10 kWh, or above 2 kWh if the value is not round.
+  // Small steps suggest a register, but consumption can be nearly constant too. That is unlikely for values above 10
+  // kWh, or above 2 kWh if the value is not round.
   const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 100 !== 0)
   const steady = steps.filter((step, i) => isSmall(step, i) && isHigh(levels[i])).length
   const days = Math.floor((values.length * minutes) / 1_440)
-  // Steady consumption often falls a little. Falls of up to 0.05 % do not count, because a register's last digit may flicker.
+  // Frequent small decreases indicate steady consumption rather than a register. Decreases of up to 0.05 % are ignored,
+  // because a register's last digit may flicker.
   const smallFalls = steps.filter((step, i) => isSmall(step, i) && -step * 2_000 > (levels[i] ?? 0)).length
   if (smallFalls >= 4 && smallFalls * 5 >= steps.length && new Set(levels).size > 3) return false
   if (steady > 0 && steady * 3 >= steps.length * 2) return true
@@ -40,7 +42,10 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   return rises >= (isHigh(levels[0]) || steps.length >= 23 ? 3 : 12) || (rises > 0 && steps.every(isSmall))
 }
 
-/** Returns whether large values rise by small steps at least twenty times and never fall. Consumption does not do that. */
+/**
+ * Returns whether the values are certainly register readings: they start high, never decrease, and rise only in small
+ * steps, at least twenty times. Consumption per interval never looks like that.
+ */
 export function isSurelyRegister(values: readonly Value[], unit: Unit): boolean {
   const levels = inKiloUnits(values, unit)
   const steps = stepsOf(levels)
@@ -59,9 +64,9 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
 }
 
 /**
- * A value is a jump if it is more than `times` the next lower one. A jump gets a note if its mean power is above `notedKw`.
- * It is refused only above `refusedKw`, because chargers of trucks draw up to 3.75 MW, or above `codeKw` if it looks like
- * an error code.
+ * Thresholds for outliers. A value is a jump if it is more than `times` times the next lower value. A jump gets a note
+ * if its mean power exceeds `notedKw`. It is rejected if it exceeds `refusedKw`, or if it exceeds `codeKw` and looks
+ * like an error code. `refusedKw` is high because truck chargers draw up to 3.75 MW.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
 /** Error codes that loggers write for a missing reading: all nines, or the largest 16-bit and 32-bit integers. */

@@ -19,7 +19,10 @@ import { directionsIn } from './words.js'
 const TABLE_OPTIONS = ['dates', 'decimal', 'timeColumn', 'where', 'unit', 'times', 'values', 'minutes'] as const
 const VERIFY = '`etalon verify` shows its findings and its energy.'
 
-/** Verifies a series, and returns the steps of its register. @throws EtalonError `cli/bad-table`, `cli/usage`, and those of `readSeries` */
+/**
+ * Verifies a series, and returns the differences between its register's readings as interval data.
+ * @throws EtalonError `cli/bad-table`, `cli/usage`, and those of `readSeries`
+ */
 export async function seriesIntervals(text: string, genesis: Genesis, rawOptions: IntervalOptions): Promise<Intervals> {
   const inapplicable = TABLE_OPTIONS.find((name) => rawOptions[name] !== undefined)
   if (inapplicable !== undefined)

@@ -4,8 +4,9 @@ import { widthOf } from '../table/table.js'
 import { says, TIME } from './words.js'
 
 /**
- * Some exports put a table of days beside the table of intervals, with the same titles. This empties the columns of the days,
- * so that no time of one table is paired with a value of the other. The remaining columns keep their numbers.
+ * Some exports put a table of daily values next to the interval table, with the same column titles. This function
+ * blanks the daily columns, so that a time from one table is never paired with a value from the other. The remaining
+ * columns keep their positions.
  */
 export function withoutTableOfDays(all: readonly Row[], notes: string[]): readonly Row[] {
   const at = all.slice(0, HEAD_LINES_MAX).findIndex((row) => {

@@ -5,7 +5,7 @@ import type { Row } from '../table/records.js'
 import { titleList } from '../table/table.js'
 import { LABELS, NO, type Status, says, statusIn, YES } from './words.js'
 
-/** Values that the file flags as something other than measured. They still count at face value. */
+/** Values that the file flags as not measured, such as estimates. They are still used as written. */
 export interface MarkedValues {
   /** `unknown` if the reader does not recognize the flag. */
   readonly status: 'substitute' | 'missing' | 'unknown'

@@ -35,7 +35,10 @@ interface Column {
   readonly edge: Edge | undefined
   /** Whether its cells give both the start and the end, as in `00:00 - 00:15`. */
   readonly isRange: boolean
-  /** Whether its cells differ from each other. A constant time is more likely the time of the export. */
+  /**
+   * Whether the column's cells differ from each other. A column with a constant time more likely holds the time of the
+   * export.
+   */
   readonly varies: boolean
   /** Whether its times are written as numbers. */
   readonly isCoded: boolean
@@ -57,7 +60,10 @@ function kindOf(cell: string): Column['kind'] | undefined {
 const rangeOf = (cell: string) => (cell.length > 128 ? null : RANGE.exec(cell))
 const partOf = (cell: string, part: 1 | 3): string => rangeOf(cell)?.[part] ?? cell
 
-/** In `00:00-00:15` the second part is an end. In `00:00-03:00` it is an offset from UTC. */
+/**
+ * Returns whether a cell holds a time range. `00:00-00:15` is a range, whereas `00:00-03:00` is a time with a UTC
+ * offset.
+ */
 function isRange(cell: string): boolean {
   const [, from = '', dash, to = ''] = rangeOf(cell) ?? []
   if (dash !== '-') return dash !== undefined
@@ -107,7 +113,8 @@ function columnsOf(table: Table): Column[] {
       } as const,
     ]
   })
-  // Spreadsheets add 00:00 to a date, although the time of day has its own column.
+  // If the time of day has its own column, treat a column of midnights as plain dates, because spreadsheets append
+  // 00:00 to dates.
   const hasClock = found.some(({ kind }) => kind === 'clock') || numberedColumn(table) >= 0
   return found.map((it) => (hasClock && it.kind === 'moment' && it.isMidnight ? { ...it, kind: 'date' } : it))
 }
@@ -232,7 +239,7 @@ function dateColumn(table: Table, dates: readonly Column[], clock: Pick<Column, 
 function orderOf(rows: readonly Row[], texts: readonly string[]): DateOrder {
   const [order, other] = dateOrdersOf(texts)
   if (order !== undefined && other === undefined) return order
-  // In the wrong order, consecutive days are a month apart.
+  // Prefer the order that gives consecutive days. Read in the wrong order, they would be a month apart.
   const daily = [order, other].filter((it) => {
     const days = [...new Set(texts.flatMap((text) => (it && readDate(text, it)?.iso.slice(0, 10)) ?? []))].sort()
     return days.length > 1 && Date.parse(days.at(-1) ?? '') - Date.parse(days[0] ?? '') < days.length * DAY_MS

@@ -29,7 +29,10 @@ export const intervalMinutesOf = (step: number): 15 | 30 | 60 => (15 % step === 
 
 export const isoTime = (ms: number): string => new Date(ms).toISOString().replace('.000', '')
 
-/** Takes a time without an offset as UTC, which is enough to find the order of the rows and their usual step. */
+/**
+ * Converts a time to approximate UTC, treating a missing offset as 0. That is accurate enough to find the order of the
+ * rows and their usual step.
+ */
 const approximateUtcMs = ({ local, offset }: WrittenTime): number => local - (offset ?? 0)
 
 /** Returns whether a row covers whole days, like the subtotal rows that some exports put between the intervals. */
@@ -79,7 +82,7 @@ export function stepOf(rows: readonly TimedRow[]): number {
   const counts = new Map<number, number>()
   for (const [i, { time, end }] of rows.entries()) {
     const ms = approximateUtcMs(end ?? rows[i + 1]?.time ?? time) - approximateUtcMs(time)
-    // Some utilities end a quarter hour at 00:14 or 00:14:59.
+    // Round up, because some utilities write the end of a quarter hour as 00:14 or 00:14:59.
     const minutes = end === undefined || ms === MINUTE_MS ? ms / MINUTE_MS : Math.ceil(ms / (5 * MINUTE_MS)) * 5
     if (minutes > 0) counts.set(minutes, (counts.get(minutes) ?? 0) + 1)
   }
@@ -130,7 +133,8 @@ const ZONE =
  * @throws EtalonError `cli/bad-table`
  */
 export function firstInstant([first, ...others]: readonly [TimedRow, ...TimedRow[]], grid: Grid): number {
-  // In the hour that clocks repeat, only the following rows show which instant is meant.
+  // A time in the hour that repeats when clocks go back is ambiguous, so try each possible instant against the
+  // following rows.
   const tried = possibleInstants(first.time, first.line, grid.zone, grid.edge === 'end').map((start) => {
     const at = [first, ...others].findIndex((row, i) => !fits(row, start + i * grid.stepMs, grid))
     return { start, at }
@@ -182,7 +186,8 @@ function sequenceError({ time, end, line }: TimedRow, expected: number, { zone, 
     return badTable(`${text} is not ${minutes} minutes after the row before it`, `Correct the time, ${part}`, line)
   }
   const clocks = 'If clocks changed on that day, check --zone.'
-  // In the hour that clocks repeat, a repeated row also fits a later instant.
+  // In the hour that repeats when clocks go back, a duplicate row also matches a later instant. Do not report that as a
+  // gap.
   if (ahead > 0 && !instants.includes(expected - stepMs)) {
     const why = `there is a gap of ${ahead / MINUTE_MS} minutes before ${text}`
     return badTable(why, `Add the missing rows, ${part} ${clocks}`, line)

@@ -45,9 +45,9 @@ export function unitNamed(text: string): Unit | undefined {
 export function unitIn(text: string): string | undefined {
   const words = withSymbols(text.replace(PRICE, '').replace(/(?<=[a-z]{3})(?<!k)(?=[kKM]?W)/, ' '))
   const found = words.match(new RegExp(ANY_UNIT, 'giu')) ?? []
-  // Next to another unit, a lone W more likely refers to an apartment or to "west".
+  // If the text has several units, ignore a lone W, which more likely refers to an apartment or to "west".
   const units = new Set(found.filter((it) => found.length === 1 || it.length > 1))
-  // Neither `kWh x 1000` nor `kW or kWh` is a known unit.
+  // For an ambiguous text such as `kWh x 1000` or `kW or kWh`, return the whole text, which matches no known unit.
   return units.size > 1 || (units.size === 1 && FACTOR.test(words)) ? text : ([...units][0] ?? found[0])
 }
 

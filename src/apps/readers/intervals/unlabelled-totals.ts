@@ -23,7 +23,8 @@ export function unlabelledTotals(rows: readonly Row[]): ReadonlySet<Row> {
     const texts = rows.map(({ cells }) => splitUnit(cells[column] ?? '').text)
     const mark = decimalMarkOf(texts)
     const values = texts.map((text) => possibleNumbersWith(text, mark)[0])
-    // A damaged value is missing from our sum, so the total may be any amount higher. That value is reported later.
+    // If a value is damaged, it is missing from the computed sum, so accept any higher total. The damaged value is
+    // reported later.
     const excessMax = values.includes(undefined) ? Number.POSITIVE_INFINITY : ROUNDING_SHARE
     const isSum = (value: number, sum: number): boolean =>
       sum !== 0 && value / sum > 1 - ROUNDING_SHARE && value / sum < 1 + excessMax

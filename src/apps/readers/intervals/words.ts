@@ -110,7 +110,7 @@ export const LABELS = {
 /** The quality of a value, according to its status flag. */
 export type Status = 'measured' | 'substitute' | 'missing' | 'unknown'
 
-/** The worst status comes first, because "not valid" contains "valid". */
+/** Keywords for each status. The worst status is tested first, because "not valid" also contains "valid". */
 const STATUS_WORDS = [
   [
     'missing',

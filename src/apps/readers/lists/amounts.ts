@@ -18,7 +18,7 @@ const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 export interface Amount {
   /** The amount with its unit, in the format that `parseBilled` accepts. */
   readonly billed: string
-  /** Absent if the number is too long. */
+  /** The amount in kWh, or `undefined` if the number is too long. */
   readonly kWh: Decimal | undefined
   /** The decimal mark in the number, if it could also be a thousands separator. */
   readonly doubtfulMark?: DecimalMark
@@ -56,8 +56,8 @@ export function amountBetween(start: Amount, stop: Amount): Amount | Problem {
 }
 
 /**
- * Returns an amount without floating-point noise. If it has fewer than `places` decimal places, `padded` is the amount
- * in kWh, padded with zeros to that many places.
+ * Removes floating-point noise from an amount. If the amount has fewer than `places` decimal places, the result also
+ * includes `padded`: the amount in kWh, padded with zeros to that many places.
  */
 export function atPlaces(amount: Amount, places: number): { readonly billed: string; readonly padded?: string } {
   if (amount.kWh === undefined || amount.doubtfulMark !== undefined) return { billed: amount.billed }
@@ -69,8 +69,8 @@ export function atPlaces(amount: Amount, places: number): { readonly billed: str
 export const paddedNote = (padded: string): string => `At the precision of its list, the amount is ${padded} kWh.`
 
 /**
- * Extracts the number of decimal places from a `paddedNote`, or returns 0. This allows a run's mismatched bills to be
- * rechecked without the rest of their list.
+ * Returns the number of decimal places in a text written by `paddedNote`, or 0 if there is no such note. This lets a
+ * run's mismatched bills be rechecked at the same precision without the rest of their list.
  */
 export const placesInNote = (text: string): number =>
   /of its list, the amount is \d+\.(\d{1,9}) kWh/.exec(text)?.[1]?.length ?? 0

@@ -29,7 +29,7 @@ const BY_CONNECTOR: Fields = {
   },
 }
 
-/** The names that the help and the manual use for some fields. */
+/** Alternative field names, as used in the help and the manual. */
 const ALIASES: Readonly<Record<string, Field>> = { meter: 'instrument', to: 'end', card: 'user' }
 
 /** @throws EtalonError as `openList` */

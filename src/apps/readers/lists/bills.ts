@@ -32,7 +32,7 @@ export interface Bill {
 }
 
 export interface BillRow extends Row {
-  /** The bill number, or else the meter, station or connector. */
+  /** The row's name in messages: the bill number, or else the meter, station or connector. */
   readonly name: string
   readonly bill: Bill | Problem
 }
@@ -64,7 +64,7 @@ interface Notation {
   readonly places: number
 }
 
-/** OCPP.Core exports the name of a card instead of its id, if it has one. */
+/** Matches a card id. OCPP.Core exports a card's name instead of its id if the card has a name. */
 const CARD_ID = /^[\da-f]{8,}$/i
 
 /**
@@ -190,7 +190,8 @@ async function finestPlaces(
 }
 
 /**
- * Rules out the notations in which a cell cannot be read. If it fits none, the cell is damaged and none is ruled out.
+ * Removes the notations in which a cell cannot be read. If the cell fits none of them, it is damaged, and none is
+ * removed.
  */
 function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): void {
   const impossible = [...notations].filter((it) => !canRead(it))

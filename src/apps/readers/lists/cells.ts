@@ -22,9 +22,12 @@ export class BadRow {
   }
 }
 
-/** Fields in which `-` or `N/A` means that there is no value. Elsewhere it could be a name or a text. */
+/** The fields in which `-` or `N/A` means that there is no value. In other fields, it could be a real name or text. */
 const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
-/** Fields whose values the network cannot validate, because it has not seen them before. */
+/**
+ * The fields that introduce new names. The network has nothing to check them against, so it would accept a damaged
+ * value.
+ */
 const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
 
 const ID = 'an id has letters, digits and . _ : -, and begins with a letter or digit'
@@ -43,7 +46,10 @@ const RULES: Readonly<Partial<Record<Field, ReturnType<typeof rule>>>> = {
   serial: rule(Serial, TEXT),
   reason: rule(Reason, TEXT),
 }
-/** Values that look as if a spreadsheet had converted them, but that a manufacturer may also print on an instrument. */
+/**
+ * Matches values that look auto-converted by a spreadsheet, but that could also be a real number printed on an
+ * instrument.
+ */
 const MAY_BE_PRINTED = /^\d+(?:\.\d{3})*$/
 const EVSE_ID = /^[A-Z]{2}\*?[A-Z\d]{3}\*?E[A-Z\d*]+$/i
 
@@ -82,7 +88,7 @@ export class Cells {
     const width = widthOf(row)
     if (width > length)
       throw new BadRow(`the row has ${width} cells and the header ${length}; quote cells that contain the separator`)
-    // A row that ends before a needed column was truncated, so its other cells may be incomplete or shifted.
+    // A row that ends before a required column has been truncated, so its other cells may be incomplete or shifted too.
     if (Math.max(...list.columns.values()) >= row.cells.length) {
       throw new BadRow(`the row is incomplete: it has ${row.cells.length} of ${length} cells`)
     }
@@ -96,7 +102,10 @@ export class Cells {
     return text && this.#checked(field, text)
   }
 
-  /** Returns the id of a new instrument. Unlike a registered id, it is refused if a spreadsheet seems to have converted it. */
+  /**
+   * Returns the id for a new instrument. Unlike the id of a registered one, it is rejected if a spreadsheet appears to
+   * have converted it.
+   */
   newId(): string {
     const id = this.required('instrument')
     this.#refuseConverted('instrument', id)

@@ -61,7 +61,7 @@ const TITLES = {
   ],
   connector: ['connector id', 'anschluss'],
   connectors: [],
-  // The id of a card, or its name.
+  // A charging card's id or name.
   tag: [],
   'start-value': [],
   'stop-value': [],
@@ -127,7 +127,7 @@ export interface ListFile {
   readonly titles: readonly string[]
   /** Index of the column of each field that the list has. */
   readonly columns: ReadonlyMap<Field, number>
-  /** Fields whose first rows show that no spreadsheet has rounded their long numbers. */
+  /** The fields whose long numbers have not been rounded by a spreadsheet, judging by the first rows. */
   readonly keepsDigits: ReadonlySet<Field>
   /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   rows(onDropped?: (dropped: Dropped) => void): AsyncGenerator<Row>

@@ -27,7 +27,7 @@ export function readListTime(cell: string, zone: Zone | undefined): number | Pro
   const text = expandedDate(cell) ?? cell
   const exact = MILLISECONDS.test(text) ? Number(text) : parseTime(text)
   if (exact !== undefined) return exact
-  // Spreadsheets count from 1900 or from 1904.
+  // Reject a spreadsheet serial date, which is ambiguous because it may count days from 1900 or from 1904.
   if (/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(text)) {
     return {
       problem: 'is not a time, but a spreadsheet serial date; format the column as a date in the original file',

@@ -71,7 +71,7 @@ export function expandCompactDate(cell: string, form: RegExp): string | undefine
   return hour === undefined ? date : `${date}T${hour}:${minute}:${second}${offset}`
 }
 
-/** Returns the ms since midnight of a cell that has only a time of day. */
+/** Parses a cell that holds only a time of day, and returns the milliseconds since midnight. */
 export function readClock(cell: string): number | undefined {
   return readDate(`1970-01-01 ${cell}`, 'dmy')?.ms
 }
@@ -103,7 +103,7 @@ function dayOf(text: string, order: DateOrder): string | undefined {
   const { y = '', d = first ?? '', m = second ?? '' } = parts
   const month = /^\d/.test(m) ? m : MONTHS.findIndex((name) => name.test(m)) + 1
   const day = `${y.padStart(4, '20')}-${two(month)}-${two(d)}`
-  // Date.parse moves 30 February into March.
+  // Check the day, because `Date.parse` rolls an invalid date such as 30 February over into the next month.
   return new Date(day).getUTCDate() === Number(d) ? day : undefined
 }
 

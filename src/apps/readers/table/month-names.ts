@@ -21,7 +21,7 @@ const keyOf = (name: string): string =>
 function languageOf(locale: string): Language {
   const names = new Map<string, number>()
   for (const month of ['short', 'long'] as const) {
-    // Many languages inflect the name after a day.
+    // Collect the names both with and without a day, because many languages inflect a month name in a full date.
     for (const day of [undefined, 'numeric'] as const) {
       const format = new Intl.DateTimeFormat(`${locale}-u-ca-gregory-nu-latn`, { month, day, timeZone: 'UTC' })
       for (const index of ENGLISH.keys()) {
@@ -30,7 +30,7 @@ function languageOf(locale: string): Language {
       }
     }
   }
-  // Phones abbreviate differently from Node, as in `marrask.` for the Finnish November.
+  // Also accept prefixes, because phones abbreviate differently from Node, as in `marrask.` for November in Finnish.
   const starts = [...names].flatMap(([name, index]) => [...name].map((_, i) => ({ start: name.slice(0, i), index })))
   for (const [start, some] of groupBy(starts, (it) => it.start)) {
     const [index, other] = new Set(some.map((it) => it.index))
@@ -80,8 +80,8 @@ export class MonthNames {
         throw badTable(`the month ${quoted(name)} has different meanings in different languages`, remedy)
       }
       if (month !== undefined) return `${day}-${ENGLISH[month]}-${year}`
-      // `readDate` accepts a few more abbreviations, such as `Mrz`, but it would match a longer name by its prefix
-      // alone.
+      // Keep a name of up to three letters, because `readDate` knows a few more abbreviations, such as `Mrz`. Discard
+      // longer names, which it could wrongly match by their prefix.
       return key.length > 3 ? '' : (dates[i] as string)
     })
   }

@@ -1,6 +1,6 @@
 import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 
-/** Numbers in cells, with a decimal point or a decimal comma. */
+/** Parses numbers in cells, with either a decimal point or a decimal comma. */
 
 export type DecimalMark = '.' | ','
 

@@ -53,7 +53,10 @@ export type PartOptions = {
   readonly part?: string | undefined
 }
 
-/** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+/**
+ * Reads a table as text from a file, or from standard input if `path` is 0.
+ * @throws EtalonError `cli/unreadable`, `cli/bad-table`
+ */
 export async function readTableText(path: string | 0, { part }: PartOptions = {}): Promise<string> {
   const bytesMax = path !== 0 && isWrapperFile(path) ? WRAPPER_BYTES_MAX : TABLE_BYTES_MAX
   return tableText(await unwrapTable(readBinaryFile(path, bytesMax), nameOf(path), part, TABLE_BYTES_MAX))
@@ -70,7 +73,7 @@ export async function tableTextOf(bytes: Uint8Array, { part }: PartOptions = {})
 
 const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : path)
 
-/** Stands for a line break in a cell of a sheet, so that each row remains one line. */
+/** The placeholder for a line break within a worksheet cell, so that each row stays on one line. */
 const CELL_BREAK = '\u2028'
 
 /**
@@ -136,8 +139,8 @@ export const badQuotes = (line: number): EtalonError =>
   badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
 
 /**
- * Many portals export a web page, or the XML of Excel 2003, under the name of a workbook. Only known tags count, because
- * a real table may begin with a title such as `<date>`.
+ * Matches HTML or XML. Many portals export a web page or Excel 2003 XML with a workbook's file extension. Only known
+ * tags are matched, because a real table may begin with a title such as `<date>`.
  */
 const MARKUP =
   /^\s*(?:<(?:\?xml|!doctype|!--|(?:html|head|meta|body|style|div|table|(?:ss:)?workbook)[\s>])|MIME-Version:)/i
@@ -184,7 +187,7 @@ export function rowsOf(text: string): Row[] {
   return rows
 }
 
-/** The comma comes last, because it is also a decimal mark. */
+/** The possible separators, in order of preference. The comma comes last, because it is also a decimal mark. */
 const SEPARATORS = ['\t', ';', '|', ','] as const
 
 const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
@@ -207,7 +210,7 @@ export function separatorOf(lines: readonly string[]): string {
     line.split(separator).every((cell) => possibleNumbers(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
   const inHeader = common.find((it) => head.some((line) => line.includes(it) && isText(line, it)))
   if (inHeader !== undefined) return inHeader
-  // A title above lines such as `25,1` is one column with decimal commas.
+  // A title followed by lines such as `25,1` is a single column with decimal commas, so the comma is not the separator.
   const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => possibleNumbers(line.trim()).length > 0)
   return isOneColumn ? ';' : (common[0] ?? ';')
 }

@@ -44,7 +44,10 @@ export class TableFile {
     this.#stats = stats
   }
 
-  /** Finds the encoding and the separator. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  /**
+   * Opens a table, and detects its encoding and separator.
+   * @throws EtalonError `cli/unreadable`, `cli/bad-table`
+   */
   static async open(path: string, { part }: PartOptions = {}, bytesMax = Number.POSITIVE_INFINITY): Promise<TableFile> {
     const file = new TableFile(path, statsOf(path))
     if (file.#stats.size > bytesMax) throw badTable(`the file is larger than ${bytesMax / 2 ** 30} GiB`, 'Split it.')
@@ -64,7 +67,10 @@ export class TableFile {
     return this.#separator
   }
 
-  /** Returns the first rows, among which the header must be. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  /**
+   * Returns the leading rows that are searched for the header.
+   * @throws EtalonError `cli/unreadable`, `cli/bad-table`
+   */
   async head(): Promise<Row[]> {
     const head: Row[] = []
     for await (const row of this.rows()) {
@@ -155,7 +161,9 @@ export class TableFile {
     yield (pendingBreak + decoder.decode()).replace(LINE_BREAKS, '\n')
   }
 
-  /** Yields the bytes of the table. It fails if the file changes, because callers rely on what an earlier pass has checked. */
+  /**
+   * Yields the table's bytes. Throws if the file has changed, because callers rely on checks made in an earlier pass.
+   */
   async *#pieces(): AsyncGenerator<Uint8Array> {
     const { path } = this
     const table = this.#unwrapped

@@ -94,14 +94,17 @@ export function columnNamed(titles: readonly string[], name: string): number {
 /** Returns the number of cells up to the last filled one. */
 export const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) => cell !== '') + 1
 
-/** Returns the number of cells up to the last number of a row, or `known` if that is more. */
+/** Returns the width of a row up to and including its last numeric cell, or `known` if that is larger. */
 const numberWidth = (known: number, { cells }: Row): number =>
   known + cells.slice(known).findLastIndex((cell) => possibleNumbers(cell).length > 0) + 1
 
 const isValue = (cell: string): boolean =>
   possibleNumbers(cell.replace(/%$/, '').trim()).length > 0 || readDateInAnyOrder(cell) !== undefined
 
-/** Returns the first row without values that is as wide as the data, preferably one with an expected title. */
+/**
+ * Returns the likely header: the first row that has no numbers or dates and is as wide as the data rows. Rows with an
+ * expected title are preferred.
+ */
 function headerOf(head: readonly Row[], isExpected: (title: string) => boolean): Row | undefined {
   const data = head.filter(({ cells }) => cells.some(isValue))
   const widths = (data.length > 0 ? data : head).map(widthOf).sort((a, b) => a - b)
@@ -119,7 +122,8 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
   const [first = ''] = cells
-  // In a table with several columns, a line that has only `#####` separates comments. In a single column, it is a spreadsheet's error.
+  // In a table with several columns, a line with only `#####` is a comment separator. In a single-column table, it is a
+  // spreadsheet error.
   const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
   if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
   if (SUMMARY.test(first)) return 'summary'

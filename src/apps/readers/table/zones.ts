@@ -26,7 +26,8 @@ export function zoneNamed(name: string): Zone | undefined {
   const format = name.includes('/') ? formatOf(name) : undefined
   if (format === undefined) return undefined
   const exact: Zone = (ms) => offsetIn(format.format(ms).split(' ').at(-1) ?? '') ?? 0
-  // Formatting is slow, and no zone changes twice in a day.
+  // Cache the offset at the start of each day, because formatting is slow and no zone changes its offset twice in a
+  // day.
   const days = new Map<number, number>()
   const atStartOf = (day: number): number => {
     const offset = days.get(day) ?? exact(day * DAY_MS)

@@ -33,7 +33,7 @@ const isLevel = (name: string, form: RegExp): boolean =>
 
 export const isLevelTitle = (title: string): boolean => isLevel(title, LEVEL) || isLevel(title, VAGUE_LEVEL)
 
-/** Returns whether a title belongs to the header of a log of levels. */
+/** Returns whether a column title suggests that its row is the header of a fuel level log. */
 export const isLogTitle = (title: string): boolean => isLevelTitle(title) || VALUE.test(plainTitle(title))
 
 const UNITS = {
@@ -141,7 +141,7 @@ export function namedChannel(channels: readonly Channel[], name: string): Channe
 export function levelChannel<T extends Quantity>(channels: readonly T[], option = '--column'): T | undefined {
   const clear = channels.filter(({ name }) => isLevel(name, LEVEL))
   const named = clear.length > 0 ? clear : channels.filter(({ name }) => isLevel(name, VAGUE_LEVEL))
-  // Per cent is preferred, because apps compute litres from it with a tank size that the driver typed.
+  // Prefer a percentage, because apps derive litres from it using a tank size that the driver typed in.
   const inPercent = named.filter(({ unit }) => levelUnitOf(unit) === '%')
   const best = inPercent.length > 0 ? inPercent : named
   if (best.length > 1) throw badTable(`several columns may be the level: ${listOf(best)}`, `Choose one with ${option}.`)
@@ -181,7 +181,10 @@ export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): 
 const OF_A_STOP =
   /fuel|level|tank|trip|journey|session|segment|fahrt|viagem|ignition|engine|motor|state|event|mode|gear|phase|mov|lat|lon|alt|gps|location|address|\bkm\b|mile|date|day|note|comment/
 
-/** Returns the text in over two thirds of a column's non-blank cells, unless it is a decimal number or a time. */
+/**
+ * Returns the text that fills more than two thirds of a column's non-blank cells. Returns `undefined` if there is none,
+ * or if it is a decimal number or a time.
+ */
 function usualName(rows: readonly Row[], index: number): string | undefined {
   const texts = rows.map(({ cells }) => cells[index] ?? '').filter((it) => !isBlank(it))
   const usual = texts.toSorted()[texts.length >> 1] ?? ''

@@ -27,7 +27,8 @@ export function withoutFalseLevels<T extends Pick<Log, 'samples' | 'dropped'>>(
 ): T {
   const withoutParked = withoutValues(samples, parkedLevels(samples, context), context.full)
   const varying = withoutValues(withoutParked, recurringLevel(excursionsIn(withoutParked, context)), context.full)
-  // A short trip between two peaks looks like a dip. Once it is removed, a second pass sees the peaks as one.
+  // Run two passes. A short trip between two false peaks looks like a dip, and only after it is removed do the peaks
+  // appear as one excursion.
   const once = without(varying, excursionsIn(varying, context))
   const kept = new Set(without(once, excursionsIn(once, context)))
   if (kept.size === samples.length) return log
@@ -60,7 +61,8 @@ function parkedLevels(samples: Segment, { full, motion }: LogContext): Set<numbe
   const isOn = (sample: Sample): boolean => !motion.isIgnitionOff(sample)
   const parked = segments.filter((segment, i) => {
     const off = segment.filter(motion.isIgnitionOff)
-    // A sensor and the state of the ignition can lag behind each other by a sample or two.
+    // A few samples with the ignition on do not confirm the level, because the sensor and the ignition state can be out
+    // of step by a sample or two.
     const isConfirmed = segment.length - off.length >= Math.min(SIDE_SAMPLES_MIN, off.length)
     const around = [segments[i - 1]?.slice(-SIDE_SAMPLES_MIN), segments[i + 1]?.slice(0, SIDE_SAMPLES_MIN)]
     const isSwitched = segments.length > 1 && around.every((side) => side?.some(isOn) ?? true)
@@ -74,8 +76,8 @@ const usualLevel = (segment: Segment): number => segment[segment.length >> 1]?.l
 const levelOf = (segment: Segment): number => median(segment.map(({ level }) => level))
 
 /**
- * Returns the level that most excursions share, if any. This is the sensor's fault value, so it is treated as false
- * even where the surrounding levels do not prove it.
+ * Returns the level that most excursions share, if any. This is the value that the sensor reports when it fails, so it
+ * is treated as false even where the surrounding levels do not prove that.
  */
 function recurringLevel(excursions: readonly Segment[]): Set<number> {
   const counts = new Map<number, number>()
@@ -120,14 +122,15 @@ function excursionsIn(samples: Segment, { full, timeline }: LogContext): Segment
     const higher = segments[i - 1] ?? []
     const [last, next] = [higher.at(-1), lower[0]]
     if (last === undefined || next === undefined || -stepTo(i) < RISE_SHARE_MIN) continue
-    // The return from a dip must not count as a peak.
+    // A segment that directly follows an excursion is only the return from that dip, and must not count as a peak.
     const peak = excursions.at(-1) === segments[i - 2] ? Number.POSITIVE_INFINITY : mismatchAround(i - 1, stepTo(i - 1))
     const dip = mismatchAround(i, stepTo(i + 1))
     const order = peak === dip ? higher.length - lower.length : peak - dip
     if (order === 0 || Math.min(peak, dip) === Number.POSITIVE_INFINITY) continue
     const segment = order < 0 ? higher : lower
     const stepMs = timeline?.longestStepMs(last, next)
-    // Without timestamps, a lasting level may just be the next visit in a log that is recorded only at the pump.
+    // Without timestamps, only a short segment counts as false. A long one may just be the next visit to the pump, in a
+    // log that is recorded only there.
     const isSudden = stepMs === undefined ? segment.length < SIDE_SAMPLES_MAX : stepMs < -stepTo(i) * EMPTYING_MS
     if (isSudden) excursions.push(segment)
   }

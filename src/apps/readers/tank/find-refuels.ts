@@ -12,14 +12,15 @@ import {
   USUAL_SHARE,
 } from './waves.js'
 
-/** Finds the refuels among the levels of a log. */
+/** Finds the refuels in a log of fuel levels. */
 
 /**
- * A rise must last for this many samples or `LASTING_MS` on each side, or up to the end of the log if that is closer.
+ * To count as a refuel, the levels before and after a rise must each persist for this many samples or for `LASTING_MS`,
+ * or until the log begins or ends.
  */
 const LASTING_SAMPLES = 300
 const LASTING_MS = 1_800_000
-/** Share of the tank by which a wave can raise the level for half a minute. */
+/** The fraction of the tank by which sloshing can raise the measured level for half a minute. */
 const WAVE_SHARE = 0.25
 
 export interface Rises {
@@ -88,7 +89,7 @@ function curveOf(samples: readonly Sample[], { full, timeline, motion }: LogCont
 
 /** Follows a rise forwards (1) or backwards (-1), and returns the index at which the level has settled. */
 function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -1, bound: number): number {
-  // Nobody fills a tank while driving.
+  // Stop where the vehicle is moving, because a tank is not filled while driving.
   const isEnd = (i: number): boolean => i === bound || (isStationary[i] === true && isStationary[i + step] === false)
   let at = from
   for (; !isEnd(at); at += step) {
@@ -97,7 +98,7 @@ function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -
     for (let i = at; !isEnd(i) && ahead.length < SIDE_SAMPLES_MAX; ) {
       i += step
       const gain = ((smooth[i] ?? 0) - here) * step
-      // A fall means that another trip begins, and a rise beyond it belongs to another refuel.
+      // Stop at a fall. It means that the vehicle was driven, so any rise beyond it belongs to another refuel.
       if (gain < -DRIFT_SHARE) break
       ahead.push(gain)
     }
@@ -107,8 +108,8 @@ function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -
 }
 
 /**
- * Returns the index at which a rise begins or ends. Noise can make a rise seem longer than it is, so this is `jump` if the
- * level is flat between the two indexes, and `settled` otherwise.
+ * Chooses the index at which a rise begins or ends. Noise can make a rise seem longer than it is, so this returns
+ * `jump` if the level is flat between the two candidate indexes, and `settled` otherwise.
  */
 function edgeOfRise(levels: readonly number[], settled: number, jump: number): number {
   const between = levels.slice(Math.min(settled, jump), Math.max(settled, jump) + 1)
@@ -147,11 +148,17 @@ function takeWhile(indexes: readonly number[], passes: (index: number) => boolea
   return end < 0 ? indexes : indexes.slice(0, end)
 }
 
-/** Returns the part of a side during which the vehicle is stationary next to the refuel. It may be empty. */
+/**
+ * Returns the samples on one side of a refuel from the stop at the pump, when the vehicle was stationary. The result
+ * may be empty.
+ */
 const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): readonly number[] =>
   takeWhile(side, (i) => isStationary[i] === true)
 
-/** Returns the sides of a rise, or `undefined` if it is only a wave, the end of a dip, or the start of a peak. */
+/**
+ * Returns the samples before and after a rise, or `undefined` if the rise is only sloshing, the end of a dip, or the
+ * start of a peak.
+ */
 function sidesOf(curve: LevelCurve, start: number, end: number, minIndex: number): Sides | undefined {
   const { smooth, stepsMs } = curve
   const windows = windowsAt(curve, start, end, minIndex)
@@ -166,7 +173,7 @@ function sidesOf(curve: LevelCurve, start: number, end: number, minIndex: number
     return sidesAmongWaves(curve, windows, minIndex)
   }
   if (Math.min(before.length, after.length) < SIDE_SAMPLES_MIN) return undefined
-  // Without times, the samples farther away may be those of another day.
+  // Without timestamps, look less far, because more distant samples may be from another day.
   const reach = stepsMs[end] === undefined ? 2 * SIDE_SAMPLES_MAX : LASTING_SAMPLES
   const [low = 0, high = 0] = [earlier[0], later[0]]
   const isBackAt = (level: number, side: readonly number[]): boolean =>
@@ -191,8 +198,8 @@ function crossingIn({ levels }: LevelCurve, [earlier, later]: Sides): number | u
 }
 
 /**
- * Returns the sides of a refuel while the fuel sloshes. A wave next to the refuel looks like a part of its rise, so this
- * searches for the point at which the median level changes.
+ * Returns the samples before and after a refuel if the fuel is sloshing. A wave next to the refuel looks like part of
+ * the rise, so this searches for the point at which the median level changes.
  */
 function sidesAmongWaves(curve: LevelCurve, windows: Sides, minIndex: number): Sides | undefined {
   const guess = crossingIn(curve, windows)
@@ -211,7 +218,7 @@ function sidesAmongWaves(curve: LevelCurve, windows: Sides, minIndex: number): S
 }
 
 interface RoadSide extends Window {
-  /** Median of the window. */
+  /** The median level in the window. */
   readonly usual: number
 }
 
@@ -224,8 +231,8 @@ function roadSide(curve: LevelCurve, edge: number, step: 1 | -1, minIndex: numbe
 }
 
 /**
- * Returns the most reliable samples of a side. In order of preference, these are the ones where the speed shows a stop,
- * the ones with a constant level, or the ones beyond the wave next to the refuel.
+ * Returns the most reliable samples on one side of a refuel. In order of preference, these are the samples whose speed
+ * shows a stop, those with a constant level, or those beyond the wave next to the refuel.
  */
 function calmestPart(curve: LevelCurve, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
   const { levels } = curve

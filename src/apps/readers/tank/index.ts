@@ -39,7 +39,7 @@ export interface TankLog {
   readonly samples: number
   /** Refuels with a known volume, oldest first. */
   readonly refuels: readonly TankRefuel[]
-  /** Lines without a level, and rises of unknown volume. */
+  /** The lines without a level, and the rises whose volume could not be determined. */
   readonly dropped: readonly DroppedLines[]
   /** Assumptions and corrections. Show them to the user. */
   readonly notes: readonly string[]
@@ -86,7 +86,7 @@ function amountOf(
   unit: LevelUnit,
   tank: number | undefined,
 ): Omit<TankRefuel, 'time' | 'timeText' | 'rows'> {
-  // In a tank of one million microlitres, the volume equals the rise in the unit of the levels.
+  // Pass a tank size of one million, so that the returned volume equals the rise in the levels' own unit.
   const { samples = 0, volumeMicrolitre: rise = 0 } = measuredVolume(levels, FULL_PPM) ?? {}
   const moving = levels.isMoving ? ({ moving: true } as const) : {}
   if (isVolume(unit)) {

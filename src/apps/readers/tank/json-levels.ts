@@ -8,7 +8,10 @@ export const isJson = (text: string): boolean => /^(?:\{|\[\s*[\d[\]{"])/.test(t
 
 const LISTS = 'Write {"before": […], "after": […]} with many levels each, in ppm of the tank, or use --percent.'
 
-/** Returns the lists of a JSON file in ppm. @throws EtalonError `cli/bad-arguments` */
+/**
+ * Parses the `before` and `after` arrays in a JSON file, and returns the levels in ppm.
+ * @throws EtalonError `cli/bad-arguments`
+ */
 export function parseLists(text: string, isPercent: boolean): TankLevels {
   const bad = (why: string) => new EtalonError('cli/bad-arguments', why, { remedy: LISTS })
   const lists = parseJson(text)

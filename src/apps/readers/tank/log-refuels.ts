@@ -12,7 +12,7 @@ import type { LogContext, Refuel } from './refuel.js'
 import { stuckCheck } from './stuck-sensor.js'
 import { type Timeline, timelineOf } from './timeline.js'
 
-/** The refuels of a whole log, for `fuel read` and for `fuel commit` without `--rows`. */
+/** Finds all refuels in a log, for `fuel read` and for `fuel commit` without `--rows`. */
 
 export interface LogRefuels extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
   readonly refuels: readonly (MeasuredRefuel & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
@@ -21,7 +21,8 @@ export interface LogRefuels extends Pick<Log, 'column' | 'unit' | 'samples' | 'd
 }
 
 /**
- * Finds the refuels in a log. A refuel next to a stuck sensor is dropped. If that applies to all of them, it throws.
+ * Finds the refuels in a log. A refuel is dropped if the sensor was stuck before or after it, and an error is thrown if
+ * that applies to all of them.
  * @throws EtalonError `cli/bad-table`, `cli/bad-arguments`, `cli/usage`
  */
 export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolitre?: number): LogRefuels {
@@ -34,7 +35,7 @@ export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolit
   const rowZeroLine = rowZeroLineOf(text)
   const wholeContext = contextOf(whole, wholeTimeline, options, tankMicrolitre)
   const log = withoutFalseLevels(whole, wholeTimeline.samples, wholeContext)
-  // The timeline is built again without the false samples, so that their time counts as a pause of the log.
+  // Rebuild the timeline without the false samples, so that the time they covered counts as a pause in the log.
   const timeline = log === whole ? wholeTimeline : timelineOf(log, dates)
   const context = { ...wholeContext, timeline }
   const found = findRefuels(timeline.samples, context)
@@ -75,13 +76,13 @@ export function contextOf(
   }
 }
 
-/** Returns the value of `--rows` for a refuel. */
+/** Returns the `--rows` value that selects a refuel, such as `1-60,300-360`. */
 export function rowsOfRefuel({ before, after }: Refuel, rowZeroLine: number): string {
   const sides = [before, after].map((side) => side.map(({ line }) => line - rowZeroLine))
   return sides.map((rows) => `${Math.min(...rows)}-${Math.max(...rows)}`).join()
 }
 
-/** Returns the line of row 0, which is the first line that is not empty. */
+/** Returns the line number of row 0 in the numbering of `--rows`. That is the first non-empty line. */
 export function rowZeroLineOf(text: string): number {
   return text.slice(0, text.length - text.trimStart().length).split(LINE_BREAK).length
 }

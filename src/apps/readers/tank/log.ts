@@ -90,7 +90,8 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   const dropped = [...table.dropped]
   const samples: Sample[] = []
   for (const cell of cells) {
-    // `25.098` has two meanings. Only the larger one is a possible level in ppm, and only the smaller one in other units.
+    // A number such as `25.098` is ambiguous. Use the larger reading for ppm and the smaller one for other units,
+    // because only that one is a possible level.
     const numbers = possibleNumbersWith(cell.text, mark)
     const value = unit === 'ppm' ? numbers.at(-1) : numbers[0]
     const problem = isBlank(cell.text) ? undefined : problemOf(cell.text, value, unit)
@@ -140,7 +141,7 @@ const UNIT_NAMES = {
 } as const
 const STATE_UNIT = 'Use --percent if they are in per cent, or end the title with (%), (L) or (ppm).'
 
-/** Returns the unit on which header, cells and `--percent` agree. */
+/** Returns the unit of the levels, after checking that the header, the cells and `--percent` agree on it. */
 function unitOf(
   channel: Channel,
   cells: readonly Cell[],

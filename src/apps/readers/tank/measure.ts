@@ -4,12 +4,15 @@ import type { Sample } from './log.js'
 import { type LogContext, type Refuel, SIDE_SAMPLES_MIN } from './refuel.js'
 import { type SideMotion, sideLevel } from './side-level.js'
 
-/** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
+/**
+ * Measures a refuel. Fuel burnt just before or after it reduces the observed rise, which would be blamed on the
+ * dispenser unless it is corrected for.
+ */
 
 /**
  * Fuel that may have been burnt unobserved during a refuel.
  *
- * The contract detects shortages of twice this or more.
+ * The contract detects shortages that are at least twice this large.
  * @limit of the refuel: The refuel is dropped.
  */
 export const UNSEEN_SHARE_MAX = 0.01
@@ -28,14 +31,14 @@ const NEGLIGIBLE_SHARE = 0.001
 export interface MeasuredRefuel extends TankLevels {
   /** The median of `after` minus the median of `before`. Both hold the estimated levels at the pump. */
   readonly rise: number
-  /** Two standard errors of the rise. */
+  /** The uncertainty of the rise: twice its standard error. */
   readonly scatter: number
   /** Whether the samples show that the vehicle moved. */
   readonly isMoving: boolean
   readonly notes: readonly string[]
   /** The possible times of the first sample after the refuel, in ms since 1970. An ambiguous date has several. */
   readonly momentsMs?: readonly number[] | undefined
-  /** Why the rise may differ from the refuelled volume. The user can override a doubt that is not proven. */
+  /** Why the rise may differ from the refuelled volume. The user can override the doubt unless `isProven` is set. */
   readonly doubt?: { readonly why: string; readonly isProven: boolean } | undefined
 }
 

@@ -23,16 +23,20 @@ export interface Timed {
 export type MergedLog<T extends Timed> = Readonly<Record<'level' | 'odometer' | 'speed' | 'ignition', readonly T[]>>
 
 export interface Rise<T> {
-  /** The readings on either side of it. */
+  /** The readings just before and after the rise. */
   readonly before: T
   readonly after: T
-  /** The levels at the pump in the unit of the log, or why they are not known. */
+  /**
+   * The rise and the resulting level at the pump, in the log's unit. If they could not be measured, this is the reason.
+   */
   readonly levels: { readonly rise: number; readonly level: number } | string
 }
 
 /** A speed reading applies only to levels that were sampled within this time of it. */
 const SPEED_AGE_MS_MAX = 60_000
-/** Time on each side over which an unsteady rise must last to be a refuel. */
+/**
+ * An unsteady rise counts as a refuel only if it still shows when the levels are compared over this long on each side.
+ */
 const LASTING_MS = 30 * 60_000
 const NO_CELLS: readonly string[] = []
 
@@ -60,7 +64,7 @@ export function risesOf<T extends Timed>(log: MergedLog<T>, full: number): Rise<
   const lasting = unsteady.filter(
     ({ line }) => usualLevel(kept.level, line, 1) - usualLevel(kept.level, line - 1, -1) >= 2 * RISE_SHARE_MIN * full,
   )
-  // A sample that was taken while filling splits one rise in two.
+  // Merge rises that are close together, because a sample taken while filling splits one rise in two.
   const distinct = lasting.filter(
     ({ line }, i) => line - (lasting[i - 1]?.line ?? Number.NEGATIVE_INFINITY) > SIDE_SAMPLES_MIN,
   )
@@ -78,7 +82,9 @@ export function risesOf<T extends Timed>(log: MergedLog<T>, full: number): Rise<
   ]
 }
 
-/** Returns the median level from a position forwards (1) or backwards (-1). */
+/**
+ * Returns the median level over up to `LASTING_MS`, starting at index `edge` and going forwards (1) or backwards (-1).
+ */
 function usualLevel(levels: readonly Timed[], edge: number, step: 1 | -1): number {
   const side = Array.from({ length: 4 * SIDE_SAMPLES_MAX }, (_, i) => levels[edge + i * step] ?? []).flat()
   return median(

@@ -4,7 +4,7 @@ import type { Channel, Quantity } from './channels.js'
 import { firstFrom, KM_PER_MILE } from './distance.js'
 import type { Log, Sample } from './log.js'
 
-/** The speed and the ignition at each sample, if a log has them. */
+/** Reads the speed and the ignition state at each sample, if the log records them. */
 
 /** Speed below which a vehicle counts as stationary, km/h. It is above 0, because a GPS position drifts even at rest. */
 export const STATIONARY_KMH = 5
@@ -41,7 +41,7 @@ export function motionOf({ channels, samples }: Log): Motion {
   const speeds = channels
     .filter(isSpeed)
     .map(speedsOf)
-    // A speed that is always 0 comes from a receiver without a signal.
+    // Ignore a speed channel that never shows movement, which indicates a GPS receiver without a signal.
     .find((readings) => readings.some(({ value }) => value >= STATIONARY_KMH))
   const states = channels
     .filter(isIgnition)

@@ -3,12 +3,15 @@ import type { Sample } from './log.js'
 import type { Motion } from './motion.js'
 import type { Timeline } from './timeline.js'
 
-/** The types and limits for finding and measuring refuels. A side of a refuel is the samples just before it or just after it. */
+/**
+ * Types and limits for finding and measuring refuels. A refuel has two sides: the samples just before it, and those
+ * just after it.
+ */
 
 /**
  * Smallest rise that counts as a refuel.
  *
- * Sloshing fuel moves the sensor almost as much.
+ * Sloshing can change the measured level by almost this much.
  * @limit of the tank: A smaller refuel is not detected in a log.
  */
 export const RISE_SHARE_MIN = 0.1
@@ -23,7 +26,7 @@ export const SIDE_SAMPLES_MIN = 3
 export const SIDE_SAMPLES_MAX = 31
 
 export interface Refuel {
-  /** Both sides have the oldest sample first. */
+  /** The samples before and after the refuel, each with the oldest first. */
   readonly before: readonly Sample[]
   readonly after: readonly Sample[]
 }

@@ -11,7 +11,10 @@ const SPIKE_SHARE = 0.02
 const SIGNIFICANT = 3
 /** Scatter above this fraction of the tank means that the fuel is sloshing. A fitted line would then follow a wave. */
 const SLOSH_SCATTER_SHARE = 0.015
-/** A side is divided into this many parts. The fit lets the vehicle start or stop at each of their boundaries. */
+/**
+ * Number of parts into which a side is divided for fitting. The fit assumes that the vehicle starts or stops only at a
+ * boundary between parts.
+ */
 const PARTS = 8
 
 export interface SideLevel {
@@ -35,8 +38,9 @@ export interface SideMotion {
 const mean = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0) / values.length
 
 /**
- * Returns the level of the first sample without its noise.
- * @param samples ordered away from the refuel. Those after it are negated, so that consumption makes both sides rise.
+ * Estimates the noise-free level at the first sample, which is the one closest to the refuel.
+ * @param samples ordered away from the refuel. Levels after the refuel must be negated, so that consumption appears
+ * as a rise on both sides.
  */
 export function sideLevel(
   samples: readonly number[],
@@ -59,7 +63,7 @@ export function sideLevel(
   if (levels.every((level, i) => level >= (levels[i - 1] ?? level))) {
     const isResting = levels[2] === first
     const step = isResting ? 0 : ((levels.at(-1) ?? 0) - first) / (count - 1)
-    // A sensor at rest flickers between two values.
+    // Only two distinct values do not indicate consumption, because a sensor at rest flickers between two values.
     return isResting || new Set(levels).size > 2 ? { level: first, error: 0, step } : atRest
   }
   const fit = bestFit(levels, kilometres)

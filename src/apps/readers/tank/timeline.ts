@@ -5,7 +5,7 @@ import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import type { Log, Sample } from './log.js'
 
-/** The times of a log, and the order of its samples. */
+/** Reads a log's timestamps, and determines the order of its samples. */
 
 /**
  * How far a log's dates may step back, as clocks do when summer time ends.
@@ -30,11 +30,11 @@ export interface Timeline {
 
 const TIME = /\b(?:time|timestamp|date|datetime|seconds|zeit\w*|\w+zeit|datum|sekunden|data|hora|horario|tempo)\b/
 
-/** The time of day in a cell whose date cannot be read. */
+/** Matches the time of day in a cell whose date cannot be parsed. */
 const CLOCK = /(?<![\d:+-])\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[ap]\.?m\.?)?/i
 /** A number counts as a Unix time only from 2001 on. A smaller one is the time since the start of a trip. */
 const UNIX_MS_MIN = 1e12
-/** Days from the epoch of spreadsheets to 1970. */
+/** Number of days from the spreadsheet epoch to 1970. */
 const SPREADSHEET_DAYS = 25_569
 
 /** @throws EtalonError `cli/bad-table` if the rows are not in the order of time */
@@ -108,7 +108,7 @@ function unitMsOf(title: string, times: readonly (number | undefined)[]): number
   if (/\b(?:s|se[ckg]\w*)\b/.test(title)) return 1_000
   if (/\bmin(?:ut\w+)?\b/.test(title)) return 60_000
   if (/\b(?:h|hours|stunden|horas)\b/.test(title)) return 3_600_000
-  // Spreadsheets count days since 1900.
+  // Fractional numbers in this range are spreadsheet dates, which count days since 1900.
   return known.every((it) => it > 36_000 && it < 60_000) && !known.every(Number.isInteger) ? DAY_MS : 1_000
 }
 

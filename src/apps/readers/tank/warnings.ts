@@ -6,18 +6,20 @@ import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
 /**
  * Time between a refuel and its commitment.
  *
- * It allows for a log in any time zone.
+ * The limit is wide enough for a log in any time zone.
  * @limit ms: `etalon fuel commit` warns.
  */
 const REFUEL_AGE_MS_MAX = 48 * 3_600_000
 
 export interface ReadingWarning {
-  /** `old-refuel`, `future-refuel`, or the outcome that `reveal` will have. */
+  /**
+   * The kind of warning: `old-refuel`, `future-refuel`, or the outcome that the contract's `reveal` method will report.
+   */
   readonly reason: 'old-refuel' | 'future-refuel' | 'not-stationary' | 'few-samples' | 'sensor-full' | 'small-volume'
   readonly message: string
 }
 
-/** The parameters of the contract that decide whether a reading counts. */
+/** The contract parameters that determine whether a reading is counted. */
 export interface CountingLimits {
   readonly samplesMin: number
   readonly levelMaxPpm: number

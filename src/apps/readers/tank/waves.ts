@@ -8,22 +8,26 @@ import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 
 /** Share of the tank by which the level may drift within one side. */
 export const DRIFT_SHARE = 0.03
-/** The fuel is taken to slosh if the level near a refuel rises `SLOSH_RISES` times by more than this share of the tank. */
+/**
+ * The fuel is considered to be sloshing if the level near a refuel rises `SLOSH_RISES` times by more than this fraction
+ * of the tank.
+ */
 export const SLOSH_SHARE = 0.01
 const SLOSH_RISES = 8
-/** Share of the tank by which a level at the pump may differ from the usual one on the road. */
+/** The fraction of the tank by which the level at the pump may differ from the typical level while driving. */
 export const USUAL_SHARE = 0.05
 
 /**
- * Returns whether smoothed levels rise repeatedly, which indicates sloshing. Unlike a side, each list is oldest first.
+ * Returns whether smoothed levels rise repeatedly, which indicates sloshing. Unlike a `side` argument, each list has
+ * the oldest sample first.
  */
 export function sloshes(lists: readonly (readonly number[])[]): boolean {
   return lists.flatMap((list) => list.filter((it, i) => it - (list[i - 1] ?? it) > SLOSH_SHARE)).length >= SLOSH_RISES
 }
 
 /**
- * Returns whether the first `count` samples are a wave: they differ from a level that is steady further on. With
- * consumption, the level would keep changing.
+ * Returns whether the first `count` samples are a wave, meaning that they differ from the steady level that follows. If
+ * the difference were due to consumption, the level would keep changing.
  */
 export function beginsWithWave(side: readonly number[], count: number): boolean {
   if (side.length < SIDE_SAMPLES_MAX) return false

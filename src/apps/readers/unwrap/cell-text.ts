@@ -24,7 +24,7 @@ export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
   const end = tokens.findIndex(({ type }) => type === 'BREAK')
   const positive = end === -1 ? tokens : tokens.slice(0, end)
   const has = (...types: readonly string[]): boolean => positive.some(({ type }) => types.includes(type))
-  // Formats such as `00000000` and `"SN-"0000` are part of an id.
+  // A format such as `00000000` or `"SN-"0000` indicates an id, whose leading zeros and prefix must be kept.
   const isMask = has('ZERO') && !has('POINT', 'GROUP', 'COMMA', 'SCALE', 'EXP', 'PERCENT')
   const literals = positive.filter(({ type }) => ['STRING', 'ESCAPED', 'CHAR'].includes(type))
   const label = isPercent
@@ -42,16 +42,20 @@ export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
       : decimalText(value * scale) + unit
 }
 
-/** A spreadsheet keeps 15 digits. */
+/** Numbers from this size upwards may have lost digits, because a spreadsheet keeps only 15. */
 const EXACT_END = 1e15
-/** Decimal places that are kept. Beyond them, a computed difference of two readings has floating-point errors. */
+/**
+ * Number of decimal places to keep. Further places would show floating-point errors, for example in a computed
+ * difference between two readings.
+ */
 const PLACES = 9
 
 function decimalText(value: number): string {
   // Exponent notation lets the list readers detect that the spreadsheet has lost digits.
   if (Math.abs(value) >= EXACT_END) return value.toExponential(14).toUpperCase()
   const text = String(Number(Number(value.toFixed(PLACES)).toPrecision(15)))
-  // The point in 1.234 could be a thousands separator, but the one in 1.2340 cannot.
+  // Append a zero to make the number unambiguous: the point in 1.234 could be a thousands separator, but the one in
+  // 1.2340 cannot.
   return /^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ? `${text}0` : text
 }
 

@@ -7,7 +7,10 @@ export function isWrapperFile(path: string): boolean {
   return head !== undefined && wrapperFormatOf(head) !== undefined
 }
 
-/** Returns the first bytes of a regular file. A pipe gives `undefined`, because reading would consume its bytes. */
+/**
+ * Returns the first bytes of a regular file. Returns `undefined` for a pipe, because reading would consume its bytes,
+ * and for an unreadable file.
+ */
 export function headOf(path: string, length: number): Uint8Array | undefined {
   let descriptor: number | undefined
   try {

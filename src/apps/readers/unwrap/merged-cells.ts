@@ -21,7 +21,7 @@ export interface Range {
   readonly right: number
 }
 
-/** Separates the cells of a row. One string for each row needs far less memory than one for each cell. */
+/** Separates the cells within a row. Storing one string per row needs far less memory than one per cell. */
 export const CELL_END = '\0'
 
 const QUANTITY = /^"?[+-]?\d[\d.,']*(?:E[+-]?\d+)?(?: ?%| \p{L}{1,5})?"?$/u

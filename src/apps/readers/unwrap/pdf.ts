@@ -10,7 +10,7 @@ const PDF_OBJECTS_MAX = 1_000_000
 
 interface Attached {
   readonly parts: readonly Part[]
-  /** The document has a signature of its own. */
+  /** Whether the PDF document itself is digitally signed. */
   readonly isSigned: boolean
 }
 
@@ -18,12 +18,16 @@ interface Attached {
 export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attached> {
   const pdf = await load(bytes, budget)
   if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
-  // The library reads whatever it finds in a truncated document, which may be an older revision or a partial file.
+  // Reject a truncated document, because the library would read whatever it finds, which may be an older revision or a
+  // partial file.
   if (isCutOff(bufferOf(bytes))) throw new Error('its end is missing')
   return withinLimits(budget, () => attachedTo(pdf, budget))
 }
 
-/** Each revision ends with `startxref`, and no object follows the last one (ISO 32000-2, 7.5.5). */
+/**
+ * Returns whether a document is truncated. In a complete one, each revision ends with `startxref`, and no object
+ * follows the last of these (ISO 32000-2, 7.5.5).
+ */
 function isCutOff(bytes: Buffer): boolean {
   const end = bytes.lastIndexOf('startxref')
   return end < 0 || /\d\s+obj\b/.test(bytes.toString('latin1', end, end + 1_024))
@@ -31,12 +35,13 @@ function isCutOff(bytes: Buffer): boolean {
 
 async function load(bytes: Uint8Array, budget: Budget): Promise<PDF> {
   try {
-    // `PDF.load` parses before it returns. If a limit throws first, nothing awaits the promise, so it must not reject.
+    // `PDF.load` does its parsing synchronously, so the limits apply to it. If a limit is exceeded, `withinLimits`
+    // throws and nothing awaits the promise, so the promise must never reject.
     const pdf = await withinLimits(budget, () => PDF.load(bytes).catch((error: Error) => error))
     if (pdf instanceof Error) throw pdf
     return pdf
   } catch (error) {
-    // Without the password, compressed objects look damaged.
+    // Report an encrypted document as such, because without the password its compressed objects look damaged.
     throw !(error instanceof Refusal) && bufferOf(bytes).includes('/Encrypt') ? encrypted() : error
   }
 }
@@ -116,7 +121,8 @@ function checkStream(stream: PdfStream, budget: Budget): void {
     else
       throw new Refusal(`it uses the filter ${name}, which is not supported`, 'Save the attachment with a PDF viewer.')
     budget.spend(data.length)
-    // A predictor between two filters would change what the second one unpacks.
+    // Accept FlateDecode only as the last filter, because its predictor could change the data that the next filter
+    // unpacks.
     if (name === 'FlateDecode' && filters instanceof PdfArray && [...filters].indexOf(filter) < filters.length - 1) {
       throw new Refusal('it has a stream that is compressed twice', 'Save the attachment with a PDF viewer.')
     }

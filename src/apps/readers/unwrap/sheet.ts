@@ -17,7 +17,10 @@ export interface SheetOptions {
 interface Workbook {
   readonly strings: readonly string[]
   readonly styles: readonly NumberText[]
-  /** A program wrote the workbook without computing its formulas. Such programs store 0 as their result. */
+  /**
+   * Whether the workbook was written by a program that does not compute formulas. Such programs store 0 as each
+   * formula's result.
+   */
   readonly isUncalculated: boolean
 }
 
@@ -83,13 +86,16 @@ function rangeOf(reference: string): Range {
   throw new Error(`${reference} is not a valid range of merged cells`)
 }
 
-/** Returns the number of the next row or column. It must increase, or a later cell could replace an earlier one. */
+/**
+ * Returns the number of the next row or column. Throws unless it increases, because a later cell could otherwise
+ * replace an earlier one.
+ */
 function nextPosition(last: number, next: number = last + 1): number {
   if (Number.isInteger(next) && next > last && next <= LAST_ROW) return next
   throw new Error('its cells are out of order')
 }
 
-/** Returns 28 for `AB7`. */
+/** Returns the 1-based column number in a cell reference, such as 28 for `AB7`. */
 const columnOf = (reference: string): number =>
   [...(/^[A-Z]{1,3}(?=\d)/.exec(reference)?.[0] ?? '')].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0)
 

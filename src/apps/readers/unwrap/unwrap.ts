@@ -126,7 +126,10 @@ async function open(
 
 const NOUNS = { zip: 'file', xlsx: 'sheet', pdf: 'attachment' } as const
 
-/** Files that come with the data: notes, pictures, keys, schemas, style sheets, and the XML of an electronic invoice. */
+/**
+ * Matches files that merely accompany the data: notes, pictures, keys, schemas, style sheets, and the XML of an
+ * electronic invoice.
+ */
 const COMPANION =
   /(?:^|\/)(?:(?:readme|liesmich)(?:\.\w+)?|(?:factur-x|zugferd-invoice|xrechnung)\.xml)$|public[_-]?key\.\w+$|\.(?:png|jpe?g|svg|pem|pub|crt|cer|xsd|xslt?|css)$/i
 

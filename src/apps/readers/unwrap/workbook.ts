@@ -78,7 +78,7 @@ function stylesOf(xml: Uint8Array, epoch: 1900 | 1904): readonly NumberText[] {
   const patterns = new Map<string, string>()
   const ids: string[] = []
   eachElement(xml, ({ name, parent, attributes: { numFmtId = '0', formatCode = '' } }) => {
-    // No spreadsheet allows a longer format.
+    // Truncate the format to 255 characters, the most that spreadsheets allow.
     if (parent?.name === 'numFmts') patterns.set(numFmtId, formatCode.slice(0, 255))
     if (name === 'xf' && parent?.name === 'cellXfs') ids.push(numFmtId)
     if (Math.max(ids.length, patterns.size) > STYLES_MAX) throw overLimit(STYLES_MAX, 'styles')

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import yauzl, { type Entry, type ZipFile } from 'yauzl'
 import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
-/** Folders, and the files that macOS and Windows add by themselves. */
+/** Matches the entries to ignore: folders, and the metadata files that macOS and Windows add automatically. */
 const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/
 const STORED = 0
 const DEFLATED = 8
@@ -38,7 +38,7 @@ function withoutTail(bytes: Buffer): Buffer {
   const at = bytes.lastIndexOf('PK\x05\x06', -END_BYTES, 'latin1')
   if (at < 0) return bytes
   const end = at + END_BYTES + bytes.readUInt16LE(at + END_BYTES - 2)
-  // In a truncated file, the record may belong to a nested archive.
+  // Check that the end record belongs to this archive. In a truncated file, it may belong to a nested one.
   const isOwn = bytes.readUInt32LE(at + 12) + bytes.readUInt32LE(at + 16) === at
   return isOwn ? bytes.subarray(0, end) : bytes
 }

@@ -16,7 +16,7 @@ export const CLOCK_SKEW_MS_MAX = 600_000
 export interface RecordAge {
   readonly timeMs: number
   readonly authority: string
-  /** Why revocation could not be ruled out, for each such stamp that the proven time depends on. */
+  /** For each stamp that the proven time depends on and whose revocation could not be ruled out, the reason why. */
   readonly unchecked: readonly string[]
   /** Why an earlier stamp in the record was not accepted. */
   readonly lapse: string | undefined

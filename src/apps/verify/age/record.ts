@@ -25,8 +25,8 @@ const ALGORITHMS = { sha256: oid(HASH_IDS.sha256), sha512: oid(HASH_IDS.sha512) 
 const TREE = TAG.context + 2
 
 /**
- * Builds the reduced hash tree from some hashes and the path above their node. Validators disagree about a first list
- * with only one hash, so a lone hash is listed together with its sibling.
+ * Builds the reduced hash tree (RFC 4998) from the hashes in `own` and the Merkle path above them. Validators disagree
+ * on how to treat a first list with only one hash, so a lone hash is listed together with its sibling.
  */
 export function reducedTree(own: readonly Buffer[], path: readonly Buffer[]): Stamp['tree'] {
   const joined = own.length === 1 ? 1 : 0
@@ -103,7 +103,8 @@ export const renewedHashes = (hash: HashName, earlier: readonly { readonly token
  */
 export function rootOf(hash: HashName, own: readonly Buffer[], tree: Stamp['tree']): Buffer | undefined {
   const [first = own.slice(0, 1), ...above] = tree
-  // If hash lengths could vary, the concatenated bytes under a node could be split in more than one way.
+  // Require all hashes to have the same length. Otherwise the concatenated bytes under a node could be split in more
+  // than one way.
   const isSound = tree.every((list) => list.length > 0 && list.every((it) => it.length === own[0]?.length))
   if (!isSound || !own.every((it) => first.some((listed) => listed.equals(it)))) return undefined
   return above.reduce((node, list) => nodeOf(hash, [node, ...list]), nodeOf(hash, first))

@@ -15,8 +15,8 @@ export interface Age {
       readonly authority: string | null
     }[]
     /**
-     * Whether revocation lists show that the authorities' certificates are unrevoked. Retirement after a stamp is
-     * ignored.
+     * Whether revocation lists show that the authorities' certificates are not revoked. A certificate that was retired
+     * after the stamp, for a reason that casts no doubt on its key, counts as not revoked.
      */
     readonly revocation: 'not-revoked' | 'unknown'
     /** Checks that were skipped, and stamps that were not accepted. */

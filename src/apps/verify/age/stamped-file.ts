@@ -15,8 +15,9 @@ import {
 import type { Finality, Genesis, SealedHeader } from '../../../protocol/types/index.js'
 
 /**
- * The file that is time-stamped for a block. It includes the finality certificate and the view links. Otherwise anyone
- * could have a made-up header stamped today, and sign it once the keys are broken.
+ * The file that is time-stamped for a block. It includes the finality certificate and the view links as well as the
+ * header. Otherwise anyone could have a made-up header stamped today, and forge its signatures once the keys are
+ * broken.
  */
 
 const FORMAT = 'etalon-stamped-header-1'

@@ -13,7 +13,7 @@ import { HASH_IDS, type HashName } from './hash-tree.js'
 /** A time stamp token (RFC 3161) with a valid signature. Whether its signer is trusted is checked separately. */
 export interface Token {
   readonly timeMs: number
-  /** The time plus the accuracy that the authority states. */
+  /** The stated time plus the authority's stated accuracy: the latest time at which the stamp can have been made. */
   readonly latestMs: number
   /** Returns whether the authority has stamped this hash. */
   readonly covers: (hash: HashName, value: Buffer) => boolean
@@ -26,7 +26,7 @@ export interface Token {
 const CONTENT_TYPE = '1.2.840.113549.1.9.3'
 const [CERTIFICATES, LISTS] = [TAG.context, TAG.context + 1]
 
-/** The members of a token that its signature does not cover, so that anyone can add to them (RFC 5652, section 5.1). */
+/** The parts of a token that its signature does not cover, so anyone can add to them (RFC 5652, section 5.1). */
 export interface Embedded {
   readonly certificates: readonly Buffer[]
   readonly lists: readonly Buffer[]

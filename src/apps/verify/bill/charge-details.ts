@@ -26,8 +26,8 @@ import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
 export interface ChargeDetailVerdict {
   readonly id: string | null
   /**
-   * `differs` if the energy, a time or the periods differ, `undecided` if the times or periods have a `problem`, and
-   * otherwise the verdict on the energy.
+   * The overall verdict. It is `differs` if the energy, a time or the charging periods differ, `undecided` if the times
+   * or periods have a `problem`, and otherwise the same as the verdict on the energy.
    */
   readonly verdict: BillVerdict['verdict']
   readonly energy: RecordsBill
@@ -119,8 +119,8 @@ const undecided = (bill: RecordsBill, problem: string): RecordsBill => ({
 })
 
 /**
- * Rounding may add at most 1 % to the signed energy. These records are processed automatically, so a coarser amount
- * must not pass silently.
+ * The billed amount may exceed the signed energy by at most 1 % due to rounding. These records are processed
+ * automatically, so an amount that is rounded more coarsely must not be accepted silently.
  */
 const ROUNDED_FACTOR_MAX = decimalOf(101, 2)
 

@@ -10,10 +10,13 @@ import {
 } from '../../../metrology/formats/frozen/decimal.js'
 import type { RecordsBill } from './records-bill.js'
 
-/** Why the `ENERGY` volumes in an OCPI record's charging periods, from which its price is computed, do not match. */
+/**
+ * A mismatch between the signed energy and the `ENERGY` volumes in an OCPI record's charging periods. The price is
+ * computed from those volumes.
+ */
 export interface PeriodsFinding {
   readonly verdict: 'differs' | 'undecided'
-  /** A sentence with the figures. */
+  /** A sentence that describes the mismatch, including the figures. */
   readonly problem: string
 }
 
@@ -34,7 +37,8 @@ export function comparePeriods(detail: ChargeDetail, energy: RecordsBill): Perio
   const lowestAsWritten = sumOf(volumes.map((it) => lowestRoundedTo(it, it.places)))
   if (exceeds(lowestAsWritten, energy.mostKWh))
     return { verdict: 'differs', problem: `${start}, but the signed values allow at most ${energy.mostKWh} kWh.` }
-  // JSON drops trailing zeros, and negative periods may have another tariff. Neither may hide an excess.
+  // Compare again, more strictly. Use the finest precision among the volumes, because JSON drops trailing zeros. Ignore
+  // negative periods, because they may have a different tariff and so must not offset an excess.
   const places = volumes.reduce((finest, it) => Math.max(finest, it.places), 0)
   if (!exceeds(sumOf(charged.map((it) => lowestRoundedTo(it, places))), energy.signedKWh)) return undefined
   return { verdict: 'undecided', problem: `${start}, but the meter signed ${energy.signedKWh} kWh.` }

@@ -95,9 +95,12 @@ export function compareTimes(
 interface Comparison {
   readonly detail: ChargeDetail
   readonly signed: Times
-  /** How much longer each stated time makes the session than the signed one, in ms. */
+  /** For each stated time, how much longer it makes the session than the signed time does, in ms. */
   readonly longer: Times
-  /** OCMF's flag `R`: durations are measured, but the time of day is only informative. */
+  /**
+   * Whether the meter's clock has the OCMF status `R` (relative): its durations are reliable, but its time of day is
+   * only informative.
+   */
   readonly isRelative: boolean
 }
 
@@ -120,7 +123,7 @@ function doubtWithoutClock(
   const zonesMs = ZONES.east - ZONES.west
   const isFar = [longer.start, longer.end].some((it) => it < -zonesMs || it > zonesMs + idleMs)
   if (isFar && isPlausible(signed.start, signed.end)) return DOUBTS.otherDay
-  // A local clock loses an hour when summer time ends.
+  // Allow an extra hour for a clock in local time, which is set back when daylight saving time ends.
   const explainedMs = idleMs + (isLocal ? HOUR_MS : 0) + CHARGE_TIME_APART_MS_MAX + toleranceMs('hours', detail)
   return longer.hours > explainedMs || longer.start + longer.end > explainedMs ? DOUBTS.idle : undefined
 }

@@ -8,7 +8,7 @@ export interface EnergyChart {
   readonly title: string
   /** SVG markup in `currentColor`. It contains no text from the verified file, only numbers, dates and the title. */
   readonly svg: string
-  /** How to read the bars, if they could mislead. */
+  /** A note on how to read the bars, if they could be misleading. */
   readonly note: string | undefined
   /** The values of the bars that are not empty, rounded to Wh. */
   readonly rows: readonly (readonly [label: string, energy: string])[]
@@ -39,7 +39,7 @@ const UNITS: readonly Unit[] = [
   },
 ]
 
-/** With this limit, a quarter of a year can be shown by day and still fits on a phone. */
+/** Maximum number of bars. It lets a calendar quarter be shown by day, and still fits on a phone. */
 const MOST_BARS = 92
 
 /** Returns `undefined` if the series has no energy to show, or if the verdict is for a single charging session. */

@@ -19,7 +19,9 @@ import { ENGLISH } from './wording.js'
 export interface RecordsBill extends BillVerdict {
   /** `null` if the records do not determine it. */
   readonly signedKWh: string | null
-  /** A sentence that explains why they do not, or what is needed to decide the bill. */
+  /**
+   * A sentence that explains why the records do not determine the energy, or what else is needed to decide the bill.
+   */
   readonly problem: string | null
   /** OBIS codes of the compared registers. */
   readonly registers: readonly string[]
@@ -50,7 +52,8 @@ export function energiesIn(
   const found: KeyEnergy[] = []
   for (const [key, counted] of byKey) {
     const { streams, findings: all } = judgeCounters(counted, ALWAYS)
-    // A file need not prove anything beyond its own charges. A gap between them counts only if the counters are signed.
+    // Ignore the `-unproven` findings, because a file of records need not prove anything beyond its own charges. A gap
+    // between charges counts only if the counters are signed.
     const isCounted = counted.every(({ signed }) => signed.counter !== undefined)
     const ofCounters = all.filter(({ code }) => !code.endsWith('-unproven') && (isCounted || code !== 'counter-gap'))
     const question = { ...line, asked: ALWAYS, inPlace: ALWAYS, scope }
@@ -77,7 +80,8 @@ function countedByKey(checked: readonly Checked[], scope: string): ReadonlyMap<s
   for (const [index, { record }] of byTime.entries()) {
     if (record?.signer === undefined) return { problem: 'A record has no good signature.' }
     const { bare, signed, signer } = record
-    // A charge detail record claims that its records are one session. The empty name marks that, without linking them.
+    // A charge detail record claims that its signed records form one session. An empty session id expresses that claim,
+    // without treating the records as provably linked.
     const session = sessionOf(bare.format, signed) ?? (scope === 'detail' ? '' : undefined)
     // Records without a counter get non-consecutive numbers, so that they never count as adjacent.
     const counter = signed.counter ?? 2 * index

@@ -12,7 +12,7 @@ import type { Wording } from './wording.js'
 type Row = readonly [label: string, text: string]
 
 export interface BillReport {
-  /** `open`: nothing is contradicted, but something is incomplete or undecided. */
+  /** The overall result. `open` means that nothing contradicts the bill, but something is incomplete or undecided. */
   readonly tone: 'good' | 'bad' | 'open'
   /** The verdict in one sentence. */
   readonly sentence: string
@@ -113,7 +113,7 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
  */
 const PARTIES_LISTED_MAX = 8
 
-/** Names the cards and the outlets that the meter signed. */
+/** Returns the rows that list the cards and outlets in the signed charges. */
 export function partyRows(charges: readonly SeriesCharge[], wording: Wording): readonly Row[] {
   return (['user', 'outlet'] as const).flatMap((name): readonly Row[] => {
     const all = [...new Set(charges.flatMap((it) => it[name] ?? []))]

@@ -85,5 +85,5 @@ export class Wording {
   }
 }
 
-/** For texts that have no times. */
+/** An English `Wording` in UTC, for texts that contain no times. */
 export const ENGLISH = new Wording('en', { name: 'UTC', offsetAt: () => 0 })

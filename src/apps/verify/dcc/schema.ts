@@ -13,8 +13,8 @@ import { fromUtf8, utf8 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { readXml } from './xml.js'
 
-// The library computes the node path for each error, and has no option to disable this. It takes quadratic time in the
-// number of invalid siblings, and we only need the line number.
+// Disable the library's computation of each error's node path, for which it has no option. That computation takes
+// quadratic time in the number of invalid siblings, and only the line number is needed.
 XmlErrorStruct.node = () => 0
 
 /** Schemas refer to their imports by URL. To work offline, each URL is reduced to its file name. */
@@ -40,7 +40,7 @@ export function schemaProblem(xml: Uint8Array, files: readonly SchemaFile[]): st
   let schema: XmlDocument | undefined
   let validator: XsdValidator | undefined
   try {
-    // The W3C's schemas declare entities.
+    // Substitute entities, because the W3C's schemas declare some.
     schema = XmlDocument.fromBuffer(localized(main), { url: main.name, option: ParseOption.XML_PARSE_NOENT })
     validator = XsdValidator.fromDoc(schema)
     readXml(xml, validator.validate.bind(validator))

@@ -30,7 +30,7 @@ const CERTIFICATES_MAX = 16
  */
 const REFERENCES_MAX = 8
 const XADES = 'http://uri.etsi.org/01903/v1.3.2#'
-/** Selects the properties that name the certificate of the signer, in any version of XAdES. */
+/** An XPath expression that selects the properties identifying the signer's certificate, in any version of XAdES. */
 const SIGNING_CERTIFICATE = `descendant-or-self::*[starts-with(namespace-uri(), 'http://uri.etsi.org/01903/')]
   [local-name() = 'SigningCertificate' or local-name() = 'SigningCertificateV2']`
 
@@ -44,7 +44,8 @@ export function checkXmlSignature(document: XmlDocument): SignatureFinding {
   const [signature] = children(document.root, DS, 'Signature')
   if (signature === undefined) return { state: 'none' }
   try {
-    // A filter may subtract all signatures, so another one could hide a change.
+    // Reject multiple signatures. A transform may exclude all signature elements from the digest, so a second one could
+    // hide unsigned content.
     if (select(document.root, 'descendant::n:Signature', DS).length > 1)
       throw new Unsupported('there is more than one signature')
     return check(document, signature)
@@ -72,7 +73,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   const certificates = [...covered, ...others].slice(0, CERTIFICATES_MAX)
   if (certificates.length === 0) throw new Unsupported('it contains no X.509 certificate of the signer')
   const value = Buffer.from(textOf(only(signature, DS, 'SignatureValue')), 'base64')
-  // The certificate of the signer is often not the first.
+  // Try every certificate, because the signer's is often not the first.
   const candidates = certificates.filter((certificate) => isSignedBy(certificate, algorithm, signed, value))
   if (candidates.length === 0) return NO_MATCH
 

@@ -3,7 +3,7 @@ import { EtalonError } from '../../../base/errors.js'
 /**
  * Certificate file.
  *
- * It fits the longest XML text in a signed PEM container.
+ * The limit leaves room for the largest allowed XML text inside a signed PEM container.
  * @limit bytes: `dcc/too-large`
  */
 export const CERTIFICATE_BYTES_MAX = 16 * 1024 * 1024

@@ -9,11 +9,13 @@ const MORE_2007 = 'http://www.w3.org/2007/05/xmldsig-more#'
 
 const PSS = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
 
-/** Hash and options by algorithm. SHA-1 is excluded, because collisions are feasible. */
+/**
+ * The hash and verification options for each signature algorithm. SHA-1 is excluded, because collisions are feasible.
+ */
 export const SIGNATURES: ReadonlyMap<string, readonly [hash: string, options: Omit<VerifyPublicKeyInput, 'key'>]> =
   new Map(
     ['sha256', 'sha384', 'sha512'].flatMap((hash) => [
-      // r || s (RFC 4050, section 3.3)
+      // XML signatures encode ECDSA as the concatenation r || s (RFC 4050, section 3.3).
       [`${MORE}ecdsa-${hash}`, [hash, { dsaEncoding: 'ieee-p1363' }]] as const,
       [`${MORE}rsa-${hash}`, [hash, {}]] as const,
       [`${MORE_2007}${hash}-rsa-MGF1`, [hash, PSS]] as const,

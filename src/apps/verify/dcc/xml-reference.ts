@@ -9,16 +9,19 @@ import { CANONICAL_1_0, CANONICALIZATIONS, DIGESTS, DS, ENVELOPED, EXCLUSIVE, FI
 export class Unsupported extends Error {}
 
 export interface Reference {
-  /** Id of the element that it selects. Absent for the whole document. */
+  /** The id of the element that the reference selects, or `undefined` if it selects the whole document. */
   readonly id: string | undefined
-  /** Whether a transform subtracts the signature. */
+  /** Whether a transform excludes the signature element from the digest. */
   readonly isEnveloped: boolean
   readonly canonicalization: C14NOptions
   readonly hash: string
   readonly digest: Buffer
 }
 
-/** Selects all signatures. The prefix is that of the XML signature namespace. */
+/**
+ * Matches an XPath expression that selects signature elements. The captured prefix must be bound to the XML signature
+ * namespace.
+ */
 const ALL_SIGNATURES = /^(?:\/descendant::|\/\/|here\(\)\/ancestor::)([\w.-]+):Signature(?:\[1\])?$/
 /** The id cannot contain quotes, so it is safe to embed in an XPath expression. */
 const BY_NAME = /^#([^\s'"()]+)$/
@@ -40,7 +43,7 @@ export function readReference(element: XmlElement): Reference {
   const named = last !== undefined && CANONICALIZATIONS.has(algorithmOf(last)) ? canonicalizationOf(last) : undefined
   const filters = named === undefined ? transforms : transforms.slice(0, -1)
   for (const filter of filters) checkSubtractsSignature(filter)
-  // Only an XPointer selects comments.
+  // Comments are included only if the reference is an XPointer.
   const withComments = named?.withComments === true && uri.startsWith('#xpointer(')
   const digest = Buffer.from(textOf(only(element, DS, 'DigestValue')), 'base64')
   return {
@@ -105,7 +108,10 @@ export function canonical(document: XmlDocument, options: C14NOptions, element?:
   return Buffer.concat(parts)
 }
 
-/** Returns whether the selected nodes have the digest. The caller has removed the signature if the reference subtracts it. */
+/**
+ * Returns whether the selected nodes match the reference's digest. If the reference excludes the signature element, the
+ * caller must already have removed it.
+ */
 export function hasDigest(document: XmlDocument, { id, canonicalization, hash, digest }: Reference): boolean {
   const element = id === undefined ? undefined : elementWithId(document, id)
   if (id !== undefined && element === undefined) return false

@@ -3,9 +3,9 @@ import { EtalonError } from '../../../base/errors.js'
 import { xmlText } from './xml-encoding.js'
 
 /**
- * A parser for untrusted XML. Before the parser runs, one pass over the text rejects document types, and with them
- * entities, and limits size, depth and number of elements. The parser is libxml2, which also canonicalizes for signatures,
- * so that reading and verification cannot disagree.
+ * A parser for untrusted XML. Before parsing, one pass over the text rejects document type declarations, and thus
+ * entity definitions, and limits the size, depth and number of elements. The same library, libxml2, both parses the
+ * document and canonicalizes it for signatures, so reading and verification cannot disagree.
  */
 
 /**
@@ -70,7 +70,7 @@ export function readXml<T>(bytes: Uint8Array, read: (document: XmlDocument) => T
 
 function parsed(text: string): XmlDocument {
   if (text.trim() === '') throw notXml('the file is empty')
-  // libxml2 takes this character for the end of the file.
+  // Reject U+0000, because libxml2 would treat it as the end of the file.
   if (text.includes('\0')) throw notXml('it contains the character U+0000')
   try {
     return XmlDocument.fromBuffer(Buffer.from(text), { encoding: 'utf-8', option: OPTION })

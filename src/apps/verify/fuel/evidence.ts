@@ -38,7 +38,7 @@ const FINDINGS_KEY = /^fuel\/findings\/([\w.:-]+)\/\d+$/
  */
 export const withMark = (file: string, position: number): string => `${file.trimEnd()}${'\t'.repeat(position + 1)}\n`
 
-/** Returns -1 for a file without a mark. */
+/** Returns the position that `withMark` recorded in a file, or -1 if the file has no mark. */
 const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
 
 /**

@@ -10,8 +10,8 @@ import type { StationWithResults } from './evidence.js'
 export const ODDS_MAX = 1_000_000
 
 /**
- * Returns the larger side of the odds, to two significant digits. It is rounded down, so that it never appears to reach
- * a threshold that the evidence misses.
+ * Returns the odds as the N in "N to 1", whichever side they favour, to two significant digits. They are rounded down,
+ * so that they never appear to reach a threshold that the evidence falls short of.
  * @param evidenceMilli the natural logarithm of the odds, in thousandths
  */
 export function roundedOdds(evidenceMilli: number): number {
@@ -20,7 +20,10 @@ export function roundedOdds(evidenceMilli: number): number {
   return Math.floor(odds / step) * step
 }
 
-/** Returns delivered / billed - 1. The ledger has the logarithm of that ratio, which would overstate a large shortage. */
+/**
+ * Returns the relative deviation, delivered / billed - 1. The ledger stores the logarithm of that ratio, which would
+ * overstate a large shortage if shown directly.
+ */
 export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
 
 /**
@@ -45,15 +48,15 @@ export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithRe
   }
 }
 
-/** Returns whether a result counts, or why it does not. */
+/** Returns `counts` if a survey result counts towards the verdict, and otherwise the reason why it does not. */
 export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection'>, timeMs: TimeMs) {
   const standing = standingOf(result, station, timeMs)
   return standing === 'counts' && result.copyMilli !== undefined ? 'copy' : standing
 }
 
 /**
- * Returns when the first result that counts will expire. Results for all products matter, since any can change the
- * verdict.
+ * Returns the earliest expiry time among the results that currently count. Results for all products are included, since
+ * any of them can change the verdict.
  */
 export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {
   const counting = station.results.filter((it) => standingOf(it, station, timeMs) === 'counts')

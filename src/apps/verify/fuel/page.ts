@@ -3,7 +3,7 @@ import type { LightClient } from '../../../client/light-client.js'
 import { fields, html, list, section, table, webPage } from '../page.js'
 import type { FuelReport } from './report.js'
 
-/** Returns the verdict on a station or a dispenser as a page to print. */
+/** Renders the verdict on a station or a dispenser as a printable HTML page. */
 export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient): string {
   const { subject, tone, sentence, summary, notProven } = report
   const { title, rows } = report.table

@@ -41,7 +41,7 @@ export function attestKeys(
   proofs: Proofs,
   readings: readonly { readonly key: string | undefined; readonly timeMs: number }[],
 ): KeyAttestation | null {
-  // The proofs are verified even if there is no reading.
+  // Always include one entry, so that the proofs are verified even if there are no readings.
   const keys = new Set([readings[0]?.key, ...readings.map(({ key }) => key)])
   const timesOf = (key: string | undefined): number[] => readings.filter((it) => it.key === key).map((it) => it.timeMs)
   const period = { fromMs: readings[0]?.timeMs ?? 0, toMs: readings.at(-1)?.timeMs ?? 0 }
@@ -81,10 +81,12 @@ function attestationOf(
   const [firstMs = 0] = timesMs
   const lastMs = timesMs.at(-1) ?? 0
   const changesMs = record.history.map(({ sinceMs }) => sinceMs).filter((it) => it > fromMs && it < toMs)
-  // Nothing proves when the readings were signed, and a thief can state any time. So any revocation voids them all.
+  // Any revocation invalidates all readings, because nothing proves when they were signed, and someone with a stolen
+  // key can state any time.
   const against = [...timesMs, ...changesMs]
     .map((timeMs) => ({ ...judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }), timeMs }))
-    // A key need not be active while another one signs, but a renewal must not hide a suspension or a broken seal.
+    // Outside the period of its own readings, a key need not be active. A suspension or a broken seal still counts
+    // there, so that renewing the key cannot hide it.
     .filter(
       ({ timeMs, status }) => (timeMs >= firstMs && timeMs <= lastMs) || ['suspended', 'seal-broken'].includes(status),
     )

@@ -13,7 +13,7 @@ import { fileText } from '../../../base/file-text.js'
  */
 export const SMART_METER_BYTES_MAX = 134_217_728
 
-/** Bytes at the start of a file in which its root element must begin. */
+/** The root element must begin within this many bytes from the start of the file. */
 export const ROOT_BYTES_MAX = 16_384
 
 export const exportTooLarge = (): EtalonError =>

@@ -5,8 +5,8 @@ import { compareDecimals, subtractDecimals } from '../../../metrology/formats/fr
 import type { StatedReading } from './profile.js'
 
 /**
- * Computes the energy for a period. An export has no counter, so anyone can remove readings unnoticed. The result
- * therefore depends only on a few readings, and holds regardless of what lies between them.
+ * Computes the energy for a period. An export has no record counter, so anyone can remove readings unnoticed. The
+ * result is therefore based on only a few readings, and is valid regardless of the readings between them.
  */
 
 /**

@@ -27,7 +27,7 @@ export interface StatedReading {
   readonly timeMs: number
   readonly kWh: Decimal
   readonly signedText: string
-  /** The signature's r and s, followed by the key's x and y, in hexadecimal. */
+  /** The signature (r and s), followed by the public key (x and y), in hexadecimal. */
   readonly seal: string
 }
 

@@ -16,7 +16,10 @@ type Row = BillReport['summary'][number]
  */
 const NAMES_LISTED_MAX = 32
 
-/** Returns whether no reading was checked or a needed one is unsigned. Neither is evidence against the file. */
+/**
+ * Returns whether no reading was checked, or a required reading is unsigned. Neither case shows that the file was
+ * tampered with.
+ */
 export const isUnchecked = ({ checked, problem }: SmartMeterVerdict): boolean =>
   checked.length === 0 || problem === 'unsigned'
 
@@ -71,7 +74,7 @@ export function smartMeterReport(
 function toneOf(verdict: SmartMeterVerdict): BillReport['tone'] {
   const { valid, key, energy, bill } = verdict
   if (!valid) return isUnchecked(verdict) ? 'open' : 'bad'
-  // A key from the file neither confirms a bill nor refutes it.
+  // A key taken from the file itself is untrusted, so the readings can neither confirm nor refute a bill.
   if (key?.source === 'stated') return 'open'
   if (bill?.verdict === 'differs') return 'bad'
   return energy?.kWh && bill?.verdict !== 'undecided' ? 'good' : 'open'

@@ -17,8 +17,8 @@ import { type Column, readingsOf, type StatedReading } from './profile.js'
 /** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
 export interface SmartMeterVerdict {
   /**
-   * Whether one key signed all checked readings, and fits the given key or proof. See `key` for what that proves.
-   * Several keys are valid only if the proof attests each for the same instrument.
+   * Whether all checked readings were signed by one key that matches the given key or proof, if any. See `key` for what
+   * that proves. Several keys are accepted only if the proof attests all of them for the same instrument.
    */
   readonly valid: boolean
   /** Why the file is not valid. */
@@ -49,8 +49,9 @@ export interface SmartMeterVerdict {
     readonly signature: CryptographicVerdict
   }[]
   /**
-   * The brainpoolP256r1 point in hexadecimal, if the file is valid. A `stated` key came from the file and proves
-   * nothing. A `given` one is the caller's, and the network vouches for an `attested` one.
+   * The gateway's public key as a brainpoolP256r1 point in hexadecimal, or `null` unless the file is valid. A `stated`
+   * key came from the file and proves nothing, a `given` key was supplied by the caller, and an `attested` key is
+   * vouched for by the network.
    */
   readonly key: { readonly key: string; readonly source: 'stated' | 'given' | 'attested' } | null
   /** Further attested keys, if the gateway's key was renewed between the checked readings. */
@@ -149,7 +150,8 @@ function select(
     const register = only((it) => (isProblem(code) ? it.endsWith(`:${wanted}*255`) : it === formatObis(code)))
     return { meters, meter, registers, register }
   }
-  // Anyone can remove a column, so a lone feed-in register is never compared with the consumption on a bill.
+  // Never default to a feed-in register when checking a bill, even if it is the only one, because anyone could have
+  // removed the consumption column.
   const lone = only((register) => billed === undefined || !isExport({ register }))
   return { meters, meter, registers, register: only((it) => quantityOf(it) === 'import') ?? lone }
 }

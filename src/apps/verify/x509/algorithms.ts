@@ -99,7 +99,7 @@ export function keyFlawOf({ asymmetricKeyType: type, asymmetricKeyDetails }: Key
   if (type === 'ed25519' || type === 'ed448') return undefined
   const { modulusLength, publicExponent, namedCurve } = asymmetricKeyDetails ?? {}
   if (publicExponent !== undefined && publicExponent < 3n) return `has a weak key with the exponent ${publicExponent}`
-  // The name of a curve contains its size.
+  // For an elliptic curve, take the size from its name, such as 256 from `prime256v1`.
   const bits = modulusLength ?? Number(/\d{3}/.exec(namedCurve ?? '')?.[0])
   if (Number.isNaN(bits)) return 'has a key of unknown strength'
   const bitsMin = modulusLength === undefined ? CURVE_BITS_MIN : MODULUS_BITS_MIN

@@ -25,7 +25,7 @@ const CERTIFICATES_MAX = 100
 const LINKS_MAX = 1000
 
 export interface Search {
-  /** Shortest first. */
+  /** The chains that were found, shortest first. */
   readonly chains: readonly Chain[]
   /** A description of the limit that cut the search short, if any. */
   readonly limit: string | undefined
@@ -80,7 +80,7 @@ export function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
   }
 }
 
-/** What the signer has signed. */
+/** The kind of data that the signer's certificate must be valid for. */
 export type Purpose = 'documents' | 'time-stamps'
 
 /** Returns why a chain is invalid at a given time, or `undefined`. An anchor's own constraints are enforced too. */

@@ -76,7 +76,7 @@ export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate
 
 /** Parses the certificates from their original bytes, because re-encoding one could change its digest. */
 function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] {
-  // They are the member with the context-specific tag 0.
+  // The certificates are in the member with context-specific tag 0.
   const set = membersOf(fromBER(signedData).result).find(
     ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === 0,
   )
@@ -151,7 +151,10 @@ function isDigest(encoded: ArrayBuffer | undefined, digest: Buffer): boolean {
   return stated?.length === digest.length && timingSafeEqual(stated, digest)
 }
 
-/** The signature covers the attributes as a SET OF in DER, whose members are sorted (RFC 5652, section 5.4). */
+/**
+ * Encodes the signed attributes as the signature covers them: as a DER SET OF, whose members are sorted (RFC 5652,
+ * section 5.4).
+ */
 function encodeSet(attributes: readonly Attribute[]): Buffer {
   const members = attributes.map((it) => new Uint8Array(AsnConvert.serialize(it))).sort(compareBytes)
   return der(TAG.set, members)

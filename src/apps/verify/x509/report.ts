@@ -1,6 +1,9 @@
 import type { X509Certificate } from 'node:crypto'
 
-/** The results of checking a certificate's signature. Each result is independent, and none implies another. */
+/**
+ * The result of checking a certificate's signature. Validity, trust and revocation are reported separately, and none
+ * implies another.
+ */
 export type SignatureReport =
   | { readonly state: 'none' }
   | ValidSignature
@@ -44,7 +47,7 @@ export const TRUST_NOT_CHECKED: TrustReport = {
   revocationWhy: 'no trust anchors given (--trust)',
 }
 
-/** Result of the verification of a signature, before the signer is judged. */
+/** The result of verifying a signature, before checking whether the signer is trusted. */
 export type SignatureFinding =
   | Exclude<SignatureReport, ValidSignature>
   | {

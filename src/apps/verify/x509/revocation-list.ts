@@ -9,7 +9,7 @@ import { extensionFlawOf, extensionOf, nameOf, type Profile, pointNamesOf, reaso
 
 export interface RevocationList {
   readonly der: Uint8Array
-  /** As `nameOf` returns it. */
+  /** The issuer's name, normalized by `nameOf`. */
   readonly issuer: string
   readonly issuedMs: number
   /** When the next list is due. If the list does not state this, it is `issuedMs`, so the list covers no later time. */
@@ -17,7 +17,7 @@ export interface RevocationList {
   readonly number: bigint | undefined
   /** For a delta list, the number of the complete list that it updates. `undefined` for a complete list. */
   readonly baseNumber: bigint | undefined
-  /** The list keeps the entries of certificates that expired at this time or later. */
+  /** The list still includes revoked certificates that have expired, if they expired at this time or later. */
   readonly keepsExpiredFromMs: number
   readonly scope: Scope
   /** Entries for the issuer's own certificates, by serial number. */
@@ -29,7 +29,7 @@ export interface RevocationList {
 
 /** The issuing distribution point: the certificates and reasons that a list covers. */
 interface Scope {
-  /** Equal for lists of the same scope. */
+  /** An id that is the same for all lists with the same scope. */
   readonly id: string
   /** The distribution points that the list covers, or `undefined` if it covers all. */
   readonly names: readonly string[] | undefined
@@ -39,7 +39,10 @@ interface Scope {
 }
 
 export interface Entry {
-  /** `retired`: revoked for a stated reason that casts no doubt on the key (RFC 3161, section 4). */
+  /**
+   * The kind of entry. `retired` means revoked for a stated reason that casts no doubt on the key (RFC 3161, section
+   * 4).
+   */
   readonly kind: 'revoked' | 'retired' | 'on-hold' | 'removed'
   /** Time of the revocation, or the invalidity date if that is earlier. */
   readonly sinceMs: number
@@ -130,7 +133,7 @@ function entriesOf(body: asn.TBSCertList, isIndirect: boolean): Pick<RevocationL
     const names = isIndirect ? extensionOf(all, asn.id_ce_certificateIssuer, asn.CertificateIssuer) : undefined
     if (names !== undefined) isOwn = names.some(({ directoryName: it }) => it !== undefined && nameOf(it) === issuer)
     if (!isOwn) continue
-    // Without a reason, the key may be compromised.
+    // If no reason is given, assume that the key was compromised.
     const reason = extensionOf(all, asn.id_ce_cRLReasons, asn.CRLReason)?.reason ?? asn.CRLReasons.keyCompromise
     const invalidMs = extensionOf(all, asn.id_ce_invalidityDate, asn.InvalidityDate)?.value.getTime()
     const sinceMs = Math.min(msOf(revocationDate), invalidMs ?? Number.POSITIVE_INFINITY)

@@ -17,7 +17,10 @@ export interface Times {
   /** The time to check. A later revocation does not affect a signature that already existed then. */
   readonly atMs: number
   readonly nowMs: number
-  /** For time stamps only: the stated time plus its accuracy. Retiring the certificate later leaves the stamp valid. */
+  /**
+   * For time stamps only: the stated time plus its accuracy. If the certificate is retired after this time, the stamp
+   * stays valid.
+   */
   readonly stampedMs?: number | undefined
 }
 
@@ -35,7 +38,8 @@ export const isSignerRevoked = ([signer, ...above]: Chain, lists: readonly Revoc
 
 function statusOf(certificate: Profile, above: Chain, lists: readonly RevocationList[], times: Times): Revocation {
   const named = lists.filter(({ issuer }) => issuer === certificate.issuer)
-  // A CA that has changed its key appears several times in the chain.
+  // There may be several issuers with this name, because a CA that has changed its key appears more than once in the
+  // chain.
   const issuers = above.filter(({ subject }) => subject === certificate.issuer)
   const authentic = named.filter((list) => listFlawOf(list, issuers) === undefined)
   const revoked = revokedOf(certificate, authentic, times)
@@ -120,7 +124,7 @@ function timeGapOf(
   return lists.some((delta) => isDeltaOf(delta, list) && gapOf(delta) === undefined) ? undefined : gapOf(list)
 }
 
-/** RFC 5280, section 5.2.4. */
+/** Returns whether `delta` is a delta list that updates the given complete list (RFC 5280, section 5.2.4). */
 function isDeltaOf(delta: RevocationList, { number, scope }: RevocationList): boolean {
   if (delta.baseNumber === undefined || delta.number === undefined || number === undefined) return false
   return delta.scope.id === scope.id && delta.baseNumber <= number && number < delta.number

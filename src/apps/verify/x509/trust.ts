@@ -19,7 +19,7 @@ export interface TrustStore {
 
 /** When a signature was made, as far as known. */
 export interface SigningTime {
-  /** Stated by the signer. Anyone who has the key can state any time. */
+  /** The signing time stated by the signer. Anyone who has the key can state any time. */
   readonly claimedMs: number | undefined
   /** The signature existed at this time: now, or the time at which the network registered the file. */
   readonly provenMs: number
@@ -29,7 +29,7 @@ export interface SigningTime {
 
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g
 
-/** Returns the DER documents of a PEM file with one of the labels, or the file itself if it is DER. */
+/** Returns the DER content of each PEM block that has one of the labels, or the whole file if it is already DER. */
 function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly Buffer[] {
   if (file[0] === 0x30) return [Buffer.from(file)]
   return [...fileText(file).matchAll(PEM)]

@@ -9,7 +9,7 @@ export interface Profile {
   readonly x509: X509Certificate
   /** The subject in human-readable form. */
   readonly name: string
-  /** Subject and issuer as `nameOf` returns them. */
+  /** The subject and issuer names, normalized by `nameOf`. */
   readonly subject: string
   readonly issuer: string
   readonly serial: string
@@ -21,9 +21,9 @@ export interface Profile {
   readonly maySign: boolean
   readonly maySignCertificates: boolean
   readonly maySignLists: boolean
-  /** The extended key usage is absent, or allows signatures on documents. */
+  /** Whether the extended key usage is absent or allows signing documents. */
   readonly isForDocuments: boolean
-  /** The extended key usage is critical, and allows only time stamps (RFC 3161, section 2.3). */
+  /** Whether the extended key usage is critical and allows only time stamping (RFC 3161, section 2.3). */
   readonly isForTimeStamps: boolean
   /** The distribution points at which the issuer itself publishes revocation lists for this certificate. */
   readonly points: readonly Point[]
@@ -38,7 +38,7 @@ interface Point {
   readonly reasons: number
 }
 
-/** The reasons for a revocation, one bit each. Bit 0 is unused. */
+/** A bit mask of all revocation reasons. Bit 0 is unused. */
 export const ALL_REASONS = 0x1fe
 
 /**
@@ -161,7 +161,7 @@ export function pointNamesOf(point: asn.DistributionPointName, issuer: asn.Name)
 export const reasonsOf = (reasons: asn.Reason | undefined): number =>
   reasons === undefined ? ALL_REASONS : bitsOf(reasons) & ALL_REASONS
 
-/** Returns the first 9 bits of a bit string. The first one is the least significant. */
+/** Returns the first 9 bits of an ASN.1 bit string as a number, with the first bit as the least significant. */
 function bitsOf({ value }: { readonly value: ArrayBuffer }): number {
   const bytes = new Uint8Array(value)
   let bits = 0

@@ -26,13 +26,13 @@ const relationsOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
 /** The rows of an archive in PostgreSQL, which any number of gateways share. */
 export class PostgresEngine implements Engine {
   readonly member = randomBytes(6).toString('hex')
-  /** Never resolves, because a database may always come back. */
+  /** Never resolves, because a PostgreSQL failure is never treated as permanent. */
   readonly failed = new Promise<EtalonError>(() => undefined)
   counts = initialCounts()
   epoch = ''
   readonly #database: Database
   readonly #writeLock = new AccessQueue()
-  /** Version of the last commit of this process. */
+  /** The version of this process's last commit. */
   #committed = 0
 
   /**
@@ -83,7 +83,7 @@ export class PostgresEngine implements Engine {
         const ownVersion = sharing.members[this.member] ?? this.#committed
         const hasLostCommits = sharing.version < this.counts.sharing.version || ownVersion < this.#committed
         if (hasLostCommits) sharing.lostMs = Date.now()
-        // Make the new version higher than any lost one too, so that newer counts always have a higher version.
+        // The new version must also exceed that of any lost commit, so that newer counts always have a higher version.
         sharing.version = Math.max(sharing.version, this.counts.sharing.version) + 1
         sharing.members[this.member] = sharing.version
         this.epoch = header.epoch

@@ -38,7 +38,7 @@ export function tableOf(key: string): string {
   return TABLE_BY_KIND.get(slash === -1 ? key : key.slice(0, slash)) ?? 'notes'
 }
 
-/** Returns a table's SQL name. Without an argument, it returns that of the table whose only row is the `Header`. */
+/** Returns the SQL name of a table. Without an argument, it returns the name of the single-row `Header` table. */
 export type Names = (table?: string) => string
 
 export function namesIn(schema: string | undefined): Names {
@@ -86,7 +86,7 @@ export const MIGRATIONS: readonly ((named: Names) => string)[] = [
 ]
 
 export interface Header {
-  /** Names the archive in the files of `gateway export`. */
+  /** The archive's id, which identifies it in the files written by `gateway export`. */
   readonly id: string
   readonly schema_version: number
   readonly network: string
@@ -101,7 +101,7 @@ export interface Header {
 
 /** The network and organization that the archive must belong to. */
 export interface Owner {
-  /** Network id, hexadecimal. Without it, the tables must exist, and are not migrated. */
+  /** The network id in hexadecimal. If it is omitted, the tables must already exist, and are not migrated. */
   readonly network?: string
   readonly organization?: string
 }
@@ -133,15 +133,15 @@ export async function setUp(
     if (exists) return
     throw refused('the database has no gateway archive', 'Pass the --data and --schema of the gateways.')
   }
-  // IF NOT EXISTS would need the right to create a schema even if it exists.
+  // Check first, because CREATE SCHEMA IF NOT EXISTS needs the privilege to create a schema even if it already exists.
   if (schema !== undefined && (await holds('to_regnamespace($1) IS NULL', pg.escapeIdentifier(schema)))) {
     await client.query(`CREATE SCHEMA ${pg.escapeIdentifier(schema)}`)
   }
   const due = migrations.slice(header?.schema_version ?? 0)
   if (due.length === 0 && (header?.organization !== null || owner.organization === undefined)) return
   if (header !== undefined) {
-    // A move passes no organization. If it targets the wrong database, it must not migrate the tables and so lock out
-    // the gateways there.
+    // `gateway move` passes no organization. If it is pointed at a database that is already in use, fail before
+    // migrating, which would lock out the gateways there.
     if (owner.organization === undefined && header.organization !== null && header.moving === null) throw usedAlready()
     // Writers of the earlier release block on this lock, and then see a schema version that they reject.
     await client.query(lockOfWriters(named))
@@ -168,7 +168,8 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
   if (owner.network !== undefined && network !== owner.network) {
     throw new EtalonError('gateway/other-network', `the database belongs to network ${network}, not ${owner.network}`)
   }
-  // The contract accepts a root once per organization, so two organizations could anchor the same batch twice.
+  // Reject another organization. The contract deduplicates roots per organization, so two organizations could each
+  // anchor the same batch.
   if (organization !== null && organization !== (owner.organization ?? organization)) {
     const remedy = `Use a key of ${organization}, or another database or --schema.`
     throw refused(`the archive belongs to ${organization}, and the key to ${owner.organization}`, remedy)

@@ -15,11 +15,11 @@ const WRITES_PER_GENERATION = 16
  */
 const storable = (key: string): string => key.replace(/[\0\p{Cs}]/gu, '\ufffd')
 
-/** Encodes an array in PostgreSQL's binary wire format, which needs no escaping. */
+/** Encodes an array in PostgreSQL's binary wire format, which avoids the need for escaping. */
 function arrayOf(values: readonly Value[]): Buffer {
   const bytes = Buffer.allocUnsafe(values.reduce((sum, it) => sum + 4 + Buffer.byteLength(it), ARRAY_HEADER_BYTES))
   let at = 0
-  // One dimension, no nulls, the type, the length and the first index.
+  // The array header: one dimension, no nulls, the element type, the length, and the lower bound of the index.
   const header = [1, 0, typeof values[0] === 'object' ? BYTEA : TEXT, values.length, 1]
   for (const field of header) at = bytes.writeInt32BE(field, at)
   // Each value is prefixed with its byte length, which for a string is known only after writing it.
@@ -154,7 +154,7 @@ export class Statements implements Transaction {
       ALTER TABLE ${parent} ATTACH PARTITION ${partition} FOR VALUES FROM (${from}) TO (${to})`)
   }
 
-  /** Drops the partition of a closing. Rows that are kept go into a new one. */
+  /** Drops a closing's partition. The rows in `kept` are written back into a new partition. */
   async clear({ gt }: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
     const keys = [...kept]
     const values = await this.getMany(keys)

@@ -25,7 +25,7 @@ export interface AppRow {
   text(role: Role): string
   number(role: Role): number
   flag(role: Role): boolean
-  /** Returns a setting of the vehicle, from the section above the log. */
+  /** Returns one of the vehicle's settings, from the section above the log. */
   setting(title: string): string
 }
 
@@ -52,7 +52,7 @@ export const UNNEEDED_TITLE =
 
 type Codes = readonly (readonly [Product, readonly number[]])[]
 
-/** Apps write 0 or -1 if the driver chose no product. */
+/** Returns whether a product code means that the driver chose no product. Apps write 0, -1 or nothing in that case. */
 const isUnset = (code: string): boolean => /^(?:|0|-1)(?:[.,]0+)?$/.test(code)
 
 function coded(app: string, text: string, codes: Codes): ReturnType<App['product']> {
@@ -150,7 +150,10 @@ const SPRITMONITOR_PRODUCTS: Codes = [
   ['gas', [12, 13, 14, 19, 23, 24]],
   ['other', [21]],
 ]
-/** The other types are 0 for an invalid entry, and 2 for a partial fill. */
+/**
+ * Spritmonitor's type codes for a full tank and a first fill. The other codes are 0 (invalid entry) and 2 (partial
+ * fill).
+ */
 const [SPRITMONITOR_FULL, SPRITMONITOR_FIRST] = [1, 3]
 
 const SPRITMONITOR: App = {

@@ -49,7 +49,10 @@ export function appOf(head: readonly Row[]): { readonly app: App; readonly colum
   )
 }
 
-/** Fuelio and Drivvo write several tables into one file, each below a line such as `## Costs`. */
+/**
+ * Returns whether a row is a section heading such as `## Costs`. Fuelio and Drivvo write several tables into one file,
+ * each below such a heading.
+ */
 const isSection = (row: Row): boolean => widthOf(row) === 1 && /^#+ ?\p{L}+$/u.test(row.cells[0] ?? '')
 
 /**
@@ -141,7 +144,7 @@ function refuelsOf(
       flag: (role) => flagOf(text(role), line),
     }
     const timeMs = timesMs[i] ?? Number.NaN
-    // Dropping a refuel would merge two intervals.
+    // Throw instead of dropping the refuel, which would merge the intervals before and after it.
     if (Number.isNaN(timeMs) && row.number('odometer') > 0) {
       throw badTable(`${quoted(text('date'))} is not a date`, "Use the app's original export.", line)
     }

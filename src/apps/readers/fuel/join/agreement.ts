@@ -95,7 +95,8 @@ export function refuseFewPartners(
   const measured = measurements.flatMap(({ refuels }) => refuels)
   const [billed, equipped] = [vehiclesOf(bills), new Set(measured.map(({ vehicle }) => vehicle))]
   const stranger = measured.find(({ vehicle }) => !billed.has(vehicle))
-  // If every measured vehicle appears in the statement, its other vehicles simply have no telematics.
+  // If every vehicle in the measurements also appears in the statement, assume that the statement's other vehicles have
+  // no telematics, and expect no measurements for them.
   const expected = inPeriodOf(bills, measured).filter(
     ({ refuel }) => stranger !== undefined || equipped.has(refuel.vehicle),
   )

@@ -3,8 +3,9 @@ import { groupBy } from '../../../../base/group-by.js'
 import { type Alignment, type Entry, reachMsOf } from './pairs.js'
 
 /**
- * Finds the intervals between two bills in which a vehicle also refuelled elsewhere, at a depot or on another card. That
- * fuel would make the next station look generous, and the others short by comparison.
+ * Finds the intervals between two bills in which a vehicle also refuelled elsewhere, such as at a depot or with another
+ * card. That unbilled fuel would make the next station appear to over-deliver, and the others to under-deliver by
+ * comparison.
  */
 
 /**
@@ -27,7 +28,8 @@ export class Gaps {
   add(measurements: readonly Entry[], { fits, aheadMs }: Alignment): void {
     const billed = new Set<Entry>()
     for (const [bill, [only, rival]] of groupBy(fits, ({ known }) => known)) {
-      // One refuel may be paid with several bills, but one bill cannot account for two refuels.
+      // Match a bill only if exactly one measured refuel fits it. One refuel may be paid with several bills, but one
+      // bill cannot account for two refuels.
       if (only === undefined || rival !== undefined) continue
       this.confirmed.add(bill)
       billed.add(only.added)
@@ -38,7 +40,8 @@ export class Gaps {
       if (earliestMs !== undefined && during.length > 0) {
         for (const bill of during) this.confirmed.add(bill)
       } else {
-        // The refuel may have come before or after a bill of about the same time.
+        // It is unknown whether the unbilled refuel came before or after a bill of about the same time, so mark both
+        // that bill and the next one.
         for (const bill of during.concat(next ?? [])) this.#afterGap.add(bill)
       }
     }
@@ -53,7 +56,7 @@ export class Gaps {
       const intervals = bills.slice(1)
       const broken = intervals.filter((it) => this.#afterGap.has(it))
       const seen = bills.filter((it) => this.confirmed.has(it)).length
-      // Measurements that miss billed refuels miss unbilled ones just as often.
+      // Estimate the undetected refuels, assuming that the measurements miss unbilled refuels as often as billed ones.
       const hidden = (broken.length * (bills.length - seen)) / Math.max(1, seen)
       const isReliable = hidden <= HIDDEN_SHARE_MAX * (intervals.length - broken.length)
       for (const bill of isReliable ? broken : intervals) bill.refuel = { ...bill.refuel, followsGap: true }

@@ -27,7 +27,7 @@ import {
 
 export interface JoinOptions {
   readonly reading: Reading
-  /** Joins the files even if they disagree on most refuels. */
+  /** Whether to join the files even if they disagree on most refuels. */
   readonly isForced: boolean
   /** How the files spell each vehicle, for messages. */
   readonly spellings?: ReadonlyMap<string, string>

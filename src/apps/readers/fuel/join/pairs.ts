@@ -8,13 +8,13 @@ const ZONES_MS = 14.5 * HOUR_MS
 /**
  * Difference between one refuel's times in two files, after removing their clock offset.
  *
- * It allows for daylight saving time.
+ * The limit leaves room for a daylight saving time shift.
  * @limit ms: The rows count as two refuels.
  */
 export const JOINED_APART_MS_MAX = 90 * 60_000
 /** Minimum number of row pairs needed to establish a clock offset between two files. */
 const CLOCK_PAIRS_MIN = 3
-/** Maximum number of rows that one row is compared with. No vehicle refuels this often in two days. */
+/** Maximum number of rows that one row is compared with. No real vehicle refuels this often in two days. */
 const CANDIDATES_MAX = 64
 /** How far a refuel may be from noon on its date. The extra hour allows for daylight saving time. */
 const DAY_REACH_MS = DAY_MS / 2 + HOUR_MS
@@ -128,7 +128,10 @@ export function align(all: readonly Entry[], entries: readonly Entry[]): Alignme
   return { aheadMs: fits.length < byDay.fits.length ? byDay.aheadMs : aheadMs, fits: fits.concat(byDay.fits) }
 }
 
-/** Chooses the time zone offset that yields the most unique pairs. In a tie, a pair fits if it fits any tied offset. */
+/**
+ * Aligns files if one has only dates, by choosing the time zone offset that yields the most unique pairs. If several
+ * offsets tie, a pair is kept if it fits any of them.
+ */
 function alignDays(pairs: readonly Pair[]): Alignment {
   const sample = pairs.slice(0, ZONE_PAIRS_MAX)
   const counts = ZONE_OFFSETS_MS.map((offsetMs) => uniquePairs(nearPairs(sample, offsetMs, DAY_REACH_MS)).length)

@@ -28,7 +28,10 @@ const LOG_READINGS_MAX = 20_000_000
 /** A log counts as periodic if its samples are at most this far apart, because vehicles rarely refuel this often. */
 const PERIODIC_STEP_MS_MAX = 2 * HOUR_MS
 
-/** The device's time is preferred, because a server stamps buffered samples when they arrive. */
+/**
+ * The column titles for each role. The device's time is preferred to the server's, because a server timestamps buffered
+ * samples only when they arrive.
+ */
 const TITLES = {
   vehicle: `vehicle name, device name, vehicle, device, ${STATEMENT_TITLES.vehicle}`,
   date: `device time, fix time, date time, date, timestamp, ${STATEMENT_TITLES.date}, gps time, seconds`,
@@ -57,7 +60,7 @@ export interface LevelLog {
   readonly file: StatementFile
   readonly name: string
   readonly channels: readonly LogChannel[]
-  /** Traccar exports state no units. Their distances are in metres and their speeds in knots. */
+  /** Whether this is a Traccar export. These state no units, but use metres for distances and knots for speeds. */
   readonly isTraccar: boolean
   /** Median time between two level readings, or between other readings if the log has no level. */
   readonly stepMs: number
@@ -98,7 +101,7 @@ export function isLevelLog(head: readonly Row[], named: readonly string[] = []):
   const columns = columnsOf(head, named)
   if (hasRowPerQuantity(columns) || columns.has('attributes') || levelOption(named)) return true
   const hasNumbers = (i: number): boolean => head.some(({ cells }) => /^\d/.test(cells[i] ?? ''))
-  // In a list of refuels, a column "Fuel" names the product.
+  // A level column must contain numbers, because in a list of refuels, a column titled "Fuel" holds the product name.
   return columns.header.cells.some(
     (title, i) => /^device ?time$/i.test(title) || (isLevelTitle(title) && hasNumbers(i)),
   )
@@ -106,7 +109,8 @@ export function isLevelLog(head: readonly Row[], named: readonly string[] = []):
 
 function kindOf(quantity: Quantity, level: string | undefined): Kind | undefined {
   const title = plainTitle(quantity.name)
-  // Apps also estimate a level from the volumes that the driver typed, and a distance from the trips they recorded.
+  // Ignore values that apps only estimate: a level derived from the volumes that the driver typed, or a distance
+  // derived from recorded trips.
   const isEstimate = /calculated|profile|trip|adjustment/.test(title)
   if (level === undefined ? isLevelTitle(quantity.name) && !isEstimate : title === plainTitle(level)) return 'level'
   if (!isEstimate && (ODOMETER.test(title) || quantity.name === 'totalDistance')) return 'odometer'

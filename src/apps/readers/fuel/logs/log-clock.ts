@@ -41,7 +41,8 @@ export class LogClock {
 
   #readUndated(): Float64Array {
     const cells = this.#undated
-    // A spreadsheet shortens 08:34:54.1 to 34:54.1, so a time of day needs all three parts.
+    // Require hours, minutes and seconds for a time of day, because a spreadsheet may have shortened 08:34:54.1 to
+    // 34:54.1.
     const isClock = /:.*:/.test(cells[0] ?? '')
     const seconds = isClock
       ? Float64Array.from(cells, (it) => (readClock(it) ?? Number.NaN) / 1_000)
@@ -49,7 +50,8 @@ export class LogClock {
     const [first = 0] = seconds
     if (first >= UNIX_SECONDS_MIN) return seconds.map((it) => (first >= 1_000 * UNIX_SECONDS_MIN ? it : it * 1_000))
     const startMs = this.#startMs()
-    // The cells count from midnight, or else from the start of the trip.
+    // The cells hold seconds since either midnight or the start of the trip. A first value above one hour means
+    // midnight.
     const isTimeOfDay = isClock || first * 1_000 > HOUR_MS
     if (!isTimeOfDay) return seconds.map((it) => startMs + it * 1_000)
     return seconds.map((it) => startMs + (it - first) * 1_000 + ((first - it) * 1_000 > DAY_MS / 2 ? DAY_MS : 0))

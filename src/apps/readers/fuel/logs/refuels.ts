@@ -9,7 +9,10 @@ import { plainNumber } from '../places.js'
 import { type FileRefuels, fileName, type Refuel, type StatementFile } from '../refuel.js'
 import type { Kind, LevelLog, LogChannel } from './level-log.js'
 
-/** Merges the logs of each vehicle, and turns them into refuels. A refuel often lies between two files. */
+/**
+ * Merges each vehicle's logs, and finds the refuels in them. Merging is needed because a refuel often falls between two
+ * files.
+ */
 
 /**
  * Usual interval between fuel level samples.
@@ -22,7 +25,10 @@ const LOG_STEP_MS_MAX = 120_000
  */
 const VEHICLE_READINGS_MAX = 4_000_000
 const KMH_PER_KNOT = 1.852
-/** If the levels are not percentages, this quantile counts as a full tank. The maximum could be a sensor error code. */
+/**
+ * If the levels are not percentages, this quantile of them is taken as a full tank. The maximum is not used, because it
+ * could be a sensor error code.
+ */
 const FULL_QUANTILE = 0.98
 
 /** The readings for one vehicle in one file. */
@@ -118,10 +124,10 @@ function refuelsOf(tracks: readonly Track[]): Refuel[] {
 
 /** Returns the readings of one quantity, sorted by time. If several files have the same timestamp, only one is used. */
 function merged(tracks: readonly Track[], kind: Kind): Point[] {
-  // A speed or an ignition that is always 0 comes from an input that is not connected.
+  // Ignore a speed or ignition channel that is always 0, because its input is not connected.
   const least = kind === 'speed' ? STATIONARY_KMH : 1
   const isUsable = (it: LogChannel): boolean => it.kind === kind && it.values.some((value) => value >= least)
-  // Two odometers of one vehicle differ, so all files must use the same one.
+  // Use the same channel in all files, because a vehicle may have two odometers that show different values.
   const [name] = tracks.flatMap(({ channels }) => channels.filter(isUsable).map((it) => it.name)).sort()
   const points = tracks
     .flatMap(({ log, level, channels }) => {
