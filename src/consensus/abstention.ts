@@ -12,14 +12,18 @@ import { baseOf, type CoreState } from './state/index.js'
  * The conditions are re-evaluated for every vote, because a crash can lose a final height that was only in memory.
  */
 
-/** How long to wait for responses beyond a quorum, in ms. Extra responses allow a false one to be discarded. */
+/**
+ * How long to wait for more responses once a quorum has responded, in ms. With extra responses, a false one can be
+ * discarded.
+ */
 const ANSWERS_MS = 2_000
 /** A member may have lost its disk if it abstains for one of these reasons. */
 const DISK_LOSS_REASONS: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
- * Returns whether `reached` is in this view and more than two windows above `height`. By default it is the executed
- * final height: a certificate without its blocks is not enough, because statuses report only executed heights.
+ * Returns whether `reached` is in this view and more than two windows above `height`. It defaults to the highest final
+ * height that has been executed. Having only the certificate is not enough, because statuses report only executed
+ * heights.
  */
 function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
   return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
@@ -76,8 +80,8 @@ export function mayPromise(state: CoreState, regency: Regency): boolean {
   const { asking, barredIn, lost, twin } = state.abstaining
   if (!state.options.votes || twin || asking !== undefined) return false
   if (barredIn !== undefined && regency <= barredIn) return false
-  // The replica may have sent an ACCEPT in this regency before a graceful shutdown. It was then already past the
-  // STOPDATA for this regency, and the one it sent remains valid.
+  // After a graceful restart, this replica may already have an ACCEPT in this regency. It must then have passed the
+  // STOPDATA phase before, and must not send a second one.
   for (const { ownAccept } of state.instances.values())
     if (ownAccept !== undefined && ownAccept.regency >= regency) return false
   if (lost === undefined) return true

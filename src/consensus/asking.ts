@@ -40,7 +40,7 @@ function ownIn({ options }: CoreState, certificate: FinalityCertificate): Accept
   return { kind: 'accept', height, regency, digest, header }
 }
 
-/** Returns whether a certificate holds a vote of this replica that its log lacks. */
+/** Returns whether a certificate contains a vote by this replica that is missing from its log. */
 export function isUnknownIn(state: CoreState, certificate: FinalityCertificate): boolean {
   const accept = ownIn(state, certificate)
   return accept !== undefined && isUnknown(state, accept)
@@ -59,8 +59,8 @@ export function noteOwn(state: CoreState, message: Accept | StopData, out: Effec
   const { abstaining } = state
   if (!isUnknown(state, message)) return
   out.push({ kind: 'unknown-vote', message })
-  // The message is beyond the bounds of the lost votes, so no earlier run can have sent it. A second process must be
-  // running with this key.
+  // The message is newer than any vote that was lost with the disk, so no earlier run can have sent it. A second
+  // process must be running with this key.
   if (abstaining.lost !== undefined && abstaining.asking === undefined) noteTwin(state, out)
   else treatDiskAsLost(state, out)
 }

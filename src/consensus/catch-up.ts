@@ -79,7 +79,7 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   // resolve that.
   if (options.observes === true || heights.contradicted) return true
   const top = heights.executedFinal + options.window
-  // Catch-up has begun, or this replica has just started.
+  // Continue a download that is under way. This also applies right after startup.
   if (!heights.followsVotes && claimed > top) return true
   if (heights.followsVotes && awaitsBatches(state)) return false
   if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true

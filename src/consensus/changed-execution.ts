@@ -23,10 +23,13 @@ export function headerBelow(state: CoreState, height: Height): Digest | undefine
 const supporters = ({ regency: { number: regency } }: CoreState, { accepts, executed }: Instance): number =>
   executed === undefined ? 0 : accepts.count({ regency, digest: executed.digest, header: executed.header })
 
-/** Number of others that must accept the new header, so that fewer than a quorum can have accepted the old one. */
+/** Returns how many other replicas must accept the new header to prove that the old one cannot have a quorum. */
 const needed = ({ quorum }: CoreState): number => quorum.n - quorum.votes + 1
 
-/** Returns whether this replica must not accept the header that it computes now. */
+/**
+ * Returns whether this replica must hold back its ACCEPT, because it accepted a different header for the same value
+ * earlier.
+ */
 export function isHeldBack(state: CoreState, instance: Instance): boolean {
   const { ownAccept, executed } = instance
   if (ownAccept === undefined || executed?.digest !== ownAccept.digest || executed.header === ownAccept.header)
@@ -40,8 +43,8 @@ export function isHeldBack(state: CoreState, instance: Instance): boolean {
 }
 
 /**
- * Describes the changed execution result at the next height, if that keeps this replica from accepting it. All higher
- * heights wait for that one.
+ * Describes the mismatch if the next height now executes to a different header than this replica accepted earlier, and
+ * the replica may not accept the new one yet. This blocks all higher heights.
  */
 export function changedExecution(state: CoreState): ChangedExecution | undefined {
   const instance = state.instances.get(state.heights.executedFinal + 1)

@@ -9,8 +9,8 @@ import { headsAreWaiting } from './propose.js'
 import { baseOf, type CoreState, leader, leads, others } from './state/index.js'
 
 /**
- * The timeouts after which a leader is replaced (rule L4). They run on the patience clock, which stops while this
- * process is paused, so the leader is never blamed for a local pause.
+ * The timeouts after which a leader is replaced (rule L4). They run on the "patience clock" (see state/time.ts), which
+ * skips long pauses of this process, so the leader is not blamed for a local pause.
  */
 
 const scaled = (state: CoreState, ms: number): number =>
@@ -28,8 +28,9 @@ export const finishTimeoutMs = (state: CoreState): number =>
  * Returns how long a new leader has to send its SYNC, in ms. A SYNC needs no execution, so the proposal cost is not
  * included.
  *
- * Extra time would not help an offline leader, so backoff applies only if this replica has heard from the leader. Even
- * a very slow correct leader is heard eventually, and gets the longer timeout on a later turn.
+ * Extra time would not help an offline leader, so backoff applies only if this replica has received a status from the
+ * leader. Even a very slow correct leader's status arrives eventually, and it then gets the longer timeout on a later
+ * turn.
  */
 function syncTimeoutMs(state: CoreState): number {
   if (leads(state)) return finishTimeoutMs(state)

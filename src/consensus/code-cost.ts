@@ -29,8 +29,8 @@ export const codeTimeMs = (state: CoreState, height: Height): number => codeCost
 
 /**
  * Returns whether the deployed-code calls in the open heights cost more than half of a block's limit. If so, the leader
- * stops proposing and its turn clock is paused. Otherwise all other calls would queue behind a full window of slow
- * blocks.
+ * stops proposing and its turn clock is paused. Without this limit, all other calls would queue behind a full window of
+ * slow blocks.
  */
 export function isFullOfCode(state: CoreState): boolean {
   if (!state.pool.hasSeenCode) return false

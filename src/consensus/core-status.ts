@@ -36,8 +36,8 @@ export interface CoreStatus {
   /** R: the agreed round-trip time to a quorum, in ms. */
   readonly roundTripMs: number
   /**
-   * Lanes that have lost their standing with this leader, because their authors send batches to too few replicas (rule
-   * L5).
+   * Lanes whose batches this replica, as leader, forwards itself, because their authors send them to too few replicas
+   * (rule L5).
    */
   readonly withoutStanding: readonly ReplicaId[]
 }

@@ -34,8 +34,8 @@ export function countServed(state: CoreState, { height, heads }: ExecutedHeight)
 }
 
 /**
- * Returns whether the leader has starved a lane for more than n + W proposals of its own choosing, or for a third of
- * the deduplication window.
+ * Returns whether the leader has starved a lane for more than n + W proposals (W is the window), or for a third of the
+ * deduplication window. Only proposals that the leader was free to choose count.
  */
 export function isDutyNeglected({ options, quorum, time, watch }: CoreState): boolean {
   const proposalsMax = quorum.n + options.window

@@ -18,8 +18,8 @@ function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Ins
   const { final } = state.heights
   const { phase, number: regency } = state.regency
   if (certificate !== undefined) return certificate.digest
-  // A higher certificate covers this height, so its signers held a lock here. Assume that it matches ours. If it does
-  // not, the headers will differ.
+  // A certificate for a higher height covers this one, so its signers had locked a value here. Assume that it is the
+  // one that this replica locked. If it is not, the headers will differ.
   if (height < final && lock !== undefined) return lock.digest
   if (phase !== 'normal') return undefined
   if (lock?.regency === regency) return lock.digest

@@ -30,7 +30,7 @@ function missing(state: CoreState): { readonly batches: readonly Digest[]; reado
   return { batches: [...batches].slice(0, fetchItemsMax), values: [...values].slice(0, fetchItemsMax) }
 }
 
-/** Fetches missing data from one peer at a time, and after 2 R from another one (rule L6). */
+/** Fetches missing data from one peer at a time, moving on to another after two round trips (rule L6). */
 export function fetchMissing(state: CoreState, out: Effect[]): void {
   const { fetches, options, peers, time } = state
   const wanted = missing(state)
@@ -70,9 +70,10 @@ function isOnItsWay(state: CoreState, missingMs: number): boolean {
 /**
  * Returns the peers to fetch from, with likely holders first and unreachable peers last.
  *
- * The leader comes first, because it proposed the batch and uses fetches to rate the author (rule L5). Next come the
- * members that voted for a value containing the batch, since they must hold it. Held vectors are no help here: a
- * proposal lists only digests, so the lane of a missing batch is unknown.
+ * The leader comes first, because it proposed the batch and counts fetches to detect authors that withhold batches
+ * (rule L5). Next come the members that voted for a value containing the batch, since they must hold it. The lane
+ * positions in the peers' statuses are no help here: a proposal lists only digests, so the lane of a missing batch is
+ * unknown.
  */
 function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   const holders = new Set<ReplicaId>([leader(state)])
@@ -89,7 +90,8 @@ function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   for (const id of others(state)) holders.add(id)
   holders.delete(state.options.self)
   const { links } = state
-  // The leader counts as unreachable only once it has a relay, so it cannot avoid these requests just by going silent.
+  // The leader counts as unreachable only if another peer is relaying its messages. Otherwise it could avoid these
+  // requests just by going silent.
   const isOutOfReach = (id: ReplicaId): boolean => (id === leader(state) ? links.relays.has(id) : links.isUnheard(id))
   return [...holders].sort((a, b) => Number(isOutOfReach(a)) - Number(isOutOfReach(b)))
 }

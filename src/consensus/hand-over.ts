@@ -13,8 +13,9 @@ import { type CoreState, leader, others } from './state/index.js'
 const BATCHES_MAX = 8
 
 /**
- * Resends unproposed batches to peers whose held vector lacks them (rule L3). Proposed batches are not resent, because
- * a replica that lacks one fetches it. The runtime skips peers that already have a copy in flight (rule L9).
+ * Resends unproposed batches to peers whose status shows that they lack them (rule L3). Proposed batches are not
+ * resent, because a replica that lacks one fetches it. The runtime skips peers that already have a copy in flight
+ * (rule L9).
  */
 export function handOver(state: CoreState, out: Effect[]): void {
   const pauseMs = state.options.timings.statusMs + 2 * state.peers.roundTripMs

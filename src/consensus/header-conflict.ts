@@ -56,7 +56,7 @@ export function headersDiffer(state: CoreState, height: Height): boolean {
   )
 }
 
-/** Returns whether differing headers keep a height from becoming final. No leader is to blame for that. */
+/** Returns whether a header mismatch keeps a height from becoming final. The leader is not to blame for that. */
 export function isDisputed(state: CoreState, height: Height): boolean {
   return headersDiffer(state, height) || changedExecution(state)?.height === height
 }

@@ -25,7 +25,10 @@ import type {
 
 export type { PeerStatus, WalRecord } from '../protocol/types/index.js'
 
-/** `tick` is periodic. `propose` ends the wait for a fuller proposal, and `fetch` the wait for late batches. */
+/**
+ * `tick` is periodic. `propose` fires when the leader should stop waiting for more batches, and `fetch` when missing
+ * batches should be requested.
+ */
 export type Timer = 'tick' | 'propose' | 'fetch'
 
 /** Two clocks (rule L7). Timers use the monotonic one. Timestamps use the wall clock, which may jump. */
@@ -67,7 +70,7 @@ export type RequestCause =
   | 'refused'
   /** The new leader did not send its SYNC in time. */
   | 'sync'
-  /** A replica may vote only in a later regency. */
+  /** A replica cannot vote in the current regency, and needs a new one. */
   | 'barred'
   /** The leader is shutting down gracefully. */
   | 'resign'
@@ -96,7 +99,7 @@ export type Input =
       readonly votesLater?: boolean
       readonly finality?: Verified<FinalityCertificate>
     }
-  /** A peer returns messages that this replica signed in this view (rule T1). */
+  /** A peer's response with the messages that this replica signed earlier in this view (rule T1). */
   | {
       readonly kind: 'told'
       readonly from: ReplicaId
@@ -142,7 +145,7 @@ export type Input =
 
 /**
  * All effects that the runtime carries out. An ACCEPT or STOPDATA is sent only after every earlier record is durable.
- * Other messages wait for every record except those of ACCEPTs.
+ * Other messages wait for all earlier records except ACCEPT records.
  */
 export type Effect =
   | { readonly kind: 'persist'; readonly record: WalRecord }
@@ -178,7 +181,7 @@ export type Effect =
   | { readonly kind: 'fetch'; readonly what: Fetch; readonly from: readonly ReplicaId[] }
   /** Frees batches that the pool has dropped, for example because their lane is full or has advanced past them. */
   | { readonly kind: 'drop-batches'; readonly digests: readonly Digest[] }
-  /** @property cause why this replica requested the change. Absent if it only learned of it */
+  /** @property cause why this replica requested the change. Absent if it did not request it */
   | {
       readonly kind: 'regency-installed'
       readonly regency: Regency
@@ -279,7 +282,7 @@ export interface CoreOptions {
   readonly firstHeight: Height
   /** Last height that the view orders, if already known. */
   readonly lastHeight?: Height
-  /** False for a replica that only follows: it is not in the view, or lacks its key. */
+  /** False if this replica does not vote, because it is not in the view or lacks its key. */
   readonly votes: boolean
   /**
    * Whether this replica is an observer. Observers receive no votes, so they fetch each block as soon as a peer has it
@@ -300,10 +303,10 @@ export interface CoreOptions {
   readonly abandonedHeader?: Digest
   /** Checks all invariants after every step, which is slow. For the simulator and for tests. */
   readonly audits?: boolean
-  /** W: number of instances that may be open. */
+  /** W: the maximum number of heights that may be open at once. */
   readonly window: number
   readonly clockDriftMsMax: number
-  /** Dedup window, in ms. A lane waits at most a third of it (rule L3). */
+  /** The deduplication window, in ms. A leader must serve each lane within a third of it (rule L3). */
   readonly dedupWindowMs: number
   readonly timings: CoreTimings
   /** Number of pending transactions at which the leader proposes immediately instead of waiting for more. */

@@ -20,8 +20,8 @@ import { certificateOf, choiceOf } from './votes.js'
 import { prepareEarly, tryPrepare, tryWrite } from './write.js'
 
 /**
- * The normal case: the leader's PROPOSE, two rounds of votes, WRITE and ACCEPT, and the certificate that makes a height
- * final. Each message may permit further steps, which `advance` takes.
+ * The normal case of the protocol: the leader's PROPOSE, two rounds of votes (WRITE and ACCEPT), and the certificate
+ * that makes a height final. After each message, `advance` takes any steps that have become possible.
  */
 
 /**
@@ -67,8 +67,8 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
 }
 
 /**
- * Returns whether the time of a proposal is within the drift bound on arrival (rule L7). If the clock of this replica
- * was wrong, the proposal can still pass when it arrives again.
+ * Returns whether a proposal's timestamp is within the allowed clock drift when it arrives (rule L7). If this replica's
+ * clock was wrong, a resent copy of the proposal can still pass.
  */
 function isTimely(state: CoreState, timestampMs: number): boolean {
   const boundMs = (state.options.clockDriftMsMax + state.peers.roundTripMs) * state.watch.timeoutScale

@@ -19,7 +19,10 @@ const scale = ({ watch }: CoreState): number => watch.paceScale * watch.timeoutS
 /** Time after which a proposal is late, in ms. */
 const turnPaceMs = (state: CoreState): number => scale(state) * punctualMs(state)
 
-/** Time after which the lowest open height is late, in ms. Longer for a full block. */
+/**
+ * Returns how long the lowest open height may take to become final before the leader counts as late, in ms. Fuller
+ * blocks get more time.
+ */
 function finishPaceMs(state: CoreState, height: Height): number {
   const { options } = state
   const { roundTripMs: agreedRoundTripMs, proposalMs } = state.peers
@@ -57,9 +60,9 @@ export function isLate(state: CoreState): boolean {
 }
 
 /**
- * Penalizes a leader that withholds a batch it has proposed. A correct leader holds the batch and is asked first, so if
- * a peer that was asked later delivers it sooner, the whole wait counts as lateness. A copy from the author proves
- * nothing, because the original broadcast may simply have been slow.
+ * Penalizes a leader that withholds a batch it has proposed. Missing batches are requested from the leader first. If a
+ * peer that was asked later delivers the batch sooner, the whole wait counts as the leader's lateness. A copy from the
+ * author proves nothing, because the original broadcast may simply have been slow.
  */
 export function judgeDelivery(state: CoreState, { digest, lane }: Batch, from: ReplicaId): void {
   const { fetches, options, quorum, time, watch } = state

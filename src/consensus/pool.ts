@@ -12,7 +12,10 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   readonly receivedMs: number
   /** The newest regency in which the batch is known to have been proposed, or 0. */
   proposedIn: Regency
-  /** When this replica, as leader, forwarded it for a lane without standing (rule L5). */
+  /**
+   * When this replica, as leader, forwarded the batch because peers had to fetch too many of its lane's batches
+   * (rule L5, see standing.ts).
+   */
   forwardedMs: number | undefined
   /** How many times this replica has resent the batch, and when it last did. */
   handed: number
@@ -122,8 +125,7 @@ export class BatchPool {
       this.#evicted.push(other.digest)
       return true
     }
-    // Nothing can be evicted if proposals refer to every batch in the lane. Admit the batch that follows the head
-    // anyway.
+    // No batch can be evicted. If this one directly follows the head, admit it anyway, so that the lane can advance.
     return isNext && held.length === 0
   }
 
@@ -199,7 +201,7 @@ export class BatchPool {
     return batches
   }
 
-  /** The held vector, over all lanes with batches in the pool. */
+  /** Returns the "held vector": for each lane in the pool, the last position up to which it is held without gaps. */
   heldVector(heads: Heads): readonly HeldLane[] {
     return this.lanes().map((lane) => ({ lane, ...this.held(lane, heads.get(lane) ?? NO_PLACE) }))
   }

@@ -18,7 +18,7 @@ const BUSY_MS = 500
 const GATHER_MS_MIN = 5
 /** Longest wait for a fuller proposal on uncongested links, in ms. */
 const GATHER_MS_MAX = 60
-/** Minimum interval between empty blocks for abstaining peers, in ms. */
+/** Minimum interval between the empty blocks that let an abstaining peer vote again, in ms. */
 const EMPTY_EVERY_MS = 100
 /** Time after which a peer may ask for empty blocks again, in ms. */
 const EMPTY_AGAIN_MS = 60_000
@@ -92,7 +92,10 @@ function isEmptyBlockDue(state: CoreState): boolean {
   return [...state.proposer.emptyUntil.values()].some(({ height }) => final <= height)
 }
 
-/** Notes that a peer abstains until a height is final. Limits how many empty blocks it can cause. */
+/**
+ * Records that a peer abstains until height `until` is final, so that the leader can reach it with empty blocks. The
+ * number of such blocks per peer is limited.
+ */
 export function noteAbstainingPeer(state: CoreState, from: ReplicaId, until: number): void {
   const { options } = state
   const { emptyUntil } = state.proposer
@@ -118,8 +121,8 @@ function isBusy({ proposer, time }: CoreState): boolean {
 }
 
 /**
- * Sets a timer to retry when the only pending batches are held back because their lanes have lost their standing (rule
- * L5).
+ * Sets a timer to retry when all pending batches are being held back until more replicas have them
+ * (rule L5, see standing.ts).
  */
 function waitForOthers(state: CoreState, out: Effect[]): void {
   const lanes = withoutStanding(state)

@@ -29,9 +29,9 @@ export interface RegencyChoice {
   readonly base: Height
   /** Certificate for `base`. Absent if `base` is the height just before the view, which needs no proof. */
   readonly certificate?: FinalityCertificate
-  /** Highest instance that must be proposed again. Equals `base` if there is none. */
+  /** Highest height that must be proposed again. Equals `base` if there is none. */
   readonly top: Height
-  /** Digest of each instance above `base`, up to `top`. */
+  /** The digest of the value to propose at each height above `base`, up to `top`. */
   readonly bindings: ReadonlyMap<Height, Digest>
 }
 
@@ -78,7 +78,7 @@ export function isProven({ base, locks }: StopData, proofs: readonly Certificate
 /**
  * Computes what the new regency must propose, from well-formed STOPDATA.
  * @param proofs certificates with verified signatures
- * @returns the reason if a relevant statement is not proven: such a SYNC is void
+ * @returns the problem instead if a required certificate is missing, which makes the SYNC invalid
  */
 export function chooseForRegency(
   stopData: readonly StopData[],
@@ -127,8 +127,8 @@ function highestLocks(stopData: readonly StopData[], base: Height): ReadonlyMap<
 }
 
 /**
- * Returns the certificates that a SYNC needs: one for the highest base, and for each height above it one for the lock
- * of the highest regency.
+ * Returns the certificates that a SYNC needs: one for the highest base, and one for the newest lock at each height
+ * above it.
  */
 export function neededProofs(
   stopData: readonly StopData[],

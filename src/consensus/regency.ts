@@ -95,8 +95,8 @@ function joinable(state: CoreState): Regency {
   const requested = descending(stops)[quorum.join - 1] ?? 0
   const leaving = stops.filter(({ message }) => message.reason !== 'unserved')
   const isLeaderLeaving = leaving.some(({ sender }) => sender === leader(state))
-  // If headers differ, a replica has to restart with a different release, and can accept the new header only in a later
-  // regency (rule D3).
+  // A header mismatch is resolved by restarting a replica with a different release. That replica can accept the new
+  // header only in a later regency, so support its request (rule D3).
   const isStuck = leaving.length > 0 && doHeadersDiffer(state)
   const isNextNeeded =
     isStuck ||
@@ -109,9 +109,9 @@ function joinable(state: CoreState): Regency {
 /**
  * Decides whether to support a single replica's request for a regency change.
  *
- * A replica that lost its disk may not vote in a regency that it may have promised to leave (rule T2). Once it has
- * caught up it needs a new regency, which an idle network would never start. Grants are rate-limited, so a false
- * request does little harm.
+ * A replica that lost its disk must not vote in the current regency, because it could have promised to leave it
+ * (rule T2). Once it has caught up it needs a new regency, which an idle network would never start. Grants are
+ * rate-limited, so a false request does little harm.
  */
 function grant(state: CoreState, { sender, message }: Signed<Stop>): void {
   const status = state.peers.statuses.get(sender)
@@ -128,8 +128,8 @@ const isGranted = (state: CoreState, { sender }: Signed<Stop>): boolean =>
   hasServedMinimumTerm(state) && sinceGrantMs(state, sender) < GRANTED_MS
 
 /**
- * Returns whether the current leader has served for at least `GRANTED_MS`. Grants apply only after that. Otherwise a
- * liar could skip every correct leader, using one grant or several members' grants in turn.
+ * Returns whether the current leader has served for at least `GRANTED_MS`. A single replica's request is granted only
+ * after that. Otherwise faulty members could use their grants to skip every correct leader.
  */
 const hasServedMinimumTerm = ({ regency, time }: CoreState): boolean =>
   regency.phase === 'normal' && time.patienceMs - regency.phaseSinceMs >= GRANTED_MS
@@ -164,7 +164,7 @@ export function onInstallation(
 /**
  * Enters a higher regency, and waits for its SYNC. This replica never votes in an older one again.
  * @param stops the STOPs that installed it, if known
- * @returns the report of the change, with the cause for which this replica or others requested it
+ * @returns the effect that reports the change and its cause
  */
 export function enterRegency(state: CoreState, regency: Regency, stops: readonly Signed<Stop>[] = []): Effect {
   const { heights, requests } = state

@@ -19,7 +19,7 @@ export const reportsLinks = (state: CoreState, peer: ReplicaId): boolean =>
   state.peers.statuses.get(peer)?.links !== undefined
 
 /**
- * Chooses the relays to request in the next status. Each replica starts with the ids after its own, which spreads the
+ * Chooses the relays to request in the next status. Each replica tries the ids after its own first, which spreads the
  * load.
  */
 export function reviewLinks(state: CoreState): readonly BrokenLink[] {

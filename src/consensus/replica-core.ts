@@ -96,7 +96,7 @@ export class ReplicaCore {
     return undefined
   }
 
-  /** Returns whether an open instance names the value. Other values are rejected. */
+  /** Returns whether an open instance refers to the value. Other values are rejected. */
   namesValue(digest: Digest): boolean {
     const state = this.#state
     if (wantedLocks(state).some((lock) => lock.digest === digest)) return true
@@ -121,7 +121,7 @@ export class ReplicaCore {
     return this.#state.pool.held(lane, headOf(this.#state, lane))
   }
 
-  /** Returns whether a value of an open instance names the batch. */
+  /** Returns whether a value in an open instance includes the batch. */
   namesBatch(digest: Digest): boolean {
     return isNamed(this.#state, digest)
   }
@@ -178,7 +178,7 @@ export class ReplicaCore {
     return this.#state.abstaining.asking !== undefined
   }
 
-  /** Returns whether a certificate holds a vote of this replica that its log lacks. */
+  /** Returns whether a certificate contains a vote by this replica that is missing from its log. */
   disowns(certificate: FinalityCertificate): boolean {
     return isUnknownIn(this.#state, certificate)
   }

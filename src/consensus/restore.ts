@@ -93,8 +93,9 @@ const acceptsOf = (instances: Instances): ReadonlyMap<Height, OwnAccept> =>
   )
 
 /**
- * Builds the clean-shutdown record, which covers the messages sent in this regency that are not otherwise logged. A
- * barred replica gets none, because the record would lift the bar on the next startup.
+ * Builds the clean-shutdown record, which lists the messages that were sent in this regency without being logged.
+ * Returns `undefined` for a replica that is barred after a crash, because the record would wrongly let it vote at the
+ * next startup.
  */
 export function markOf(state: CoreState): Mark | undefined {
   const abstention = abstentionOf(state)
@@ -125,7 +126,8 @@ export function durableRecords(state: CoreState): readonly WalRecord[] {
     const { bounds } = abstaining.lost
     records.push({ kind: 'lost', ...(bounds === undefined ? {} : { bounds }) })
   }
-  // A barred regency is never above the current one, so logging the current regency covers all of this replica's votes.
+  // The regency in which this replica is barred is never above the current one, so logging the current regency covers
+  // all its votes.
   const isBinding = state.regency.isLogged || abstaining.barredIn !== undefined || mark !== undefined
   if (isBinding) records.push({ kind: 'regency', regency })
   if (requested > 0) records.push({ kind: 'stop', regency: requested })

@@ -35,7 +35,8 @@ export function onFetched(state: CoreState, from: ReplicaId, batches: readonly D
 const isFetched = ({ quorum }: CoreState, { fetchedBy }: PooledBatch): boolean => fetchedBy.size === quorum.f + 1
 
 /**
- * Removes a strike from a lane when one of its proposed batches leaves the pool, and at most f members had to fetch it.
+ * Removes a strike (see state/standings.ts) from a lane when one of its proposed batches leaves the pool, provided that
+ * at most f members had to fetch it.
  */
 export function noteTaken(state: CoreState, { lane, proposedIn, fetchedBy }: PooledBatch): void {
   if (!leads(state) || proposedIn !== state.regency.number) return
@@ -86,11 +87,11 @@ export function withheldMs(state: CoreState, batch: PooledBatch): number {
   return holders < quorum.votes ? leftMs : 0
 }
 
-/** Returns the peers, other than its author, whose held vectors lack a batch. */
+/** Returns the peers, other than the batch's author, whose status does not show that they hold it. */
 export const lacking = (state: CoreState, batch: PooledBatch): readonly ReplicaId[] =>
   others(state).filter((id) => id !== batch.lane && !holds(state, id, batch))
 
-/** Returns whether a peer's held vector includes the batch. */
+/** Returns whether a peer's status shows that it holds the batch. */
 export function holds(state: CoreState, peer: ReplicaId, batch: PooledBatch): boolean {
   const held = state.peers.statuses.get(peer)?.lanes.find(({ lane }) => lane === batch.lane)
   return held !== undefined && isBehind(held, batch)

@@ -57,8 +57,8 @@ function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): 
 }
 
 /**
- * Handles STOPDATA as the new leader. Waits for n - f of them with proven statements and available data, then sends
- * SYNC.
+ * Handles STOPDATA as the new leader. It sends SYNC once it has n - f of them whose claims are proven and whose data it
+ * holds.
  */
 export function onStopData(state: CoreState, signed: Signed<StopData>, out: Effect[]): void {
   const { message, sender, proofs = [] } = signed

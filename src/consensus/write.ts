@@ -23,7 +23,7 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
   const digest = eligibleDigest(state, instance)
   // The SYNC binds no value, and the leader has not proposed one yet.
   if (digest === undefined) return
-  // This replica only follows, or it may have cast a vote that it no longer remembers.
+  // This replica is not a voter, or it may have cast a vote that it no longer remembers.
   if (!mayVote(state)) return
   // Another value has been decided.
   if (certificate !== undefined && certificate.digest !== digest) return

@@ -5,7 +5,7 @@ export function corrupt(what: string, cause?: unknown): EtalonError {
   return new EtalonError('ledger/corrupt', `The ledger is damaged: ${what}`, { cause })
 }
 
-/** I/O errors that come from the process's limits or permissions, and say nothing about the data. */
+/** Matches I/O errors caused by resource limits or permissions, which do not indicate damaged data. */
 const ENVIRONMENT = /too many open files|no file descriptors|denied|not permitted|memory|no space|quota|read-only/i
 
 /**

@@ -23,7 +23,7 @@ export const LEDGER_FORMAT = 5
 const JOURNAL_FORMAT = 6
 /**
  * Format 5 or 6, plus blocks below a gap or backfilled blocks. Older releases must refuse such a ledger, because they
- * would delete the former and could not find the latter's transactions.
+ * would delete the blocks below a gap, and could not find the transactions of backfilled ones.
  */
 const HISTORY_FORMAT = 7
 
@@ -39,7 +39,7 @@ export function readFormat(database: Database, expected = LEDGER_FORMAT): { read
   const isVariant = version === JOURNAL_FORMAT || version === HISTORY_FORMAT
   if ((isVariant ? LEDGER_FORMAT : version) !== expected) throw otherFormat(version)
   if (row.length !== 36) throw corrupt('the meta row "format" is malformed.')
-  // Opening the ledger without this row would remove the blocks that it lists.
+  // If the `history` row is lost, opening the ledger would delete the blocks that it listed.
   if (version === HISTORY_FORMAT && database.getSync(metaKey('history')) === undefined)
     throw corrupt('the meta row "history" is missing.')
   return { networkId: row.toString('hex', 4) }

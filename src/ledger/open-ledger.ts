@@ -22,7 +22,7 @@ import { putValues } from './state/state-values.js'
 import type { IndexSizes } from './transactions/transaction-index.js'
 import { checkBlock, problemError } from './verify/check-block.js'
 
-/** Number of newest blocks checked at every opening. */
+/** Number of recent blocks that are checked whenever the ledger is opened. */
 export const TAIL_BLOCKS = 32
 
 export interface LedgerGenesis {
@@ -42,7 +42,7 @@ export type LedgerOptions = LedgerLocation & {
   readonly anyContracts?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
-  /** Memory for pages of the state tree, in bytes; 32 MiB by default. */
+  /** Cache size for the state tree's pages, in bytes. Default: 48 MiB. */
   readonly treeCacheBytesMax?: number
   /** Overrides the default sizes. For tests. */
   readonly indexSizes?: IndexSizes

@@ -35,7 +35,7 @@ export interface ClusterOptions {
   readonly parameters?: DevelopmentOptions['parameters']
   /** Paths of JavaScript modules with custom contracts. If omitted, an existing network keeps its modules. */
   readonly modules?: readonly string[]
-  /** All contracts of replicas that run in this process, instead of `modules`. @internal */
+  /** The complete contract list for replicas that run in this process. Used instead of `modules`. @internal */
   readonly contracts?: DevelopmentOptions['contracts']
   readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
   /**
@@ -164,7 +164,7 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
       peers,
       api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
     }
-    // Renaming keeps the old config intact if the program is killed here.
+    // Write a temporary file and rename it, so that the old config stays intact if the process is killed.
     writeFileSync(`${configPath}.new`, `${JSON.stringify(changed, undefined, 2)}\n`, {
       mode: statSync(configPath).mode,
     })

@@ -23,10 +23,10 @@ export function forkReplica(configPath: string, log: number | 'ignore', program 
   }
   return fork(program.path, [...program.args, configPath], {
     stdio: ['ignore', log, log, 'ipc'],
-    // Each replica gets a session of its own. Ctrl-C in a terminal then reaches only this process, which can compare the
-    // replicas before it stops them. Linux also shares the cores among sessions first, so each replica gets an equal share.
+    // Start each replica in its own session. Ctrl-C in a terminal then reaches only this process, which can compare the
+    // replicas before stopping them. Linux also divides CPU time by session, so each replica gets an equal share.
     detached: true,
-    // As in deploy/etalon.service. glibc reads this only when a process starts.
+    // Limit malloc arenas, as deploy/etalon.service does. glibc reads this variable only at process start.
     env: { MALLOC_ARENA_MAX: '1', ...process.env },
   })
 }

@@ -58,7 +58,8 @@ export class VoterForwarder implements Forwarder {
       const last = await this.#askInTurn(send, isAwaited)
       if (last === undefined) break
       const needed = this.#needed
-      // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
+      // If enough voters are busy, retry instead of reporting a refusal. A faulty voter could claim to be busy and
+      // still order the transaction.
       const askedMs = needed > 1 ? busyMs(last, needed) : undefined
       if (askedMs === undefined) return this.#refuse(last, earlier, needed)
       earlier.push(...last)
@@ -93,7 +94,7 @@ export class VoterForwarder implements Forwarder {
         return failed
       }
     }
-    // Voters that are only slow may still order it.
+    // Wait for the voters that timed out, since they may still order the transaction.
     const late = await Promise.all(answers)
     if (!late.includes(undefined)) await this.#learnViews()
     return late.every((it) => it !== undefined) && isAwaited() ? late : undefined

@@ -8,7 +8,7 @@ import {
 import { busyMs } from '../client/transport/busy-retry.js'
 import type { Refusal } from '../replica/index.js'
 
-/** Shortest pause before a forwarded transaction is tried again, ms. */
+/** Minimum delay before retrying a forwarded transaction, in ms. */
 export const RETRY_MS = 500
 
 /** The voters' responses to a forwarded transaction that did not become final. */
@@ -19,7 +19,7 @@ export interface FailedForwarding {
   readonly earlier: readonly FailedAttempt[]
   /** How many matching refusals end the forwarding: f + 1, or all configured voters if there are fewer. */
   readonly needed: number
-  /** How many matching refusals are sure to include a correct voter: f + 1. */
+  /** Number of matching refusals needed to be sure that one comes from a correct voter: f + 1. */
   readonly witnesses: number
   /** Why no voter can be reached, if that is known. */
   readonly problem: string | undefined
@@ -43,8 +43,8 @@ export function refusalOf({ last, earlier, needed, witnesses, problem }: FailedF
   if (retryAfterMs !== undefined)
     return { code: 'replica/busy', detail: "this observer's voters are busy", retryAfterMs }
 
-  // A faulty voter could refuse a transaction and still order it later. The exception is when one voter's word
-  // suffices, because that voter has to be trusted anyway.
+  // A faulty voter could refuse a transaction and still order it later, so the outcome is unknown. The exception is
+  // when a single refusal is enough, because that voter has to be trusted anyway.
   const wasSeen = earlier.length > 0 || last.some(wasAnswered)
   if (wasSeen && needed !== 1) return unknown
   const why = `no voter accepted it from this observer: ${problem ?? message}`

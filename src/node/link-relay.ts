@@ -13,7 +13,7 @@ export interface LinkRelay {
 
 /** Bytes in flight per direction after which the relay stops reading. */
 const IN_FLIGHT_BYTES_MAX = 64 * 1024 * 1024
-/** Resolution of timers, ms. Data that is due sooner is delivered at once. */
+/** Timer resolution, in ms. Data that is due sooner is delivered immediately. */
 const TIMER_MS = 0.5
 /**
  * A connection stops reading while its data would queue for the uplink longer than this, in ms. This makes connections
@@ -30,7 +30,7 @@ export class Uplink {
     this.#bytesPerMs = (megabitsPerSecond * 1_000) / 8
   }
 
-  /** Queues bytes behind all earlier ones. Returns the time until they have been sent, ms. */
+  /** Queues bytes behind all earlier ones. Returns how long it will take until they are sent, in ms. */
   reserve(bytes: number): number {
     const nowMs = performance.now()
     this.#busyUntilMs = Math.max(nowMs, this.#busyUntilMs) + bytes / this.#bytesPerMs

@@ -13,7 +13,7 @@ import type { NodeConfigFile } from './config/config.js'
 import { createObserver } from './config/observer-files.js'
 import { adminOf, approveByVotes } from './deploy-by-votes.js'
 
-/** The observers of a development network, where one program holds the keys of all admins. */
+/** Sets up observers for a development network, where one program holds all the admin keys. */
 
 /** An observer in a `LocalCluster`. */
 export interface ClusterObserver {

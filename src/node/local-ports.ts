@@ -19,7 +19,10 @@ export async function claimPorts(first: number, count: number): Promise<boolean>
   return claims.every((isOurs) => isOurs) && arePortsFree(first, count)
 }
 
-/** Below the ephemeral port range, so that no outgoing connection takes the port of a stopped replica. */
+/**
+ * The port range to search. It is below the ephemeral range, so that no outgoing connection takes a stopped replica's
+ * port.
+ */
 const PORTS_FROM = 12_000
 const PORTS_TO = 32_000
 /** Failed attempts after which the search for free ports ends. */

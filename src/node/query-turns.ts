@@ -25,7 +25,7 @@ interface Waiting {
 interface Queue {
   /** Oldest first. A query stays here until it has ended. */
   readonly queries: Waiting[]
-  /** Run time that the contract has been charged, ms. */
+  /** Total run time charged to the contract, in ms. */
   usedMs: number
 }
 
@@ -42,7 +42,7 @@ export class QueryTurns {
    * contract cannot bank time.
    */
   #floorMs = 0
-  /** The next query may begin at this monotonic time, ms. */
+  /** The earliest time at which the next query may start, in ms on the monotonic clock. */
   #freeMs = Number.NEGATIVE_INFINITY
   #isClosed = false
 

@@ -23,9 +23,10 @@ export interface RestartingNodeOptions extends TunedOptions {
 }
 
 /**
- * A node that survives a full disk (rule D5). After a failed write, the state of the replica's pending work is unknown.
- * So once there is room, everything is reopened from the disk, as after a crash. Until then, the API shows why the
- * replica has halted. It also restarts to replace a damaged table, which needs a closed ledger (ADR 23).
+ * A node that restarts itself after its disk was full (rule D5). A failed write leaves the replica's pending work in an
+ * unknown state, so once there is space again, everything is reloaded from disk, as after a crash. Until then, the API
+ * reports why the replica has halted. The node also restarts to replace a damaged table, because the ledger must be
+ * closed for that (ADR 23).
  */
 export class RestartingNode {
   readonly #options: RestartingNodeOptions
@@ -54,7 +55,7 @@ export class RestartingNode {
     const restarting = new RestartingNode(config, options)
     try {
       const { url } = await restarting.#open()
-      // Clients find the API on the same port after a restart.
+      // Keep the API port that was assigned, so that clients can still reach the node after a restart.
       restarting.#config = { ...config, api: { ...config.api, port: Number(new URL(url).port) } }
       restarting.#isStarted = true
       return restarting

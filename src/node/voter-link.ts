@@ -18,11 +18,11 @@ import { reportedProblem } from './api/problems.js'
  */
 export const FORWARDED_REQUESTS_MAX = 64
 /**
- * Longer than the 10 s connection timeout of `fetch`. That one should fire first, because it proves that nothing was
- * sent.
+ * Request timeout, in ms. It is longer than `fetch`'s 10 s connection timeout, which should fire first because it
+ * proves that nothing was sent.
  */
 const REQUEST_TIMEOUT_MS = 15_000
-/** Time for which a failed channel is not dialled again, ms. */
+/** Delay before redialling a failed channel, in ms. */
 const REDIAL_MS = 5_000
 const BUSY_RETRY_MS = 100
 const HEADERS = { [FORWARDED_HEADER]: 'true' }
@@ -33,7 +33,7 @@ export interface LinkModules {
   readonly sha256: Sha256
 }
 
-/** An observer's connection to one voter: a channel where WebSocket works, and otherwise HTTP, like the command line. */
+/** An observer's connection to one voter. Like the CLI, it uses a WebSocket channel if possible, and HTTP otherwise. */
 export class VoterLink {
   readonly #url: string
   readonly #modules: LinkModules
@@ -58,7 +58,8 @@ export class VoterLink {
    */
   async send(transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
     const url = this.#url
-    // A channel cannot ask for settlement, and would bypass a proxy that `fetch` is configured to use.
+    // Use HTTP if the client wants proof of expiry (`settles`), which a channel cannot request. Also use it if `fetch`
+    // is configured with a proxy, which a channel would bypass.
     const channel = settles || hasCustomDispatcher() ? undefined : await this.#open()
     if (channel === undefined) return await this.#post(transaction, settles)
     const answer = await channel.submit(transaction)
@@ -100,7 +101,7 @@ export class VoterLink {
     if ('value' in answer) return undefined
     const { code, message } = answer.error
     if (code === 'api/too-many-requests') return busy(url, answer.retryAfterMs ?? BUSY_RETRY_MS)
-    // A proxy's refusal says nothing about the transaction.
+    // An unexpected response probably came from a proxy, so treat the transaction as not sent.
     return code === 'client/unexpected-answer' && !answer.elsewhere ? unsent(url, `answers with ${message}`) : answer
   }
 
@@ -135,7 +136,7 @@ export class VoterLink {
   }
 }
 
-/** An attempt without an answer. The voter may have the transaction. */
+/** Returns the failure for an attempt that got no response. The voter may still have received the transaction. */
 export function silence(url: string): FailedAttempt {
   return { url, error: new EtalonError('client/unreachable', `${url} does not answer`), elsewhere: true }
 }

@@ -37,7 +37,8 @@ export async function checkVoter(url: string, network: string, signal?: AbortSig
     }
   }
   try {
-    // A replica rejects a submission without a body. A read-only proxy answers it differently.
+    // Send an empty submission as a test. A replica rejects it with a known error code, which a read-only proxy would
+    // not return.
     const [own, posted] = await Promise.all([ask('/v1/status', 'GET'), ask('/v1/transactions', 'POST')])
     if (own.observer !== undefined) return { url, problem: `${url} is an observer, not a voter` }
     if (own.network !== undefined && own.network !== network) return { url, problem: `${url} runs another network` }
@@ -54,7 +55,7 @@ export const forwardingProblem = (targets: readonly ForwardingTarget[]): string 
     ? targets.map(({ problem }) => problem).join('; ')
     : undefined
 
-/** Knows which voters an observer can reach, from its checks and from the transactions that it forwards. */
+/** Tracks which voters an observer can reach, based on periodic checks and on the transactions that it forwards. */
 export class VoterReach {
   readonly #logger: Logger
   #targets: readonly ForwardingTarget[] = []

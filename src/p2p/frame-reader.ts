@@ -11,7 +11,7 @@ export interface FrameReaderOptions {
   /** Longest frame accepted, in bytes. */
   readonly frameBytesMax: number
   readonly handler: FrameHandler
-  /** Runs a callback after all pending events. */
+  /** Runs a callback after the event loop has handled all pending events. */
   readonly soon: (callback: () => void) => void
   /** Called once if the peer announces a frame above `frameBytesMax`. The reader then delivers no further frames. */
   readonly onOversize: () => void

@@ -90,7 +90,8 @@ export class FrameDecoder {
       if (chunk === undefined) return undefined
       const available = chunk.length - this.#offset
       if (this.#partial === undefined && available >= this.#length) {
-        // Not `subarray`: on a Buffer it returns a Buffer, whose `slice` shares memory, unlike that of a Uint8Array.
+        // Avoid `subarray`. On a Buffer it returns another Buffer, whose `slice` does not copy as callers of a
+        // Uint8Array expect.
         const frame = new Uint8Array(chunk.buffer, chunk.byteOffset + this.#offset, this.#length)
         this.#offset += this.#length
         return frame

@@ -45,8 +45,8 @@ export interface HostOptions extends Callers {
 }
 
 /**
- * Creates a libp2p node, not yet started, with TCP, WebSocket, TLS, Noise and only the multiplexer of etalon (ADR 16). The node
- * has no discovery, routing, relay, identify or gossip. It dials only the addresses that it is given.
+ * Creates a libp2p node, not yet started, with TCP, WebSocket, TLS, Noise and etalon's own multiplexer (ADR 16). The
+ * node has no discovery, routing, relay, identify or gossip. It dials only the addresses that it is given.
  */
 export function createHost(options: HostOptions): Promise<Libp2p> {
   const { limits, security, names = processNames } = options
@@ -105,8 +105,8 @@ function tcpWith(names: Names): (components: TCPComponents) => Transport {
 }
 
 /**
- * Leaves out the names that do not resolve. libp2p tries one address after the other, so they would delay the rest.
- * Rejects if no address remains.
+ * Filters out addresses whose DNS name does not resolve. libp2p tries addresses one at a time, so these would delay the
+ * rest. Rejects if no address remains.
  */
 export async function resolvable(addresses: readonly Multiaddr[], names = processNames): Promise<readonly Multiaddr[]> {
   const resolves = async (address: Multiaddr): Promise<boolean> => {
@@ -176,8 +176,8 @@ export function hostOf(address: Multiaddr): string {
 }
 
 /**
- * Closes a connection at once. libp2p's `abort` throws half-way when a listener of one of its streams has already
- * closed the connection. A second call finishes the rest.
+ * Closes a connection immediately. libp2p's `abort` throws partway through if a stream listener has already closed the
+ * connection, so it is called a second time to finish the cleanup.
  */
 export function cutConnection(connection: Connection, reason: string): void {
   try {

@@ -33,7 +33,7 @@ export function libp2pReceiveEnd(stream: Stream): ReceiveEnd {
   let resuming = false
   let paused = false
   const apply = (): void => {
-    // Both throw on a stream that is closing, and nothing more is read from it anyway.
+    // `pause` and `resume` both throw on a closing stream, and nothing more is read from it anyway.
     if (stream.readStatus !== (paused ? 'readable' : 'paused')) return
     if (paused) {
       stream.pause()

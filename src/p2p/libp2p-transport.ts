@@ -63,14 +63,14 @@ export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   readonly views?: (after: ViewId) => string
 }
 
-/** The transport, and what a search for the current voters needs from it. */
+/** The transport, with the extra methods that voter discovery needs. */
 export interface Libp2pTransport extends Transport {
   setPeers(peers: readonly HintedPeer[]): void
   /** How this replica sends to a peer, if it is connected. */
   routeTo(peer: ReplicaId): Route | undefined
-  /** The open connections. `dialled` is the address of one that this replica opened. */
+  /** Returns the open connections. For an outbound connection, `dialled` is the address that was dialled. */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
-  /** Returns the peers whose address is answered by something that does not have their key. */
+  /** Returns the peers whose address responds, but does not authenticate with their key. */
   mistaken(): readonly ReplicaId[]
 }
 

@@ -10,7 +10,7 @@ export function perClass<T>(make: (traffic: TrafficClass) => T): PerClass<T> {
   return { consensus: make('consensus'), batch: make('batch'), transfer: make('transfer') }
 }
 
-/** Bounds of a transport; each name ends with its unit. */
+/** Limits of a transport. Sizes and durations have their unit in their name. */
 export interface TransportLimits {
   /** Longest frame. A longer one is refused when sent, and closes the sender's connection when received. */
   readonly frameBytesMax: PerClass<number>
@@ -35,7 +35,7 @@ export interface TransportLimits {
    * the same time.
    */
   readonly unreachableMsMax: number
-  /** Interval between pings to a silent peer. */
+  /** Interval between liveness pings on a connection. */
   readonly pingIntervalMs: number
   /** A connection that receives nothing for this long after a ping is closed, so that it can be re-established. */
   readonly pingMsMax: number
@@ -79,7 +79,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
  */
 export const OBSERVER_OUTBOX_BYTES_MAX = 2 * MIB
 
-/** Bytes charged per queued frame besides its length, so that many empty frames are bounded too. */
+/** Bytes charged per queued frame in addition to its length, so that the number of empty frames is limited too. */
 export const OUTBOX_FRAME_OVERHEAD_BYTES = 64
 
 /**

@@ -39,7 +39,7 @@ export class Outbox {
     this.#bytesOut = `bytesOut.${options.traffic}`
   }
 
-  /** Waiting bytes, overhead included. */
+  /** Queued bytes, including the per-frame overhead. */
   get queuedBytes(): number {
     return this.#queuedBytes
   }
@@ -117,7 +117,7 @@ export class Outbox {
   #cutLongFrame(frame: Uint8Array): Uint8Array {
     let piece: Uint8Array
     if (this.#written === 0) {
-      // The header is sent with the first part. On its own it would cost one more record and system call.
+      // Send the header together with the first part, which saves a TLS record and a system call.
       piece = Buffer.allocUnsafe(WRITE_BYTES_MAX)
       writeFrameHeader(piece, 0, frame.length)
       this.#written = WRITE_BYTES_MAX - FRAME_HEADER_BYTES

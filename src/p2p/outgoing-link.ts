@@ -48,7 +48,7 @@ export class OutgoingLink {
     for (const traffic of TRAFFIC_CLASSES) ends[traffic].onDrain(() => this.#schedule())
   }
 
-  /** Refuses frames from now on. Discards and counts those that wait. */
+  /** Closes the link. Queued frames are discarded and counted, and further ones are refused. */
   close(): void {
     this.#ends = undefined
     for (const traffic of TRAFFIC_CLASSES) this.#outboxes[traffic].discard()

@@ -75,7 +75,7 @@ export class PeerConnector {
     this.#peer = peer
     this.#modules = modules
     this.#wait = new Wait(modules.clock)
-    // Dozens of observers that stop reading must not fill a voter's memory.
+    // Observers get smaller outboxes, so that dozens of them cannot fill a voter's memory by not reading.
     const outboxBytesMax = hasObserverId(peer)
       ? perClass(() => OBSERVER_OUTBOX_BYTES_MAX)
       : modules.limits.outboxBytesMax
@@ -96,7 +96,7 @@ export class PeerConnector {
     return this.#reported === 'other-network'
   }
 
-  /** Whether something answered the last dial, but did not prove the peer's key. */
+  /** Whether the last dial reached a host that did not authenticate with the peer's key. */
   get isMistaken(): boolean {
     return this.#isMistaken
   }
@@ -113,7 +113,10 @@ export class PeerConnector {
     if (isNew) this.#wait.end()
   }
 
-  /** The peer has just connected, so it is up and has this replica in its view. Ends the wait for the next attempt. */
+  /**
+   * Cuts the current backoff short. Called when the peer connects, which shows that it is running and has this replica
+   * in its view.
+   */
   reached(): void {
     const nowMs = performance.now()
     // Rate-limited: if both peers fail after connecting, each attempt would trigger the other's next one at once.

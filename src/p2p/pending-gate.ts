@@ -4,7 +4,7 @@ import { PEER_HOST_HANDSHAKES_MAX, PEER_HOST_HANDSHAKES_PER_SECOND, type Transpo
 
 const RATE_WINDOW_MS = 1_000
 
-/** A socket that has not proved a key yet. */
+/** A socket that has not authenticated yet. */
 export interface PendingSocket {
   /** The remote IP address or, if the socket presented a ticket, its owner's peer id (see websocket/tickets.ts). */
   readonly host: string

@@ -10,7 +10,10 @@ import { DEFAULT_LIMITS, TRAFFIC_CLASSES } from './limits.js'
 import { PendingGate } from './pending-gate.js'
 import { protocolIds } from './protocol-ids.js'
 
-/** The stream on which a replica asks for view links (rule V5): one line with a view's id, answered by one line of JSON. */
+/**
+ * The stream on which a replica requests view links (rule V5). The request is one line with a view id, and the response
+ * is one line of JSON.
+ */
 
 /**
  * Page of view links read during voter discovery.
@@ -57,7 +60,7 @@ export async function serveViews(stream: Stream, answer: (after: ViewId) => stri
     const request = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
     const line = request.toString().trimEnd()
     if (!/^[0-9]+$/.test(line)) throw new Error('expected the id of a view')
-    // A full page is larger than the stream's window.
+    // Raise the write buffer limit, because a full page of links is larger than the stream's window.
     stream.maxWriteBufferLength = VIEWS_ANSWER_BYTES_MAX
     stream.send(Buffer.from(`${answer(Number(line))}\n`))
   } catch (error) {

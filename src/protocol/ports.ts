@@ -1,6 +1,6 @@
 /**
- * All ports of a replica on one page. The core and the contracts are pure and need none of them. The replica drives the
- * core through these ports. ledger/ and p2p/ contain their adapters, and sim/ has its own.
+ * The interfaces ("ports") through which a replica reaches the outside world. The core and the contracts are pure and
+ * need none of them. ledger/ and p2p/ contain the real adapters, and sim/ has simulated ones.
  */
 import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.js'
 import type {
@@ -32,7 +32,7 @@ export interface Clock {
   busyMs?(): number
   /** Calls back once after `afterMs`. The returned function cancels the timer. */
   after(afterMs: number, callback: () => void): () => void
-  /** Calls back once, after all pending events. Used to group the output of one turn. */
+  /** Calls back once, after all pending events. Used to batch the output of one event-loop turn. */
   soon(callback: () => void): void
 }
 
@@ -43,9 +43,8 @@ export interface Signer {
 }
 
 /**
- * The consensus keys of this replica. A key belongs to the views that name it and is erased when they have ended, so
- * that no former majority can sign a second history later (SmartChain, section V-C). Public keys are 64 hexadecimal
- * characters.
+ * This replica's consensus keys. A key is erased once the views that use it have ended, so that a former majority
+ * cannot sign an alternative history later (SmartChain, section V-C). Public keys are 64 hexadecimal characters.
  */
 export interface KeyRing {
   /** Returns `undefined` when the key was never held or has been erased. */
@@ -59,8 +58,8 @@ export interface KeyRing {
   /** Erases all keys except these and the next one, permanently. */
   retain(publicKeys: readonly string[]): void
   /**
-   * Whether a key was created for a recovery or an urgent rotation, and no view with it was ever entered. Nothing can
-   * have been signed with it (rule T3).
+   * Returns whether a key was created for a recovery or an urgent rotation, and this replica has never entered a view
+   * that uses it. Such a key cannot have signed any votes (rule T3).
    */
   isUnused(publicKey: string): boolean
   /** Marks a key as used, when its view starts. The change is durable once this returns. */
@@ -243,7 +242,7 @@ export interface SnapshotStaging {
   rootOf(chunks: readonly ChunkRoot[]): Digest | undefined
   /** Returns which of these chunks have not been staged yet. Deletes any staged chunks that are not listed. */
   missing(chunks: readonly ChunkRoot[]): Promise<readonly ChunkRoot[]>
-  /** Stores a chunk. Returns `false`, and stores nothing, if it is not the subtree that the root names. */
+  /** Stores a chunk. Returns `false`, and stores nothing, if it does not match `root`. */
   putChunk(root: ChunkRoot, chunk: StateChunk): Promise<boolean>
   /** Stores an encoded block that the caller has verified. */
   putBlock(height: Height, bytes: Uint8Array): Promise<void>
@@ -308,7 +307,10 @@ export interface Ledger extends StateReader {
    */
   floor(): Height
   setFloor(floor: Height): Promise<void>
-  /** First height since which every block was executed into this ledger. Unknown if an older release adopted a snapshot. */
+  /**
+   * Returns the height from which this replica has executed every block itself. It is unknown if an older release
+   * installed a snapshot.
+   */
   executedFrom(): Height | undefined
   /** Reads keys of the state together and off the main thread, so that `get` finds them in memory. Never rejects. */
   prefetch(keys: readonly string[]): Promise<void>
@@ -329,9 +331,9 @@ export interface Ledger extends StateReader {
   finality(height: Height): Finality | undefined
   /** Returns the height's own certificate, if it has one. The tip always has one. */
   certificate(height: Height): FinalityCertificate | undefined
-  /** Encoded view links that came with a snapshot. The ledger lacks the headers that they refer to. */
+  /** Returns the encoded view links that came with a snapshot, for views whose headers the ledger does not have. */
   viewLinks(): Uint8Array
-  /** Known links to views that began by a recovery (rule T3), ascending by view. */
+  /** Returns the known links to views started by a recovery (rule T3), in ascending view order. */
   recoveries(): readonly ViewLink[]
   /** Durably stores a recovery link that the caller has verified. Does nothing if that view already has one. */
   recover(link: ViewLink): Promise<void>
@@ -367,8 +369,8 @@ export interface Ledger extends StateReader {
   snapshot(): LedgerSnapshot
   readonly staging: SnapshotStaging
   /**
-   * Replaces the state with the complete staged snapshot, and adds its blocks. Older blocks stay. A crash never leaves a
-   * part of it. Readers see the old ledger until it is done. No block may be appended in the meantime.
+   * Replaces the state with the complete staged snapshot, and adds its blocks. Older blocks stay. A crash never leaves
+   * it partly installed. Readers see the old ledger until it is done. No block may be appended in the meantime.
    * @param first first height of the blocks in the snapshot
    */
   adopt(manifest: SnapshotManifest, first: Height): Promise<void>

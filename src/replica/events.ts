@@ -38,7 +38,7 @@ export type ReplicaEvent =
   | { readonly kind: 'written'; readonly certificate: FinalityCertificate; readonly before: Height }
   /** The ledger was replaced by a snapshot of a peer. */
   | { readonly kind: 'adopted' }
-  /** The replica has stopped, and closes its ledger next. */
+  /** The replica has stopped, and is about to close its ledger. */
   | { readonly kind: 'closing' }
   /** The last height of the view is written. */
   | { readonly kind: 'view-ended' }

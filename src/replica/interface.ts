@@ -136,7 +136,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly diskFreeBytes?: number
   /** Set while a disk operation has been pending for several seconds. */
   readonly diskHung?: boolean
-  /** The running voters that have not heard each other for a while. Absent if there are none. */
+  /** Running voters that have not received anything from each other for a while. Absent if there are none. */
   readonly missingLinks?: readonly MissingLinks[]
   /** Set while a later view is scheduled or has begun, and this replica has not entered it. */
   readonly viewChanging?: boolean

@@ -9,7 +9,8 @@ export interface ReplicaOptions {
   readonly lane: LaneOptions
   readonly proposalTransactions: number
   /**
-   * Start counter of this replica's key, from 1. It grows with every start and survives a lost disk (rules R2 and L1).
+   * A positive counter that increases with every start with this key, even if the data folder is lost
+   * (rules R2 and L1).
    */
   readonly start: number
   /** A positive random id for this process, used to detect two processes with the same key (rule T5). */

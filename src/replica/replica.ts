@@ -204,7 +204,10 @@ export class Replica implements ReplicaInterface {
     return this.#parts.cores.signer !== undefined
   }
 
-  /** Returns the first final block with a batch of this process. No later block has a batch of an earlier process. */
+  /**
+   * Returns the header of the first final block that contains a batch from this process. After that block, no batch
+   * from an earlier run of this replica can be executed.
+   */
   laneTakeover(): BlockHeader | undefined {
     return this.#laneTakeover
   }

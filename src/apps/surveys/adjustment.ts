@@ -10,14 +10,14 @@ import { regress, type Sample, type VehicleFit } from './regression.js'
 import { type Estimate, sumOf } from './statistics.js'
 
 /**
- * Removes the effects of a refuel's size, starting level and date. They are fitted only within one vehicle's refuels at
- * one station, so a constant shortage cannot be mistaken for sensor error.
+ * Corrects for the effects of a refuel's size, starting level and date. These effects are fitted only by comparing one
+ * vehicle's refuels at the same station, so a constant shortage cannot be mistaken for sensor error.
  */
 
 export interface Correction extends Estimate {
   /**
-   * Ratio of the observed to the true shortage. It differs from 1 because a padded bill also inflates the size used in
-   * the correction.
+   * Ratio of the observed shortage to the true one. It is not exactly 1, because an inflated bill also inflates the
+   * refuel size on which the correction is based.
    */
   readonly response: number
   /** Bias that a typical dead zone at the top of the tank would cause at this station, regardless of the fit. */
@@ -26,12 +26,12 @@ export interface Correction extends Estimate {
 
 /** Step in ln(billed volume) for estimating `response` by finite differences. */
 const PROBE = 0.1
-/** Keeps a poor fit from magnifying a deviation. */
+/** Lower bound on `response`. Deviations are divided by it, so a poor fit could otherwise magnify them. */
 const RESPONSE_MIN = 0.8
 
 export interface Adjusted {
   readonly series: readonly Series[]
-  /** What was subtracted from each station, and the variance of the part that all its vehicles share. */
+  /** The correction applied to each station, with the variance of the error that all its vehicles have in common. */
   readonly corrections: ReadonlyMap<Place, Correction>
 }
 
@@ -39,9 +39,9 @@ export interface Adjusted {
 interface Visits {
   readonly place: Place
   readonly count: number
-  /** Their mean features, minus those of the vehicle's other refuels. */
+  /** The mean features of these refuels, minus the mean features of the vehicle's other refuels. */
   readonly gap: Vector
-  /** How their mean features change with ln(billed volume). */
+  /** Derivative of these refuels' mean features with respect to ln(billed volume). */
   readonly slope: Vector
 }
 
@@ -133,28 +133,29 @@ function sampleOf({ vehicle, observations }: Series) {
   return { vehicle, observations, member, features, visits, rows, freedom: points.length - visits.length }
 }
 
-/** Share of a correction that may be wrong however many refuels there are, because the model only approximates a sensor. */
+/** Relative error of a correction. More refuels do not reduce it, because the model only approximates a real sensor. */
 const MODEL_ERROR = 0.3
 
 /** Typical correction that noise alone can cause. */
 const CORRECTION_NOISE = 0.015
-/** Largest standard deviation that is added for errors that the model misses. */
+/** Cap on the standard deviation that is added for unmodelled errors. */
 const UNSEEN_MAX = 0.01
 
 /**
- * Returns extra variance for every station. Large corrections indicate nonlinear sensors and differing clienteles, so
- * even a station with a small correction may have unmodelled errors that all fleets share.
+ * Returns the variance to add to every station for unmodelled errors. Large corrections overall suggest that sensors
+ * are nonlinear and that stations serve different kinds of customers. Even a station with a small correction may then
+ * have errors that affect all fleets alike.
  */
 const unseenOf = (meanSquare: number): number =>
   Math.min(UNSEEN_MAX ** 2, MODEL_ERROR ** 2 * Math.max(0, meanSquare - CORRECTION_NOISE ** 2))
 
 /**
- * How far a refuel reached into the dead zone is unobservable, so `share` of any exposure above `chance` counts as
- * uncertainty.
+ * There is no way to observe how much of a refuel went into the sensor's dead zone. So if a station's `exposure`
+ * exceeds `chance`, the fraction `share` of the excess is treated as uncertainty.
  */
 const EXPOSURE = { chance: 0.01, share: 0.7 } as const
 
-/** Returns the variance that a correction adds to a station, and that more vehicles do not reduce. */
+/** Returns the variance that a correction adds to a station's estimate. It does not shrink with more vehicles. */
 export function doubtOf(correction: Correction | undefined): number {
   if (correction === undefined) return 0
   const { deviation, variance, exposure } = correction
@@ -165,8 +166,9 @@ export function doubtOf(correction: Correction | undefined): number {
 export function published(estimate: Estimate, correction: Correction | undefined, method: SurveyMethod): Estimate {
   if (correction === undefined) return estimate
   const { deviation, variance } = estimate
-  // Unnoticed partial fills make small refuels look generous to a counter or an odometer. Correcting for that would
-  // accuse a station with small full tanks, so with these methods a correction never counts against a station.
+  // Undetected partial fills make small refuels look generous when measured by a counter or an odometer. Correcting for
+  // that would wrongly accuse a station where even full refuels are small, so with these methods a correction is never
+  // applied against a station.
   if (method !== 'level') return { deviation: deviation + Math.max(0, correction.deviation), variance }
   return { deviation: deviation / correction.response, variance: variance / correction.response ** 2 }
 }

@@ -6,28 +6,49 @@ import { trimmedByMember } from './members.js'
 import type { Observation } from './observations.js'
 import { type Estimate, sumOf } from './statistics.js'
 
-/** Innocent explanations that calculation 4 subtracts from a shortage. Neither ever counts against a station. */
+/**
+ * Two innocent explanations for an apparent shortage: fuel above the level sensor's range, and vehicles that change
+ * over time. Calculation 4 allows for both, and neither can make a station look worse.
+ */
 
 export interface Allowances {
-  /** Fuel that may lie above the range of the level sensors, as ln(1 + its share of a refuel). */
+  /** Allowance for fuel above the level sensors' range, as ln(1 + unmeasured fuel / measured fuel). */
   readonly credit: number
-  /** Share of the station's full tanks that reach the sensor's stop, minus that share elsewhere. */
+  /**
+   * How much more often full tanks reach the sensor's maximum reading here than elsewhere, as a difference of
+   * fractions.
+   */
   readonly fuller: number
-  /** If the vehicles changed over time, the deviation from their refuels elsewhere at about the same time. */
+  /**
+   * The deviation when compared only with refuels made elsewhere at about the same time. Set if the vehicles drifted
+   * over time.
+   */
   readonly contemporary: number | undefined
 }
 
-/** Share of the tank that is assumed to fit above a level sensor's upper stop. */
+/** Fraction of the tank that is assumed to lie above a level sensor's maximum reading (its "stop"). */
 const HEADROOM = 0.04
-/** Relative uncertainty of the credit. It grows where tanks evidently get fuller than elsewhere, by an unknown amount. */
+/**
+ * Relative uncertainty of the credit. It is higher at stations where tanks get fuller than elsewhere, because the extra
+ * amount is unknown.
+ */
 const CREDIT_ERROR = { base: 0.1, ifFuller: 0.3 } as const
-/** A sensor has a stop if this many of its full readings, and this share of them, are within `tolerance` of the top. */
+/**
+ * A sensor is assumed to saturate if at least `refuels` of its full-tank readings, and at least the fraction `share` of
+ * them, are within `tolerance` of its highest reading.
+ */
 const STOP = { refuels: 3, share: 1 / 3, tolerance: 0.002_5 } as const
-/** A noisy sensor never repeats its top reading, but one that reads about 100 % is at its stop too. */
+/**
+ * A sensor whose highest reading is in this range (about 100 %) is also assumed to saturate, even if noise keeps it
+ * from repeating that reading.
+ */
 const FULL_PERCENT = { from: 99, to: 104 } as const
 /** Number of refuels elsewhere that each refuel is compared with. */
 const NEIGHBOURS = 4
-/** Standard errors beyond which a drift counts. Correcting for mere noise would cost sensitivity. */
+/**
+ * A drift is corrected only if it exceeds this many standard errors. Correcting for mere noise would reduce
+ * sensitivity.
+ */
 const DRIFT_ERRORS = 2
 
 /** Means over one vehicle's refuels at one station. */
@@ -35,7 +56,9 @@ interface Means {
   readonly credit: number
   readonly fuller: number
   readonly contemporary: number
-  /** The vehicle's usual value elsewhere, minus its value elsewhere around these refuels. */
+  /**
+   * The vehicle's overall mean at other stations, minus its mean at other stations around the time of these refuels.
+   */
   readonly drift: number
 }
 

@@ -12,23 +12,24 @@ import type { Observation } from './observations.js'
 import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
 
 /**
- * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model is
- * value = baseline of the vehicle + deviation of the station + habit of the vehicle at that station + noise.
+ * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model
+ * is: value = vehicle baseline + station deviation + habit + noise. A "habit" is one vehicle's persistent bias at one
+ * station.
  */
 
-/** Observations that share a baseline: those of one vehicle. */
+/** One vehicle's observations that share a baseline. */
 export interface Series {
   readonly vehicle: string
   readonly observations: readonly Observation[]
-  /** Variance that each station adds, because its refuels are unlike the vehicle's others. */
+  /** Extra variance per station, for refuels there that differ from the vehicle's other refuels. */
   readonly unmatched?: ReadonlyMap<Place, number>
 }
 
 export interface Comparison {
   readonly place: Place
-  /** ln(delivered / billed), against the fleet's other stations. */
+  /** ln(delivered / billed), relative to the fleet's other stations. */
   readonly deviation: number
-  /** Variance of the deviation from noise and habits. It leaves out the scatter of honest stations. */
+  /** Variance of the deviation due to noise and habits. It excludes the natural spread between honest stations. */
   readonly variance: number
   readonly refuels: number
   readonly vehicles: number
@@ -135,7 +136,10 @@ function fitStation(station: Station): void {
   station.deviation = sumOf(station.visits, (it) => it.weight * (it.mean - it.vehicle.baseline)) / weight
 }
 
-/** The fit corrects the baselines of everyone who uses the station, so it must limit each member too. */
+/**
+ * Fits a station's deviation for a club's pool. This fit affects the baseline of every vehicle that uses the station,
+ * so each member's influence must be limited here too.
+ */
 function fitStationOfPool(station: Station): void {
   const counted = trimmedByMember(
     station.visits.map(({ vehicle, mean, weight }) => ({

@@ -10,16 +10,22 @@ import { monthOf } from './period.js'
 import { isWeekend, monthNumberOf } from './seasons.js'
 import { type Estimate, huberWeight, MAD_SCALE, NOISE_MIN, sumOf, toPpm } from './statistics.js'
 
-/** Compares a station with itself at other times. That finds fraud which comes and goes, and routes mostly cancel out. */
+/**
+ * Compares a station with itself at other times, which is called a "contrast". This detects intermittent fraud, and
+ * differences between routes mostly cancel out.
+ */
 
 export interface Contrast {
-  /** The station is short at weekends, from the start of `month` on, or before it. */
+  /** When the station under-delivers: at weekends, from the start of `month` onwards, or before that month. */
   readonly when: 'weekends' | 'since' | 'before'
   readonly month: string | null
   /** ln(delivered / billed) at those times, relative to all other times. */
   readonly deviationPpm: number
   readonly uncertaintyPpm: number
-  /** ln(odds) in thousandths. For `since` and `before`, the odds are divided by the number of tests: two per date. */
+  /**
+   * ln(odds), in thousandths. For `since` and `before`, the odds are divided by the number of tests, which is two per
+   * candidate month.
+   */
   readonly evidenceMilli: number
 }
 
@@ -56,7 +62,7 @@ export function contrastsOf(
     const dates = months.filter((_, i) => i % Math.ceil(months.length / DATES_MAX) === 0)
     const add = (when: Contrast['when'], month: string | null, [short, other]: Sides, looks: number): void => {
       if (short === undefined || other === undefined) return
-      // A station that is generous at some times, or only seems so, is not short at the others.
+      // Skip a contrast that mostly comes from over-delivery at the other times, since that is not a shortage.
       if (short.deviation > (short.deviation - other.deviation) / 3) return
       const deviationPpm = toPpm(short.deviation - other.deviation + creditOf(place))
       const uncertaintyPpm = toPpm(Math.sqrt(short.variance + other.variance + habit ** 2))

@@ -20,7 +20,7 @@ export const DEMO_REGION = 'exampleton'
 /** File names. The register is in the network's folder, and each statement in its organization's folder. */
 export const DEMO_REGISTER = 'stations.csv'
 export const DEMO_STATEMENT = 'statement.csv'
-/** Has one folder for each member of an automobile club. */
+/** Name of the folder that has a subfolder for each member of an automobile club. */
 export const DEMO_CLUB = 'club-members'
 
 const STATIONS = 24
@@ -29,7 +29,7 @@ const SHORT_STATION = '1004'
 const SHORTAGE = 0.1
 const MONTHS = 6
 
-/** Organizations of the demo whose cars form a fleet, and what their statements show. */
+/** The demo organizations that run a fleet, with the measuring method and noise of their fuel statements. */
 const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'>[] = [
   { name: 'maker', method: 'level', noise: 0.04, habit: 0.004 },
   { name: 'notified', method: 'counter', noise: 0.07, habit: 0.004 },
@@ -37,7 +37,7 @@ const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'
 ]
 
 const CLUB_MEMBERS = 80
-/** This station is short only of gasoline, which no fleet buys. */
+/** This station under-delivers only gasoline, which none of the fleets buys. */
 const SHORT_GASOLINE_STATION = '1009'
 
 function writeClub(
@@ -45,7 +45,8 @@ function writeClub(
   stations: readonly InventedStation[],
   period: Pick<InventedFleet, 'fromMs' | 'untilMs'>,
 ): void {
-  // A step must not use the scene's generator, because it is skipped when the scene is played again.
+  // Use a separate random generator. This step is skipped when the scene is replayed, so using the scene's generator
+  // would change all later values.
   const random = new Random(1)
   for (let i = 1; i <= CLUB_MEMBERS; i++) {
     writeDriver(join(folder, `driver-${String(i).padStart(2, '0')}`), random, stations, {
@@ -61,7 +62,10 @@ function writeClub(
 
 const silent = (): void => undefined
 
-/** An authority lists the stations of a town, and three fleets find the one that delivers too little. A club can find another. */
+/**
+ * An authority registers a town's stations, and three fleets detect the one that under-delivers. A club's data reveals
+ * a second one.
+ */
 export const surveyScene: Scene = {
   name: 'surveys',
   mark: `fuel/registers/${DEMO_REGION}`,

@@ -15,7 +15,7 @@ const DEAD_ZONE = 0.04
 const CURVE_ERROR = 0.04
 /** Harmonics of the sine series that models a sensor's curve. */
 const WAVES = [1, 2, 3, 4, 5]
-/** Relative changes of consumption with the length of a trip, with the season, and at weekends. */
+/** Typical relative change in consumption due to trip length, season and weekends. */
 const BY_SIZE = 0.03
 const BY_SEASON = 0.02
 const BY_WEEKEND = 0.01
@@ -32,18 +32,21 @@ export function featuresOf(observations: readonly Observation[], markup = 1): Ve
     const { level, rise } = it.refuel
     const litres = markup * it.refuel.litres
     if (it.method !== 'level') return consumptionFeatures(it, litres / usualLitres)
-    // Without levels, the usual refuel is taken to be half a tank.
+    // If the tank levels are unknown, assume that a typical refuel is half a tank.
     const hasLevels = it.topLevel > 0 && !Number.isNaN(level)
     const share = hasLevels ? (litres * gain) / it.topLevel : litres / usualLitres / 2
     const size = Math.max(SIZE_MIN, share)
-    // Locate the refuel by the mean of both readings. Unlike the first reading, the mean is uncorrelated with the noise
-    // in the rise.
+    // Estimate the starting level from the mean of the readings before and after. Unlike the first reading alone, the
+    // mean is uncorrelated with the noise in the measured rise.
     const start = it.isSaturated || !hasLevels ? 1 - size : (level - rise / 2) / it.topLevel - size / 2
     return sensorFeatures(start, size)
   })
 }
 
-/** A rise is off by the sensor's error at its end, minus that at its start. The first feature is the dead zone's. */
+/**
+ * Returns the features for a level sensor. The first two model its dead zone. The rest model its nonlinearity: the
+ * error in a measured rise is the sensor's error at the end level minus its error at the start level.
+ */
 function sensorFeatures(start: number, size: number): Vector {
   const errorAt = (level: number, waves: number): number => (CURVE_ERROR / waves) * Math.sin(Math.PI * waves * level)
   const missed = DEAD_ZONE / size

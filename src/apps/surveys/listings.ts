@@ -53,7 +53,7 @@ export interface ImportPlan {
 
 const FIELDS = ['name', 'address', 'city', 'area', 'taxId'] as const
 
-/** Compares a register with the ledger's list. An id that has lost its leading zeros is still the same station. */
+/** Compares a register with the ledger's list. Station ids match even if one has lost its leading zeros. */
 export function planImport(entries: readonly RegisterEntry[], listings: readonly StationListing[]): ImportPlan {
   const rest = new Map(listings.map((listing) => [plainNumber(registerId(listing)), listing]))
   const added: Change[] = []

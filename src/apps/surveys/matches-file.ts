@@ -12,7 +12,7 @@ import { Matcher } from './matching.js'
 /** The CSV file in which a fleet reviews and corrects its station matches. Corrections carry over to later reports. */
 
 const TITLES = { listed: 'listed', id: 'id', name: 'name', address: 'address', city: 'city', taxId: 'tax id' } as const
-/** In the column `listed`, this keeps a station from being matched, for example the fleet's own depot. */
+/** Entering this in the `listed` column excludes a station from matching, for example the fleet's own depot. */
 const SKIP = 'skip'
 
 interface Correction {
@@ -62,7 +62,7 @@ export class Matches {
     }
   }
 
-  /** Writes the table again, with the places that have a result and with all corrections. */
+  /** Rewrites the table, listing the places that have a result and keeping all corrections. */
   write(withResult: ReadonlySet<Place>): void {
     const rest = new Map(this.#corrections)
     const lines = [csvLine([...Object.values(TITLES), 'refuels', 'found', 'candidates'], ',')]
@@ -105,7 +105,7 @@ function correctionsOf(text: string, listings: readonly StationListing[], region
   const corrections = new Map<string, Correction>()
   for (const row of rows.filter(({ line }) => line > columns.header.line)) {
     const cell = (role: keyof typeof TITLES): string => columns.cell(row, role)
-    // A candidate may be pasted whole.
+    // Use only the first word, because the user may have pasted a whole suggestion rather than just its id.
     const [word = ''] = (row.cells[columns.indexOf('listed')] ?? '').split(' ')
     if (word === '') continue
     const listed = word.toLowerCase() === SKIP ? SKIP : word

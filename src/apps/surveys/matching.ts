@@ -3,7 +3,10 @@ import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { plainText } from '../readers/fuel/columns.js'
 import { type Place, plainNumber } from '../readers/fuel/places.js'
 
-/** Finds the stations of a statement in an authority's list. A wrong match accuses the wrong owner, so it never guesses. */
+/**
+ * Matches the stations in a statement to those in an authority's list. It never guesses, because a wrong match would
+ * accuse the wrong owner.
+ */
 
 const ABBREVIATIONS = new Map([
   ['avenida', 'av'],
@@ -19,9 +22,9 @@ const ABBREVIATIONS = new Map([
 const COMMON_WORDS =
   /^(?:.{0,2}|auto|postos?|ltda|eireli|comercio|combustive(?:l|is)|derivados|petroleo|stazione|servi\w+|srl|station|tankstelle|gmbh|inc|llc|gas|fuel|oil|the|und|and|d[ao]s)$/
 
-/** Shorter numbers are also used as placeholders. */
+/** Minimum length of a tax number that is used for matching. Shorter ones may be placeholders. */
 const TAX_ID_LENGTH_MIN = 8
-/** A word shared by more stations in a city is ignored when suggesting candidates. */
+/** Words shared by more than this many stations in a city are ignored when suggesting candidates. */
 const WORD_STATIONS_MAX = 50
 /** Maximum number of suggestions for an unmatched station. */
 const CANDIDATES_MAX = 3
@@ -48,7 +51,10 @@ function shareNoWord(a: string, b: string): boolean {
   return first.length > 0 && second.length > 0 && !first.some((word) => second.includes(word))
 }
 
-/** Tax numbers decide whether a station has a new owner. Without them, a wholly new name or address does. */
+/**
+ * Returns whether a station has changed owner. It compares the tax numbers if both are known. Otherwise, a completely
+ * different name or address counts as a change.
+ */
 export function hasNewOwner(before: StationListing, now: Pick<StationListing, 'name' | 'address' | 'taxId'>): boolean {
   const [old, current] = [before, now].map(({ taxId }) => plainNumber(taxId.replaceAll(/\D/g, '')))
   if (old !== '' && current !== '') return old !== current
@@ -69,8 +75,10 @@ export class Matcher {
   }
 
   /**
-   * Returns the only station with the same tax number, or else the only one at the same address. Names do not
-   * count, because statements give trade names and registers legal ones. An id alone proves nothing, because issuers and registers number stations differently.
+   * Finds a station by its tax number or, failing that, by its address. The match must be unique.
+   *
+   * Names are not compared, because statements use trade names while registers use legal names. A matching id is not
+   * enough either, because card issuers and registers number stations differently.
    */
   find(place: Place): StationListing | undefined {
     const taxId = plainNumber(place.taxId)
@@ -80,7 +88,8 @@ export class Matcher {
     if (listing === undefined || neighbour !== undefined || place.address === '' || place.city === '') return undefined
     if (taxId !== '' && listing.taxId !== '' && taxId !== plainNumber(listing.taxId)) return undefined
     if (plainNumber(place.id) === plainNumber(registerId(listing))) return listing
-    // A highway without a number or kilometre can have many stations, of which the list may lack some.
+    // Require a house number or kilometre mark. A highway can have many stations, and the list may not include them
+    // all.
     return /\d/.test(place.address) && !/\bs ?n ?c?$/.test(plainText(place.address)) ? listing : undefined
   }
 

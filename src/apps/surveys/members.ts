@@ -2,13 +2,16 @@ import { assert } from '../../base/assert.js'
 import { groupBy } from '../../base/group-by.js'
 import { sumOf } from './statistics.js'
 
-/** Limits what one member of a club can do to a result. Unlike a card issuer's statement, a member's file may be invented. */
+/**
+ * Limits how much one club member can influence a result. Unlike a card issuer's statement, a member's file could be
+ * fabricated.
+ */
 
 /** Maximum number of a member's refuels that count per station, or per month in the seasonal correction. */
 export const MEMBER_REFUELS_MAX = 4
-/** No member counts as more precise than this, or than the pool's median. */
+/** Lower bound on a member's noise. The pool's median noise is used instead if it is higher. */
 export const MEMBER_NOISE_MIN = 0.04
-/** Members that a result needs, including the two that are dropped. */
+/** Minimum number of members for a result, including the highest and the lowest, which are dropped. */
 export const RESULT_MEMBERS_MIN = 6
 
 /** How a vehicle's refuels at one station differ from its others. */
@@ -18,7 +21,10 @@ export interface Difference {
   readonly variance: number
 }
 
-/** Returns one difference for each member, without the highest and the lowest. A second car or baseline adds no weight. */
+/**
+ * Combines the differences into one per member, and drops the highest and the lowest. A member gains no weight by
+ * having several cars or baselines.
+ */
 export function trimmedByMember(differences: readonly Difference[]): Difference[] {
   const byMember = groupBy(differences, ({ member }) => member)
   assert(!byMember.has(undefined), 'every refuel in a pool must have a member')

@@ -1,7 +1,9 @@
 import type { SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 
 interface MethodTraits {
-  /** Typical standard deviation between honest stations, and of one vehicle's bias at one station. */
+  /**
+   * Typical standard deviation between honest stations. The same value is used for one vehicle's bias at one station.
+   */
   readonly scatter: number
   /** A ratio that differs from the vehicle's median by more than this factor indicates a typo or a missing refuel. */
   readonly implausible: number

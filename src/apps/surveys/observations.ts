@@ -11,7 +11,7 @@ export interface Observation {
   readonly method: SurveyMethod
   /** Level sensors stop rising before the tank is full, so refuels that fill it are compared only with each other. */
   readonly isSaturated: boolean
-  /** The highest level of the vehicle, or 0 if it has none. */
+  /** The vehicle's highest level reading, or 0 if it has none. */
   readonly topLevel: number
   /** ln(what the vehicle measured / billed volume) */
   readonly value: number
@@ -19,17 +19,17 @@ export interface Observation {
 
 export type LeaveOut = (refuel: Refuel, reason: string) => void
 
-/** Rows of one vehicle, station and product that are at most this far apart are one refuel. */
+/** Rows with the same vehicle, station and product are merged into one refuel if they are at most this far apart. */
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full at or above this share of the vehicle's highest level. */
 const FULL_SHARE = 0.95
-/** A level that is this many times the next highest one is a glitch. */
+/** The highest level reading is discarded as a glitch if it exceeds the next highest by more than this factor. */
 const GLITCH_FACTOR = 1.1
-/** A level counts as empty up to this share of the highest one. */
+/** A level counts as empty up to this fraction of the vehicle's highest level. */
 const EMPTY_SHARE = 0.02
 /**
- * A sensor has a lower stop if this many refuels start at its lowest level. `share` is the tolerance, relative to the
- * highest level.
+ * A sensor is assumed to bottom out if at least `refuels` refuels start at its lowest reading. `share` is the
+ * tolerance, as a fraction of the highest level.
  */
 const RESTING = { refuels: 3, share: 0.002_5 } as const
 
@@ -39,7 +39,7 @@ interface Range {
   readonly topLevel: number
 }
 
-/** Calculations 1 and 2 ignore the lower dead zone, and do not filter glitches. */
+/** Returns the sensor range for calculations 1 and 2, which ignore the lower dead zone and do not filter glitches. */
 export const trustedRange = (refuels: readonly Refuel[]): Range => ({
   emptyLevel: Number.NEGATIVE_INFINITY,
   topLevel: refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0),
@@ -52,12 +52,15 @@ export function sensorRange(refuels: readonly Refuel[]): Range {
   const starts = known.map(({ level, rise }) => level - rise)
   const lowest = starts.reduce((least, it) => Math.min(least, it), topLevel) + RESTING.share * topLevel
   const resting = starts.filter((it) => it <= lowest).length
-  // If most refuels start at one level, the cause is the driver's habit or a coarse sensor, not a stop.
+  // If half or more of the refuels start at the lowest level, the cause is the driver's habit or a coarse sensor,
+  // rather than the sensor bottoming out.
   const isFloor = resting >= RESTING.refuels && resting < starts.length / 2
   return { emptyLevel: Math.max(EMPTY_SHARE * topLevel, isFloor ? lowest : 0), topLevel }
 }
 
-/** Drops the rows that overlapping exports repeat, and adds up a refuel that was paid in parts or corrected. */
+/**
+ * Removes rows duplicated by overlapping exports, and merges the rows of a refuel that was paid in parts or corrected.
+ */
 export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] {
   const refuels: Refuel[] = []
   let previous: Refuel | undefined
@@ -82,14 +85,17 @@ export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] 
   return refuels
 }
 
-/** A statement without times of day has the same time for a whole day, so the odometer must agree too. */
+/**
+ * Returns whether two rows are the same refuel. Some statements have dates but no times, so the odometer readings must
+ * agree too.
+ */
 const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
   a.place === b.place &&
   a.product === b.product &&
   b.timeMs - a.timeMs <= SAME_REFUEL_MS &&
   !(Math.abs(b.odometer - a.odometer) > 1)
 
-/** Drivers type 0, 1 or 999999 to get past the terminal. */
+/** Returns whether a value is a real reading. Drivers type 0, 1 or 999999 just to get past the terminal's prompt. */
 export const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))
 
 /** Returns the increase of the odometer or counter between two full tanks, or the reason why it is unknown. */
@@ -115,7 +121,7 @@ function methodsOf(refuel: Refuel): SurveyMethod[] {
 
 /**
  * Returns an observation for each refuel of a vehicle and each method that can judge it.
- * @param isInPeriod a refuel before the period still tells when the tank was last full
+ * @param isInPeriod selects the refuels to observe. Earlier ones are still used to tell when the tank was last full
  */
 export function observe(
   refuels: readonly Refuel[],
@@ -140,8 +146,8 @@ export function observe(
     for (const method of methods) {
       const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
       const isSaturated = method === 'level' && refuel.level >= fullLevel
-      // A full tank's starting level follows from its volume, but that of a partial fill from below the sensor's range
-      // is unknown.
+      // A partial fill that starts below the sensor's range has an unknown starting level. For a full tank, that level
+      // can be derived from the volume.
       const isBlind = method === 'level' && !isSaturated && refuel.level - refuel.rise < emptyLevel
       if (typeof measured === 'string') reason = measured
       else if (isBlind) reason = 'partial fill that starts below the range of the level sensor'

@@ -22,14 +22,14 @@ import type { Survey } from './survey.js'
  * @limit results: The page says how many more there are. `--json` lists all.
  */
 const PAGE_RESULTS_MAX = 200
-/** Results in the plot. */
+/** Maximum number of results in the plot. */
 const PLOTTED_MAX = 30
 
 const WIDTH = 400
 const ROW_HEIGHT = 32
 const AXIS_HEIGHT = 20
 const SIDE = 22
-/** Characters that fit into the width of the plot. */
+/** Maximum label length that fits the width of the plot, in characters. */
 const LABEL_LENGTH_MAX = 62
 
 const percentOf = (ppm: number): number => 100 * Math.expm1(ppm / 1e6)

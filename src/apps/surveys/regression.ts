@@ -35,7 +35,7 @@ const SPREAD_MIN = 0.2 ** 2
 const SPREAD_MAX = 2 ** 2
 /** A vehicle's influence is capped once its coefficients are this many standard deviations from the fleet's. */
 const VEHICLE_DEVIATIONS_MAX = 2
-/** A member's leverage is capped at `max`, or at `ofMedian` times the median leverage if that is larger. */
+/** A member's leverage is capped at `max` or at `ofMedian` times the median leverage, whichever is larger. */
 const MEMBER_LEVERAGE = { max: 0.1, ofMedian: 3 } as const
 const ROUNDS = 4
 
@@ -68,7 +68,7 @@ const distanceOf = (vehicle: Fit, fleet: Fit): number =>
 
 const distanceMax = ({ decided }: VehicleFit, spread: number): number => VEHICLE_DEVIATIONS_MAX ** 2 * spread * decided
 
-/** Takes one step towards the most likely spread (MacKay 1992). */
+/** Performs one iteration of the maximum-likelihood estimate of the spread (MacKay 1992). */
 function spreadOf(vehicles: readonly VehicleFit[], fleet: Fit, last: number): number {
   const distances = sumOf(vehicles, (it) => Math.min(distanceOf(it, fleet), distanceMax(it, last)))
   // The previous estimate acts as one pseudo-observation, so it is kept if the data are uninformative.
@@ -76,7 +76,7 @@ function spreadOf(vehicles: readonly VehicleFit[], fleet: Fit, last: number): nu
   return Math.max(SPREAD_MIN, Math.min(SPREAD_MAX, spread))
 }
 
-/** No vehicle counts as more precise than the median one. */
+/** Estimates each vehicle's noise, using the median over all vehicles as a lower bound. */
 function noisesOf(samples: readonly Sample[], vehicles: readonly VehicleFit[]): number[] {
   const own = samples.map(({ rows, freedom }, i) => {
     const { coefficients, decided } = vehicles[i] as VehicleFit

@@ -29,8 +29,8 @@ const ReportFile = Type.Object(
     /** SHA-256 of each file of the statement. */
     files: Texts,
     /**
-     * Per file, `FOLDER/FILE` for a level log, whose path may identify its vehicle or date. Absent if there are no
-     * logs.
+     * For each file that is a level log, its `FOLDER/FILE` name, because the path may identify the vehicle or date.
+     * Absent if there are no logs.
      */
     logNames: Type.Optional(Texts),
     /** Options with which the files were read. */
@@ -40,7 +40,7 @@ const ReportFile = Type.Object(
         product: Type.Optional(Texts),
         dates: Type.Optional(Type.String()),
         part: Type.Optional(Type.Union([Type.String(), Texts])),
-        /** Hashes of files, and names of parts. */
+        /** The telematics sources, each given as a file hash or the name of a part. */
         telematics: Type.Optional(Texts),
         forceJoin: Type.Optional(Type.Boolean()),
       },
@@ -50,7 +50,10 @@ const ReportFile = Type.Object(
     matches: Type.Array(Type.Tuple([Type.String(), Type.String()])),
     /** Pairs of a station and the month of its last inspection or sale. Absent if the network ran fuel 1.1.0. */
     since: Type.Optional(Type.Array(Type.Tuple([Type.String(), Month]))),
-    /** Keeps others from testing guesses of the statement against the id. It is empty until the file is written. */
+    /**
+     * Prevents others from guessing the statement and checking the guess against the report id. It is empty until the
+     * file is written.
+     */
     salt: Type.String(),
   },
   CLOSED,
@@ -69,7 +72,7 @@ export const readReportFile = (path: string): ReportFile => readDocument(path, R
 export const surveyIdOf = (report: ReportFile): string =>
   createHash('sha256').update(encodeCanonical(report)).digest('hex')
 
-/** Returns a name that is the same whenever the same report is prepared. */
+/** Returns the default file name. Preparing the same report again gives the same name. */
 export const defaultPathOf = (report: ReportFile): string =>
   `fuel-report-${report.to}-${surveyIdOf(report).slice(0, 8)}.json`
 

@@ -39,7 +39,7 @@ import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.js'
 
 /** Prepares and submits a fleet's report, and lets an inspector repeat it. */
 
-/** A result that is published, with what a person needs to check its match. */
+/** A result to publish, with the details that a person needs to check its station match. */
 export interface MatchedResult {
   readonly result: ReportedResult
   readonly listing: StationListing | undefined
@@ -167,7 +167,10 @@ async function recordOf(client: EtalonClient, report: ReportFile): Promise<Surve
   return value as SurveyRecord | undefined
 }
 
-/** Submits the results that the ledger lacks. Returns how many it sent, and how many of those count. */
+/**
+ * Submits the results that are not on the ledger yet. Returns how many were sent, and how many of those count as
+ * evidence.
+ */
 export async function submitReport(
   client: EtalonClient,
   report: ReportFile,
@@ -246,12 +249,16 @@ function optionsOf(
   paths: ReadonlyMap<string, string>,
 ): StatementOptions & RepeatOptions {
   const part = [options.part ?? []].flat()
-  // Anything else would be a path, and a report must not choose which of the inspector's files are read.
+  // Accept only known file hashes and part names. Any other value would be treated as a path, letting a report choose
+  // which of the inspector's files are read.
   const telematics = options.telematics?.flatMap((it) => paths.get(it) ?? (part.includes(it) ? it : []))
   return { ...options, part, telematics, reading: reading ?? 1, logNames }
 }
 
-/** A fleet could publish a lie after an honest report, and show the honest one. */
+/**
+ * Returns the stations where a later report has replaced this one's result. Without this check, a fleet could publish a
+ * false report after an honest one, and show the inspector only the honest one.
+ */
 async function replacedOf(
   client: EtalonClient,
   record: SurveyRecord,

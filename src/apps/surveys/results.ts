@@ -27,7 +27,9 @@ export interface Results {
   readonly unmatched: readonly StationResult[]
 }
 
-/** The part of a station's refuels that gives one result. Refuels outside all parts only serve as a comparison. */
+/**
+ * The subset of a station's refuels that produces one result. Refuels outside all parts are used only for comparison.
+ */
 interface Part {
   readonly station: string
   readonly period: Period | undefined
@@ -44,8 +46,8 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
 }
 
 /**
- * Surveys the last months alone. They may underestimate the spread between honest stations, so the whole period's
- * spread is a lower bound.
+ * Surveys only the most recent months. So short a period may underestimate the spread between honest stations, so the
+ * whole period's spread is used as a minimum.
  */
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
   const last = surveyRefuels(refuels, lastMonths, { calculation: whole.calculation, leaveOut: () => undefined })
@@ -53,7 +55,8 @@ function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: 
   return ({ place, product, method, balance }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
     if (found === undefined) return undefined
-    // Three months may be too few to reveal what made the comparison unreliable over the whole period.
+    // If the whole period needed a balance, require one here too. The recent months alone may be too few to reveal the
+    // problem.
     if (balance?.isRequired && !found.balance?.isRequired && found.balance?.verdict !== 'confirmed') return undefined
     const unseen = Math.max(0, (whole.scatterPpm[method] ?? 0) ** 2 - (last.scatterPpm[method] ?? 0) ** 2)
     const uncertaintyPpm = toPpm(Math.sqrt(found.uncertaintyPpm ** 2 + unseen) / 1e6)
@@ -68,7 +71,7 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
     matches.get(placeKey(place)),
   )
   placesOf.delete(undefined)
-  // Each part is surveyed as a station of its own, and two spellings of a station as one.
+  // Each part is surveyed as a separate station. Places that match the same listed station are merged.
   const parts = new Map<Place, Part>()
   const choosers = new Map<Place | undefined, (timeMs: number) => Place>()
   for (const [station = '', places] of placesOf) {

@@ -9,7 +9,7 @@ const VISITS_MIN = 4
 /** Minimum number of such refuels, across the fleet, for correcting a month. */
 const MONTH_REFUELS_MIN = 30
 
-/** 1 January 1970 was a Thursday. */
+/** Returns whether a time falls on a Saturday or Sunday. Day 0, 1 January 1970, was a Thursday. */
 export const isWeekend = (timeMs: number): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
 
 /** Counts the months since January of the year 0. */
@@ -24,10 +24,11 @@ function withinMemberLimit(observations: readonly Observation[]): readonly Obser
 }
 
 /**
- * Vehicles use more fuel in some months, so by odometer a station would look short if it was used only then. Refuels of
- * one vehicle at one station show the months' effect without that of the station.
+ * Estimates the seasonal effect on consumption. Vehicles use more fuel in some months, so a station that was only used
+ * then would appear to under-deliver. Comparing one vehicle's refuels at the same station separates the month's effect
+ * from the station's.
  * @param series observations of each vehicle
- * @returns what to subtract from the value of an observation
+ * @returns a function that gives the amount to subtract from an observation's value
  */
 export function seasonOf(series: readonly (readonly Observation[])[]): (observation: Observation) => number {
   const residuals = new Map<number, number[]>()

@@ -12,7 +12,10 @@ import { type Estimate, toPpm } from './statistics.js'
 export interface BalanceCheck {
   /** `confirmed` if the balance shows a significant shortage too. */
   readonly verdict: 'confirmed' | 'unconfirmed' | 'unavailable'
-  /** Whether the comparison cannot stand alone, because fills are uneven or the balance contradicts it. */
+  /**
+   * Whether the result needs a balance to support it, because fills are uneven or the balance contradicts the
+   * comparison.
+   */
   readonly isRequired: boolean
   readonly estimate?: Pick<StationResult, 'method' | 'deviationPpm' | 'uncertaintyPpm'>
 }
@@ -27,7 +30,7 @@ export interface StationResult {
   readonly vehicles: number
   readonly evidenceMilli: number
   readonly verdict: 'lead' | 'inconclusive'
-  /** Smallest shortage that would produce a lead four times out of five, or `null` if it exceeds 50 %. */
+  /** Smallest shortage that would get the verdict `lead` four times out of five, or `null` if it exceeds 50 %. */
   readonly detectablePpm: number | null
   /** Set if the station delivers less at some times than at others, which also makes it a lead. */
   readonly contrast?: Contrast
@@ -63,8 +66,9 @@ export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0):
 }
 
 /**
- * Standard deviations by which a shortage must pass the threshold to be found four times in five. The normal distribution
- * would need 0.84, but a shortage also lowers the centre of a small statement.
+ * Number of standard deviations by which a shortage must exceed the threshold to be detected four times out of five. A
+ * normal distribution would need only 0.84, but in a small statement the shortage also lowers the typical station that
+ * it is compared with.
  */
 const FOUR_OF_FIVE = 1.3
 
@@ -79,7 +83,10 @@ function detectable(uncertaintyPpm: number, marginPpm: number, creditPpm: number
   return share > 0.5 ? null : Math.round(share * 1_000) * 1_000
 }
 
-/** Ranks methods by sensitivity. It ignores the deviation, so that choosing a method cannot favour a shortage. */
+/**
+ * Returns a score for ranking methods, where lower means more sensitive. It ignores the measured deviation, so the
+ * choice of method is not biased towards finding a shortage.
+ */
 export const blindSpotPpm = (result: StationResult): number => blindPpm(result, SURVEY_RULES.marginsPpm)
 
 /** Returns the first item with the lowest score. The list must not be empty. */

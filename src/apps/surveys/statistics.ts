@@ -7,7 +7,7 @@ export interface Estimate {
   readonly variance: number
 }
 
-/** Rounds to 0.01 %, so that the last digits of floating point cannot change a report. */
+/** Converts a value to parts per million, rounded to 0.01 % so that floating-point noise cannot change a report. */
 export const toPpm = (value: number): number =>
   Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0
 
@@ -30,8 +30,8 @@ export const huberWeight = (residual: number, variance: number): number =>
   Math.min(1, (HUBER_LIMIT * Math.sqrt(variance)) / Math.abs(residual))
 
 /**
- * Returns the deviation of the typical station: the weighted median. Each weight is capped at the third largest, so that
- * neither of the two most used stations becomes the standard for all. Of two stations, the more generous one is taken.
+ * Returns the deviation of the typical station, which is the weighted median. Weights are capped at the third largest,
+ * so that the two most used stations cannot dominate. In a tie, the higher deviation is chosen.
  */
 export function centreOf(estimates: readonly Estimate[], scatter: number): number {
   const variances = estimates.map(({ variance }) => variance).sort((a, b) => a - b)

@@ -3,7 +3,7 @@ import type { Series } from './comparison.js'
 import type { Observation } from './observations.js'
 import { NOISE_MIN, sumOf } from './statistics.js'
 
-/** Standard errors that a step must exceed. The bar is high because every date is tried. */
+/** Number of standard errors that a step must exceed to be significant. It is high because every date is tested. */
 const STEP_ERRORS = 5
 /** Minimum number of refuels on each side of a step. */
 const SIDE_REFUELS_MIN = 5
@@ -15,7 +15,7 @@ const SIDE_REFUELS_MIN = 5
 export function splitAtStep<S extends Series>(series: S): S[] {
   const { observations } = series
   const [busiest] = [...groupBy(observations, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length)
-  // Fraud that starts at the vehicle's usual station must not pass for a change in the vehicle.
+  // Exclude the vehicle's most used station, so that fraud starting there is not mistaken for a change in the vehicle.
   const stepMs = findStep(observations.filter(({ place }) => place !== busiest?.[0]))
   if (stepMs === undefined) return [series]
   const sides = [...groupBy(observations, ({ refuel }) => refuel.timeMs < stepMs).values()]

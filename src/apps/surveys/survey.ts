@@ -30,7 +30,10 @@ export const CURRENT_CALCULATION = CALCULATIONS.balanced
 
 const isPooled = (refuels: readonly Refuel[]): boolean => refuels[0]?.member !== undefined
 
-/** Returns the calculations that can survey these refuels. A pool must never escape the limits on its members. */
+/**
+ * Returns the calculation versions that are valid for these refuels. A club's pool cannot use calculation 1, which does
+ * not limit each member's influence.
+ */
 export const calculationsFor = (refuels: readonly Refuel[]): readonly number[] => [
   isPooled(refuels) ? CALCULATIONS.club : CALCULATIONS.fleet,
   CALCULATIONS.adjusted,
@@ -41,12 +44,15 @@ export interface Survey {
   readonly calculation: number
   /** Whether the refuels are those of a club's members. */
   readonly isPool: boolean
-  /** The strongest sign of a shortage comes first. */
+  /** Sorted by the evidence of a shortage, strongest first. */
   readonly results: readonly StationResult[]
   /** Refuels that were compared. */
   readonly refuels: number
   readonly vehicles: number
-  /** Stations without a result, with the litres that they billed in the period and their share of all. */
+  /**
+   * The stations without a result: their number, the litres that they billed in the period, and their share of all
+   * litres.
+   */
   readonly unjudged: { readonly stations: number; readonly litres: number; readonly sharePpm: number }
   /** How much honest stations differ beyond their noise, for each method that was used. */
   readonly scatterPpm: Readonly<Partial<Record<SurveyMethod, number>>>
@@ -73,7 +79,7 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   assert(calculationsFor(refuels).includes(calculation), 'the calculation must suit the refuels')
   const isAdjusted = calculation >= CALCULATIONS.adjusted
   const isPool = isPooled(refuels)
-  // A contrast rests on as few as three vehicles, so a single member could fake one.
+  // Skip contrasts for a pool. They can be based on as few as three vehicles, so a single member could fake one.
   const withContrasts = options.withContrasts === true && !isPool
   const fromMs = monthStartMs(monthNumber(period.from))
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
@@ -145,8 +151,8 @@ function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[]
 }
 
 /**
- * Returns an outlier filter. Its limit grows with the noise, or it would drop ordinary refuels and understate a
- * shortage.
+ * Returns an outlier filter. Its threshold grows with the noise, because a fixed one would drop ordinary refuels and
+ * understate a shortage.
  */
 function plausibility(group: readonly Observation[], factor: number): (observation: Observation) => boolean {
   const middle = median(group.map(({ value }) => value))
@@ -155,7 +161,10 @@ function plausibility(group: readonly Observation[], factor: number): (observati
   return ({ value }) => Math.abs(value - middle) <= limit
 }
 
-/** Compares each product by itself, and estimates one scatter from all. The variances include the scatter. */
+/**
+ * Compares the stations separately for each product, and estimates a single scatter from all products. The returned
+ * variances include the scatter.
+ */
 function compareWith(method: SurveyMethod, series: readonly Comparable[], calculation: number, withContrasts: boolean) {
   const isAdjusted = calculation >= CALCULATIONS.adjusted
   const usual = METHODS[method].scatter
@@ -180,7 +189,7 @@ function compareWith(method: SurveyMethod, series: readonly Comparable[], calcul
         (place) => allowances.get(place)?.credit ?? 0,
       )
     const contrasts = contrastsIn(used)
-    // The adjustment may explain a contrast away, but never make one.
+    // Keep a contrast only if the unadjusted data show it too, so that the adjustment cannot create one.
     const unadjusted = isAdjusted && contrasts.size > 0 ? contrastsIn(ofProduct) : contrasts
     return known.map((it) => ({
       ...it,

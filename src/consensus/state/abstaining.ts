@@ -44,8 +44,8 @@ export class Abstaining {
   /** After a crash: the regency in which this replica may have sent votes that it did not log. */
   readonly barredIn: Regency | undefined
   /**
-   * The highest final height among this replica and a quorum of its peers (H in the specification). The bar ends two
-   * windows above it.
+   * The highest final height of this replica and a quorum of its peers (H in the specification). The replica may vote
+   * again once the chain is more than two windows past it.
    */
   barHeight: Height | undefined
   /** The regency in which this replica accepted a header that its execution no longer produces (rule D3). */
@@ -55,7 +55,7 @@ export class Abstaining {
   lost: Lost | undefined
   readonly answers = new Map<ReplicaId, Answer>()
   answersSinceMs: number | undefined
-  /** Set after a start, until enough others have returned this replica's votes (rule T1). */
+  /** Set from startup until enough peers have reported this replica's earlier votes (rule T1). */
   asking: { readonly told: ReadonlySet<ReplicaId>; readonly sentMs: number } | undefined
   /** Another process uses the key of this replica (rule T5). Only a restart ends this. */
   twin = false

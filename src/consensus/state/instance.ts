@@ -34,7 +34,7 @@ export interface OwnAccept extends OwnWrite {
 export interface Proposal {
   readonly digest: Digest
   readonly carried?: Uint8Array
-  /** Whether its time was within the drift bound on arrival (rule L7). */
+  /** Whether its timestamp was within the allowed clock drift when it arrived (rule L7). */
   readonly timely: boolean
 }
 

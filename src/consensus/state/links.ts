@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.js'
 import type { BrokenLink, ReplicaId } from '../../protocol/types/index.js'
 
-/** A member counts as unheard once this replica has sent this many statuses without receiving anything from it. */
+/** A member counts as unreachable once this replica has sent this many statuses without receiving anything from it. */
 const UNHEARD_PERIODS = 3
 /** A relay is replaced after this many status periods in which it forwarded nothing useful. */
 const RELAY_PERIODS = 3
@@ -51,7 +51,7 @@ export class Links {
 
   /**
    * Begins the next status period, and returns the broken links to report.
-   * @param hears whether a peer reports that it hears a source
+   * @param hears whether `peer` reports that it receives messages from `source`
    */
   review(peers: readonly ReplicaId[], hears: (peer: ReplicaId, source: ReplicaId) => boolean): readonly BrokenLink[] {
     this.#period += 1
@@ -71,7 +71,7 @@ export class Links {
   }
 }
 
-/** Keeps a relay that delivers, and otherwise tries the next one. */
+/** Returns the current relay if it is delivering messages, or else the next candidate. */
 function nextRelay(current: Relay | undefined, able: readonly ReplicaId[]): Relay | undefined {
   const index = current === undefined ? -1 : able.indexOf(current.via)
   if (current !== undefined && index >= 0 && current.idlePeriods < RELAY_PERIODS)

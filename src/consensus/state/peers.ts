@@ -31,7 +31,7 @@ export class Peers {
   roundTripMs = 0
   #lowestRoundTripMs = Number.POSITIVE_INFINITY
   statusSentMs = Number.NEGATIVE_INFINITY
-  /** Times at which votes were answered with a certificate, by peer. */
+  /** When each peer was last sent a certificate in response to a late vote. */
   readonly answeredMs = new Map<ReplicaId, number>()
   readonly #needs = { certificate: new Map<ReplicaId, Need>(), regency: new Map<ReplicaId, Need>() }
   readonly #options: CoreOptions

@@ -16,11 +16,14 @@ export class Proposer {
   /** Times of the last proposal, and of the last one that was large enough to indicate load. */
   lastMs = Number.NEGATIVE_INFINITY
   lastLargeMs = Number.NEGATIVE_INFINITY
-  /** End of the wait for a fuller proposal. */
+  /** When the leader stops waiting for more batches to fill the next proposal. */
   dueMs: number | undefined
   /** Moving average of the time from the arrival of a batch to its finality, in ms. */
   latencyMs = 0
-  /** For each abstaining peer, the height that the leader has agreed to pass with empty blocks. */
+  /**
+   * For each abstaining peer, the height that the chain must pass before it can vote again. The leader gets there with
+   * empty blocks.
+   */
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
   /** Height at which a scheduled contract change takes effect. The leader proposes empty blocks up to it. */
   awaited: Height = 0

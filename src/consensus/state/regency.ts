@@ -12,13 +12,13 @@ import type {
 } from '../../protocol/types/index.js'
 import type { Quorum } from '../quorum.js'
 
-/** `syncing`: the regency is installed, and its SYNC is missing. */
+/** The phase is `syncing` while the regency is installed but its SYNC has not arrived. */
 export type Phase = 'normal' | 'syncing'
 
 /** The clean-shutdown record, which a graceful shutdown appends to the log last. */
 export type Mark = Extract<WalRecord, { kind: 'mark' }>
 
-/** Values that a SYNC binds in the current regency. */
+/** The values that the current regency must propose again, as determined by its SYNC. */
 export interface Binding {
   readonly base: Height
   readonly top: Height
@@ -58,7 +58,7 @@ export class CurrentRegency {
   /** Whether this replica already sent this regency's SYNC before a graceful restart. */
   syncedBefore: boolean
   binding: Binding
-  /** The leader contradicted itself, or proposed something that a correct leader never proposes. */
+  /** Set if the leader equivocated (`evidence`) or proposed an invalid value (`refused`). */
   leaderAtFault: 'evidence' | 'refused' | undefined
 
   /** @param base the height just before the view's first */

@@ -24,7 +24,7 @@ const isLater = (a: Stop, b: Stop): boolean => a.start > b.start || (a.start ===
  * - `heard` holds only members' STOPs, and only the latest from each.
  */
 export class Requests {
-  /** What this replica requests now. */
+  /** This replica's current request, if any. */
   own: RegencyRequest | undefined
   /** Highest regency that this replica has ever requested. It is persisted in the log. */
   highest: Regency

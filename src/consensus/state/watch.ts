@@ -3,7 +3,7 @@ import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
 /** Maximum backoff multiplier for the timeouts and the pace limits. */
 const SCALE_MAX = 64
-/** Milliseconds on time needed to cancel one millisecond of lateness. A leader may thus be late a sixth of the time. */
+/** A leader must be on time for this many ms to make up for 1 ms of lateness, so it may be late a sixth of the time. */
 const PUNCTUAL_PER_LATE = 5
 /** Time without lateness after which `paceScale` is halved, in ms. */
 const RELAXED_MS = 600_000
@@ -25,13 +25,15 @@ export interface Duty {
  */
 export class LeaderWatch {
   /**
-   * When the wait for the next proposal began. `finish` holds the same for the wait until the lowest open height is
-   * final.
+   * When the wait for the next proposal began. `finish` records when the wait for the lowest open height to become
+   * final began.
    */
   turnSinceMs: number | undefined
   finish: { readonly height: Height; readonly sinceMs: number } | undefined
   readonly duties = new Map<ReplicaId, Duty>()
-  /** For each lane, since when this replica has held a next batch that is missing from the leader's status. */
+  /**
+   * For each lane, the time since which this replica has held the next batch without the leader's status showing it.
+   */
   readonly unconfirmed = new Map<ReplicaId, number>()
   /** Accumulated lateness of the leader, in ms. */
   lateMs = 0
@@ -101,8 +103,9 @@ export class LeaderWatch {
   }
 
   /**
-   * Counts a past wait as lateness, except the part that is already counted. At most f consecutive leaders are faulty, so
-   * once more than f have been replaced for their pace, the network is to blame and nothing is counted.
+   * Counts a past wait as lateness, except for any part that was already counted. Nothing is counted once `paceScale`
+   * has reached its cap or doubled more than f times. That many slow leaders cannot all be faulty, so the network is to
+   * blame.
    */
   countWait(sinceMs: number, patienceMs: number, f: number): void {
     assert(sinceMs <= patienceMs, 'a wait must begin before it ends')

@@ -22,11 +22,13 @@ interface ExtentParts {
    * certificate.
    */
   readonly headers: HeightRanges
-  /** Blocks that were added below the tip. Their transactions are in the fill index, not in pages. */
+  /**
+   * Blocks that were backfilled below the tip. Their transactions are indexed by fill-index.ts, not by the main index.
+   */
   readonly filled: HeightRanges
   /** The operator pruned the blocks below this height, so they are not backfilled. */
   readonly floor: Height
-  /** First height since which every block was executed into this ledger, if known. */
+  /** The height from which this replica has executed every block itself, if known. */
   readonly executedFrom: Height | undefined
 }
 
@@ -45,7 +47,7 @@ export class Extent implements ExtentParts {
   readonly filled: HeightRanges
   readonly floor: Height
   readonly executedFrom: Height | undefined
-  /** Blocks whose transactions are in the pages of the transaction index. */
+  /** Blocks whose transactions are in the main transaction index. */
   readonly paged: HeightRanges
 
   private constructor({ blocks, headers, filled, floor, executedFrom }: ExtentParts) {
@@ -99,7 +101,7 @@ export class Extent implements ExtentParts {
   static read(reader: RowReader): Extent {
     const [oldest, oldestHeader] = readPair(reader, 'oldest') ?? [1, 1]
     const older = readOlder(reader)
-    // Releases up to 0.6.0 do not record who pruned, so their pruning counts as the operator's decision.
+    // Releases up to 0.6.0 do not record whether pruning was manual, so treat any pruning that they did as manual.
     const [floor = 1, oldestThen = 0] = readPair(reader, 'floor') ?? []
     const isPrunedSince = oldest > oldestThen && oldest > oldestHeader
     return new Extent({
@@ -113,7 +115,8 @@ export class Extent implements ExtentParts {
 
   /**
    * Adds the rows of this extent to a batch.
-   * @param isAdopting writes the row `history` even if it is empty, which tells an adoption to keep the old blocks
+   * @param isAdopting writes the `history` row even if it is empty, so that the snapshot being installed keeps the old
+   * blocks
    */
   put(batch: WriteBatch, database: Database, isAdopting = false): void {
     const { blocks, headers, filled, floor, executedFrom } = this

@@ -10,7 +10,7 @@ import type { Extent } from './extent.js'
 import type { WrittenChain } from './written-chain.js'
 
 export interface StagedFill {
-  /** Must be durable before the batch is written. */
+  /** Block bodies and receipts, which must be durable before the batch is written. */
   readonly contents: readonly BlockContent[]
   /** The extent once the batch is written. */
   readonly extent: Extent

@@ -18,7 +18,8 @@ type Sha256 = CryptoSuite['sha256']
 export type RecoveredHeights = ReadonlyMap<Height, Digest>
 
 /**
- * Returns the links to views that began by a recovery, both those added here and those that came with a snapshot.
+ * Returns the links to views started by a recovery, both those stored by `writeRecovery` and those that came with a
+ * snapshot.
  * @throws `ledger/corrupt`
  */
 export function readRecoveries(database: Database, sha256: Sha256): readonly ViewLink[] {

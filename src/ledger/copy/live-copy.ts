@@ -10,7 +10,7 @@ import { MARKER_FILE } from '../level/storage.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import { copyBytes } from './copy-bytes.js'
 
-/** Rounds of copying after which the ledger counts as changing too fast. */
+/** Maximum number of copy rounds before giving up because the ledger is changing too fast. */
 const COPY_ROUNDS_MAX = 32
 /** Maximum number of table files per database that the final round holds open. */
 const HELD_TABLES_MAX = 128
@@ -42,7 +42,7 @@ export function copyLiveLedger(from: string, to: string): void {
   const contents = new DatabaseCopy(join(from, CONTENTS_FOLDER), join(to, CONTENTS_FOLDER))
   for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
     try {
-      // The main database comes last here, because it replaces its tables more often.
+      // Copy the main database last, because its tables are replaced more often.
       contents.copyTables()
       main.copyTables()
       // Capture the main database first. Contents are written before it refers to them, so the later capture includes

@@ -22,7 +22,7 @@ const MARKED_RANGES_MAX = 1_000
 /** Maximum number of findings queued for the log. Further damaged blocks are still marked, but not logged. */
 const FINDINGS_MAX = 100
 
-/** Stands for a damaged table whose name LevelDB did not report. */
+/** Placeholder for a damaged table whose name LevelDB did not report. */
 export const ANY_TABLE = '*'
 /** An upper bound on all heights, used when the ledger is not open yet and its tip is unknown. */
 export const HIGHEST = 2 ** 52

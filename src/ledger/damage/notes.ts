@@ -42,7 +42,7 @@ export function notesIn(ledger: string): Notes {
 
 const inMemory = new WeakMap<Database, Map<NoteName, object | undefined>>()
 
-/** Returns the notes of a database without a folder. They last as long as the database object. */
+/** Returns in-memory notes for a database that has no folder. They last as long as the database object. */
 export function notesOf(database: Database): Notes {
   const notes = inMemory.get(database) ?? new Map<NoteName, object | undefined>()
   inMemory.set(database, notes)

@@ -46,7 +46,7 @@ export class RowCheck {
   row(key: Buffer, value: Buffer): void {
     switch (describeKey(key).space) {
       case undefined:
-      // Contents are checked with their block, and fetched blocks when they are used.
+      // Skip these. Contents are checked along with their block, and fetched blocks are checked when they are used.
       case 'content':
       case 'fetched':
         return

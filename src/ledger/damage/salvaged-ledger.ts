@@ -32,7 +32,7 @@ export interface SalvagedLedger {
   held(): HeightRanges
   recoveries(): readonly ViewLink[]
   finality(height: Height): Finality | undefined
-  /** @param sealed stands in for the block's header if that is lost */
+  /** @param sealed used in place of the block's header if that is lost */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
   close(): Promise<void>
 }
@@ -40,7 +40,7 @@ export interface SalvagedLedger {
 interface SalvageOptions {
   readonly path: string
   readonly networkId: Digest
-  /** Stands in for the tip if every header is lost. */
+  /** Used as the tip if every header is lost. */
   readonly genesis: SealedHeader
   readonly suite: Pick<CryptoSuite, 'sha256'>
 }

@@ -20,11 +20,11 @@ import { RowCheck } from './row-check.js'
 import { type ScrubPosition, ScrubProgress } from './scrub-progress.js'
 import { type LiveLedger, verifyStoredBlock } from './stored-block.js'
 
-/** Bytes of rows after which a step ends early. */
+/** A scrub step ends early once it has read this many bytes of rows. */
 const STEP_BYTES_MAX = 2 * 1024 * 1024
-/** Blocks and receipts that one scrub step reads to repair the transaction index. */
+/** Maximum number of blocks and receipts that one scrub step reads to repair the transaction index. */
 const REPAIR_READS_MAX = 2_000
-/** Marked blocks that are verified again in one step. */
+/** Maximum number of blocks marked as damaged that one step verifies again. */
 const RECHECKED_BLOCKS_MAX = 64
 /** Rows charged to a step's budget for each block: the header, plus a certificate or content row. */
 const ROWS_PER_BLOCK = 2
@@ -91,7 +91,7 @@ export class Scrubber {
     return this.#block(height, false, newTally())
   }
 
-  /** Verifies the blocks that may have relied on the certificate of a height. */
+  /** Verifies the blocks just below `height`, whose finality may depend on its certificate. */
   async verifyBelow(height: Height): Promise<void> {
     for (let below = Math.max(1, height - LIMITS.windowMax); below < height; below++)
       await this.#block(below, true, newTally())

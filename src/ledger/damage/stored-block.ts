@@ -34,7 +34,8 @@ export interface IntactBlock {
 }
 
 /**
- * Verifies a block on the disk: its header against the one above, and its other rows against the header.
+ * Verifies a stored block. Its header must match the next block's parent hash, and its other rows must match the
+ * header.
  * @param isQuick trusts the checksum of the body and receipts, instead of hashing each receipt
  * @throws EtalonError `ledger/corrupt`
  */
@@ -46,7 +47,8 @@ export function verifyStoredBlock(live: LiveLedger, height: Height, isQuick: boo
   if (problems[0] !== undefined) throw problemError(problems[0])
   if (sealed?.hash !== chain.expectedHash(height))
     throw corrupt(`the header at height ${height} is not the one that the next names.`)
-  // If a later block is damaged, coverage cannot be determined now. Repairing that block re-verifies the ones below it.
+  // If a later block is damaged, there is no way to tell yet whether a certificate covers this one. Repairing that
+  // block re-verifies the ones below it.
   const isProven = unlessDamaged(() => isCovered(blocks, height, chain.tip.header.height, live.recovered()))
   if (height > 0 && isProven === false) throw corrupt(`no certificate covers height ${height}.`)
   if (record !== undefined) return { bodyBytes: record.body.length, transactions }

@@ -19,8 +19,8 @@ const TABLE = /^([0-9]+)\.(?:ldb|sst)$/
 export const LOG = /^[0-9]+\.log$/
 
 /**
- * Returns the name for a link to a table, or `undefined` for another file. LevelDB reads tables named `.sst` and writes
- * only `.ldb`, so it never writes through such a link.
+ * Returns the name to use when linking a table file, or `undefined` for any other file. The name ends in `.sst`, which
+ * LevelDB reads but never writes, so it cannot modify the original through the link.
  */
 export const tableLink = (name: string): string | undefined =>
   TABLE.test(name) ? name.replace(TABLE, '$1.sst') : undefined

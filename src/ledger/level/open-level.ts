@@ -29,8 +29,8 @@ export async function openLevel(path: string, name: string, options: LevelOption
 }
 
 /**
- * Opens a database, and rebuilds its list of tables if that is damaged. LevelDB's repair can revive deleted
- * and overwritten rows. That is harmless for contents, which never change, but must never happen to a replica's state.
+ * Opens a database, and runs LevelDB's repair if it is damaged. The repair can bring back deleted and overwritten rows.
+ * That is harmless for block contents, which never change, but must never happen to a replica's state.
  */
 export async function openRepairing(
   path: string,

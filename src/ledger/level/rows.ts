@@ -5,8 +5,8 @@ import type { RowReader } from './database.js'
 
 /**
  * LevelDB does not detect flipped bits, so every value ends with a CRC-32. The checksum also covers the key and its
- * length, so it detects a value under a wrong key and bytes that moved between key and value. The payload comes first,
- * because zlib ignores the initial value for empty data.
+ * length, so it detects a value under a wrong key and bytes that moved between key and value. The payload is
+ * checksummed first, because it may be empty, and zlib discards the running checksum for empty input.
  */
 const CHECKSUM_LENGTH = 4
 

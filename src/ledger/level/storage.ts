@@ -23,9 +23,9 @@ export interface Databases extends BothDatabases {
   readonly notes: Notes
   /** Absent for a database without files. */
   readonly tables?: TableWatch
-  /** The damaged tables that were replaced when it opened. */
+  /** The damaged tables that were replaced while opening the ledger. */
   readonly replaced: readonly TableLoss[]
-  /** Captures the main database. @throws Error if the disk fails */
+  /** Takes a checkpoint of the main database. @throws Error if the disk fails */
   checkpoint(): Checkpoint
   /**
    * Reclaims the disk space of pruned blocks below a height, once enough has accumulated. Writes may continue
@@ -36,7 +36,7 @@ export interface Databases extends BothDatabases {
 }
 
 export interface FolderOptions {
-  /** Files that both databases keep open together. */
+  /** Maximum number of open files for both databases together. */
   readonly openFilesMax?: number
   /**
    * If this folder is a temporary copy: the original ledger's path, for error messages. A copy opens even if its state
@@ -85,7 +85,7 @@ const MAIN_OPTIONS = {
   maxFileSize: TABLE_BYTES_MAX,
   cacheSize: BLOCK_CACHE_BYTES_MAX,
 }
-/** The same content is seldom read twice in a row, so a cache would only take memory. */
+/** The content database has no cache, because the same block is seldom read twice in a row. */
 const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
 
 /** Checkpoints are only read, so they get a small cache and LevelDB's minimum of 74 open files. */
@@ -168,7 +168,7 @@ async function openFolder(path: string, options: FolderOptions, check?: (main: D
   const main = await (isUntrusted ? openRepairing : openLevel)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
   const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
   let contents: Database | undefined
-  // The main database closes last, because its lock stands for the whole ledger.
+  // Close the main database last, because its lock protects the whole ledger.
   const closeBoth = (): Promise<void> =>
     marks
       .trySave()

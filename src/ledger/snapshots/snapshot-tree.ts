@@ -69,13 +69,13 @@ export interface OpenedChunk {
   readonly pages: ReadonlyMap<string, StatePage>
 }
 
-/** Builds the subtree of a chunk from its rows. Returns `undefined` if it is not the subtree that the root names. */
+/** Builds a chunk's subtree from its rows. Returns `undefined` if the result does not match `root`. */
 export function openChunk(sha256: Sha256, root: ChunkRoot, chunk: StateChunk): OpenedChunk | undefined {
   const { path, slot } = root
   if (chunk.path !== path || !chunk.rows.every(({ key }) => isStateKey(key))) return undefined
   const tree = new StateTree({ sha256, root: EMPTY_HASH, load: () => undefined })
   const { pages, moved } = tree.stage(chunk.rows)
-  // Reject duplicate keys, which staging has collapsed into one.
+  // Reject duplicate keys. Staging merges them, so the counts would differ.
   if (moved.length !== chunk.rows.length) return undefined
   if (!moved.every(({ keyHash }) => toHex(keyHash).startsWith(path))) return undefined
   const page = pages.get(path)

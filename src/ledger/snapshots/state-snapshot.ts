@@ -10,7 +10,7 @@ import { openRow } from '../level/rows.js'
 import type { PageJournal } from '../state/page-journal.js'
 import { StateTree } from '../state/state-tree.js'
 
-/** Levels of pages whose sizes are counted in one pass: 16^4 subtrees. */
+/** Number of page levels whose subtree sizes are computed in one pass, which covers 16^4 subtrees. */
 const PASS_PAGES = 4
 /** Memory for tree pages while chunks are looked up. */
 const CACHE_BYTES_MAX = 1024 * 1024

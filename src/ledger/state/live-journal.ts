@@ -53,7 +53,9 @@ export class LiveJournal {
     this.#ofRun = PageJournal.EMPTY
   }
 
-  /** Writes out the journalled pages and deletes the journal, which release 0.1.0 cannot read. */
+  /**
+   * Writes the journal's changes back to the pages, and deletes the journal, so that release 0.1.0 can read the ledger.
+   */
   async fold(sync: boolean): Promise<void> {
     if (this.#ofTip.isEmpty) return
     const batch = this.#database.batch()

@@ -26,7 +26,7 @@ const UNREAD = Symbol('unread')
 interface Overwritten {
   /** `undefined` for a key that had no value. */
   readonly rows: Map<string, Buffer | undefined | typeof UNREAD>
-  /** The database before the write. It is open until all rows are read. */
+  /** A snapshot of the database from before the write. It stays open until all rows have been read. */
   readonly before: RowReader
   bytes: number
 }
@@ -137,7 +137,10 @@ export class PinnedStates {
     }
   }
 
-  /** Undoes the later writes in a page. @param isOnPage says whether a key lies in the range of the page */
+  /**
+   * Reverts a page of entries to their values at the time of the pin. @param isOnPage returns whether a key is in the
+   * page's range
+   */
   #asPinned(pin: PinnedState, page: readonly StateEntry[], isOnPage: (key: string) => boolean): readonly StateEntry[] {
     const written = new Set(this.#writesSince(pin).flatMap(({ rows }) => [...rows.keys()].filter(isOnPage)))
     if (written.size === 0) return page

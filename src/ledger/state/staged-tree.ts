@@ -46,7 +46,7 @@ export class StagedTree implements StagedState, StateRows {
     return this.#below
   }
 
-  /** True once its rows are written. States that build on it then read them from the tree. */
+  /** True once its rows have been written. States built on it then read those rows from the stored tree. */
   get isReleased(): boolean {
     return this.#rows === undefined
   }
@@ -72,7 +72,7 @@ export class StagedTree implements StagedState, StateRows {
     return this.#rows
   }
 
-  /** Releases the state below and the rows, so that a chain of staged states does not grow without bound. */
+  /** Releases its rows and its parent, so that a chain of staged states does not grow without bound. */
   release(): void {
     this.#rows = undefined
     this.#below = undefined

@@ -13,13 +13,15 @@ export const PAGE_SLOTS = 16
 const LEAF_LENGTH = 64
 const BITMAPS_LENGTH = 4
 
-/** For pages with fewer slots, recomputing the inner hashes is cheaper than the memory to cache them. */
+/**
+ * Minimum number of occupied slots for a page to cache its inner hashes. With fewer, recomputing them is cheap enough.
+ */
 const MEMO_SLOTS_MIN = 4
 const MEMO_LENGTH = PAGE_SLOTS * HASH_LENGTH
 
-/** Pages that are hashed together. */
+/** Number of pages that are hashed in one batch. */
 const BATCH_PAGES = 32
-/** The nodes that wait to be hashed, in the order in which they depend on each other: leaves, then inner nodes by level. */
+/** The nodes waiting to be hashed, in dependency order: first the leaves, then the inner nodes level by level. */
 const leafBatch = new NodeBatch(LEAF_TAG, BATCH_PAGES * PAGE_SLOTS)
 const batches = [leafBatch, ...[8, 4, 2, 1].map((nodes) => new NodeBatch(NODE_TAG, BATCH_PAGES * nodes))]
 
@@ -300,7 +302,7 @@ export class StatePage {
     return 0
   }
 
-  /** Approximate memory in bytes, for the bound of the cache. */
+  /** Returns the approximate memory use in bytes, for the cache's size limit. */
   weight(): number {
     return 400 + this.#data.length
   }

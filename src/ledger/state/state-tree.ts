@@ -54,7 +54,7 @@ interface Span {
   readonly to: number
 }
 
-/** Stands for the hash of a changed page until all pages of its depth can be hashed together. */
+/** Placeholder for a changed page's hash, until all pages at its depth can be hashed together. */
 const PENDING_HASH = new Uint8Array(HASH_LENGTH)
 const NO_VALUE = new Uint8Array(0)
 
@@ -62,7 +62,7 @@ const NO_VALUE = new Uint8Array(0)
 interface Work {
   /** In order of their key hashes. */
   readonly updates: readonly Update[]
-  /** Staged states between the written one and the one to change, newest first. */
+  /** The staged states that the changes are applied on top of, newest first. */
   readonly layers: readonly StagedTree[]
   /** The changed pages, which are the call's output. */
   readonly pages: Map<string, StatePage | undefined>
@@ -112,8 +112,8 @@ export class StateTree {
 
   /**
    * Applies the changes in memory. If a key occurs several times, the last change counts.
-   * @param on the staged state to change; the stored one by default
-   * @throws AssertionFailed if the states below no longer build on the stored one
+   * @param on the staged state to build on. Defaults to the stored state
+   * @throws AssertionFailed if `on` no longer descends from the stored state
    */
   stage(changes: readonly StateChange[], on?: StagedTree): StagedTree {
     const layers = this.#layersOf(on)

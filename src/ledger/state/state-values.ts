@@ -71,7 +71,7 @@ export class StateValues {
         this.#cache.set(key, pack(value))
       }
     } catch {
-      // The remaining keys stay unread.
+      // Leave the remaining keys uncached.
     }
     for (const key of wanted) if (this.#awaited.get(key) === wanted) this.#awaited.delete(key)
   }

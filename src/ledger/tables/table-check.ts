@@ -20,8 +20,8 @@ export interface TableCheck {
 
 /**
  * Verifies the tables of a ledger, the newest first, and marks the damaged ones for replacement. It needs no lock.
- * @param msMax time after which only tables of the wrong size are read
- * @param suspect path of a table to read in any case
+ * @param msMax time limit, after which only truncated tables and `suspect` are read
+ * @param suspect path of a table to read regardless of the time limit
  */
 export async function checkTables(ledger: string, msMax: number, suspect?: string): Promise<TableCheck> {
   const deadline = performance.now() + msMax

@@ -69,7 +69,7 @@ export function* entriesOf(cursor: ByteCursor): Generator<Entry> {
   }
 }
 
-/** Returns the pages that an intact index lists. No key of a page is above its `bound`. */
+/** Returns the pages listed in an intact index. Each page's `bound` is an upper bound on its keys. */
 export function pagesIn(table: Buffer, { offset, size }: Page): readonly (Page & { readonly bound: Buffer })[] {
   const stored = table.subarray(offset, offset + size)
   const entries = entriesOf(new ByteCursor(table[offset + size] === 0 ? stored : decompress(stored)))

@@ -5,7 +5,7 @@ import { inspectTable, type LostPart, readTable, type TableDamage } from './insp
 import { BLOCK_SPACES } from './salvage-rows.js'
 import { pathOf, type Table } from './table-list.js'
 
-/** What a damaged table means for the ledger. */
+/** Describes what the ledger may have lost with a damaged table. */
 export interface TableLoss {
   /** The table's path inside the ledger. */
   readonly name: string

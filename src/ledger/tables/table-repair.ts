@@ -19,7 +19,7 @@ import { type DamagedTable, findDamage, lossText, type TableLoss } from './table
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
 
-/** Holds the originals of replaced tables until their intact rows are copied. */
+/** Folder that keeps the originals of replaced tables until their intact rows have been copied. */
 export const ORIGINALS_FOLDER = 'damaged-tables'
 
 export interface TableRepairOptions {

@@ -11,7 +11,7 @@ import { type Digest, type Height, type HeightRanges, hasHeight } from '../../pr
 const ENTRY_LENGTH = 40
 const HEIGHT_AT = 32
 const INDEX_AT = 37
-/** Stands for the id of a receipt that cannot be decoded. */
+/** Placeholder id for a receipt that cannot be decoded. */
 const NO_ID = '00'.repeat(HEIGHT_AT)
 
 /** Number of leading bits of an id that can select a page. */
@@ -82,7 +82,7 @@ export function countEntries(page: Buffer, heights: HeightRanges): number {
 
 /**
  * Distributes entries over 2^`bits` pages.
- * @param skipped leading bits of the ids that do not count, because they are equal in all entries
+ * @param skipped number of leading id bits to ignore, because they are the same in all entries
  */
 export function splitEntries(sources: readonly Buffer[], skipped: number, bits: number): readonly Buffer[] {
   const entries = Buffer.concat(sources)

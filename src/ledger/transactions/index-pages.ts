@@ -42,7 +42,7 @@ const nameOf = (key: Buffer): string => key.toString('latin1')
 export class IndexPages {
   readonly #modules: IndexModules
   readonly #repairs = new Map<string, Repair>()
-  /** Rebuilt pages that wait in memory for the next block write, which is the only time that pages are written. */
+  /** Rebuilt pages, kept in memory until the next block write. Pages are only ever written together with blocks. */
   readonly #repaired = new Map<string, RepairedPage>()
 
   constructor(modules: IndexModules) {

@@ -18,7 +18,7 @@ export interface Merge {
   readonly done: number
 }
 
-/** A page with the last height of its run. */
+/** Identifies a page, along with the last height of the run that it belongs to. */
 export interface IndexPage extends PageKey {
   readonly last: Height
 }

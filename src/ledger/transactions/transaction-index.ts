@@ -12,7 +12,7 @@ import { type IndexModules, IndexPages } from './index-pages.js'
 import { decodeRuns, encodeRuns, type IndexPage, type IndexRun, pagesOf } from './index-runs.js'
 
 export interface IndexSizes {
-  /** Numbers of transactions and of blocks that are indexed in memory before they are written as a run. */
+  /** A new run is written once this many transactions, or `blocksMax` blocks, have been indexed in memory. */
   readonly transactionsMax: number
   readonly blocksMax: number
   /** A new run has 2^`pageBits` pages. */
@@ -36,7 +36,8 @@ const DEFAULT_SIZES: IndexSizes = {
 }
 
 /**
- * Number of run sizes whose merges can keep up with new runs at the same time, even if each write contains many blocks.
+ * Sets the pace of merging: merges at this many size levels can all keep up with new runs, even if each write contains
+ * many blocks.
  */
 const SIZES_MERGED = 4
 
@@ -151,7 +152,7 @@ export class TransactionIndex {
     }
   }
 
-  /** Indexes a block that was repaired, unless a run contains it. */
+  /** Indexes a repaired block's transactions, unless a run already contains them. */
   repaired(height: Height, transactions: readonly Digest[]): void {
     this.#unread.delete(height)
     if (height <= this.end || !hasHeight(this.#paged(), height)) return
@@ -181,7 +182,10 @@ export class TransactionIndex {
     }
   }
 
-  /** Drops the runs of pruned blocks, except the newest run, whose end is needed. Then continues a merge. */
+  /**
+   * Drops the runs whose blocks are all pruned, and then continues any pending merge. The newest run is always kept,
+   * because it records where the index ends.
+   */
   #merged(batch: WriteBatch, blocks: readonly IndexedBlock[]): readonly IndexRun[] {
     const { transactionsMax, pageBits, mergeBits } = this.#sizes
     const held = this.#runs.findIndex(({ last }) => last >= this.#oldest())
@@ -213,7 +217,7 @@ export class TransactionIndex {
     for (const [page, bytes] of pages.entries()) putRow(batch, indexKey({ ...run, page }), bytes)
   }
 
-  /** Bounds of the rows that only pruned blocks need. */
+  /** Returns the key range of the index rows that belong only to pruned blocks. */
   prunedRange(): { readonly gte: Buffer; readonly lt: Buffer } {
     return indexRange(this.#held()[0]?.first ?? this.end + 1)
   }
@@ -282,7 +286,7 @@ export class TransactionIndex {
   }
 
   /**
-   * Continues the repair of damaged pages. The next block writes them.
+   * Continues the repair of damaged pages. They are saved with the next block write.
    * @param readMax number of blocks and receipts to read at most
    * @returns whether a page was completed
    */

@@ -24,7 +24,7 @@ export type ProblemCode =
   | 'ledger/wrong-receipts'
   /** The transaction index does not contain exactly the transactions of the blocks. */
   | 'ledger/wrong-index'
-  /** The header does not follow from the body. */
+  /** The header does not match the body. */
   | 'ledger/wrong-body'
   /** A certificate belongs to another block or is invalid, or no certificate covers a height. */
   | 'ledger/wrong-certificate'

@@ -80,7 +80,7 @@ export interface VerifyOptions {
 export interface LedgerReport {
   /** Height of the newest block. */
   readonly blocks: number
-  /** First height from which every block is held. The one below was pruned or never received. */
+  /** First height from which every block is held. The block before it was pruned or never received. */
   readonly oldest: number
   /** Older blocks that are held below a gap. Absent if there are none. */
   readonly older?: HeightRanges
@@ -126,7 +126,7 @@ interface ChainReport {
   readonly transactions: number
   /** Number of transactions in the runs of the index. */
   readonly indexed: number
-  /** Number of transactions in filled blocks. */
+  /** Number of transactions in backfilled blocks. */
   readonly filled: number
   readonly tip: SealedHeader | undefined
 }
@@ -195,8 +195,8 @@ class Verification {
   }
 
   /**
-   * Loads and checks the recovery links. After a recovery's base, blocks are ordered by a different view than the one
-   * in the base header.
+   * Loads and checks the recovery links. They are needed because the blocks after a recovery belong to a different view
+   * than the one that the preceding header refers to.
    */
   #recoveries(): void {
     const { suite, checkRecoveries } = this.#options
@@ -263,7 +263,8 @@ class Verification {
     let sealed: SealedHeader | undefined
     for (let height = 0; height <= last; height++) {
       if (height > 0 && !hasHeight(headers, height)) {
-        // The headers in between were never received, so only certificates link the next one to the genesis.
+        // There is a gap in the headers here, so the next header can be verified only by its certificate, not by its
+        // parent.
         this.#uncovered(this.#coverage.end())
         height = nextHeight(headers, height)
         sealed = undefined
@@ -304,8 +305,8 @@ class Verification {
   }
 
   /**
-   * Counts pages and entries. The checks of the blocks find the entries that are missing, but not the superfluous ones.
-   * @param transactions number of transactions in the runs of the index
+   * Counts the index's pages and entries to detect superfluous ones. The per-block checks only detect missing entries.
+   * @param transactions number of transactions in the index's runs
    */
   async #indexPages(index: TransactionIndex, transactions: number): Promise<void> {
     const { lt: end } = index.prunedRange()

@@ -174,11 +174,15 @@ class FileWriteAheadLog implements WriteAheadLog {
     return this.#size
   }
 
-  /** Replaces all appended records, synced or not. The new records must account for them. */
+  /**
+   * Replaces all appended records, whether synced or not. The new records must preserve anything that is still needed
+   * from them.
+   */
   rewrite(records: readonly Uint8Array[]): Promise<void> {
     assert(this.#state !== 'closed', 'a closed log is rewritten')
     for (const record of records) assertRecord(record)
-    // A sync that was already promised still runs, on the old file. Unsynced records are replaced with the rest.
+    // A sync that has already been requested still runs on the old file. Records without a pending sync are simply
+    // dropped.
     if (this.#group.synced === undefined) this.#group = newGroup()
     else this.#seal(this.#group)
     this.#survivors = []

@@ -1,6 +1,6 @@
 /**
- * Divides a resource among the addresses that use it. One address receives half of it at most, so it cannot lock the
- * others out.
+ * Shares a limited resource among client addresses. Each address may use at most half, so it cannot lock the others
+ * out.
  */
 export class AddressQuota {
   readonly #max: number

@@ -13,7 +13,7 @@ export interface AttestationRequest {
   readonly signal: AbortSignal
 }
 
-/** What the API needs of the attestation service. */
+/** The interface through which the API uses the attestation service. */
 export interface Attester {
   status(): NodeStatus['attestation']
   /** Reserves room for a request, and returns a function that releases it. @throws ProblemError */

@@ -65,7 +65,7 @@ export function boundForwarded(app: FastifyInstance, connectionsMax: number): vo
   })
 }
 
-/** Refuses bodies that would need too much memory, before their first byte is read. */
+/** Limits the memory used by request bodies. A request that would exceed it is refused before its body is read. */
 export function boundBodies(app: FastifyInstance): void {
   const quota = new AddressQuota(BODIES_BYTES_MAX)
   app.addHook('onRequest', async (request, reply) => {

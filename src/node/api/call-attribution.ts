@@ -18,8 +18,8 @@ type Call = Pick<Transaction, 'organization' | 'authentication' | 'contract'>
 const EMPTY_STATE: StateReader = { get: () => undefined }
 
 /**
- * Returns a function that attributes the calls of one block. Blocks store neither names nor versions, but the state
- * keeps retired keys and every version change.
+ * Returns a function that finds the member name and contract version for each call in one block. Blocks store neither,
+ * but the state keeps retired keys and all version changes.
  * @param state the state after that block, or any later one
  */
 export function attributionAt(runtime: Runtime, state: StateReader, height: Height): (call: Call) => CallAttribution {

@@ -49,7 +49,10 @@ function textOf(args: unknown): string {
   }
 }
 
-/** Calls as JSON, for clients without the SDK. The replica encodes the transaction and vouches for the client. */
+/**
+ * Registers the route for JSON calls, for clients without the SDK. The replica encodes the transaction and vouches for
+ * the client.
+ */
 export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, replica } = modules
   const calls = new JsonCalls(modules)

@@ -90,13 +90,17 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
   }
 }
 
-/** Pings a client, and ends its channel if it has vanished. The pings also keep proxies and firewalls from closing it. */
+/**
+ * Pings a client, and closes its channel if it stops responding. The pings also keep proxies and firewalls from closing
+ * an idle connection.
+ */
 function dropWhenSilent(webSocket: WebSocket, socket: Socket): void {
   let received = socket.bytesRead
   let unread = 0
   let missed = 0
   const timer = setInterval(() => {
-    // On a slow link, a ping or its answer waits behind large messages. Progress in either direction counts as well.
+    // On a slow link, a ping or pong can be stuck behind large messages, so any progress in either direction also
+    // counts as a sign of life.
     if (socket.bytesRead > received || webSocket.bufferedAmount < unread) missed = 0
     if (missed >= MISSED_PINGS_MAX) return webSocket.terminate()
     received = socket.bytesRead

@@ -1,6 +1,6 @@
 /**
- * Families of the counters of a replica. The part of a counter's name up to the first dot is its family, and the rest
- * is the label `kind`: `rejected.bad-signature` becomes `etalon_rejected_total{kind="bad-signature"}`.
+ * Help texts for a replica's counters, by family. A counter's family is its name up to the first dot, and the rest
+ * becomes the `kind` label: `rejected.bad-signature` is exported as `etalon_rejected_total{kind="bad-signature"}`.
  */
 export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   attestations: 'Requests to run a measuring program: signed, rejected by the program, failed, or refused as busy',
@@ -68,6 +68,6 @@ export function familyOf(counter: string): readonly [family: string, kind: strin
   return dot === -1 ? [counter, undefined] : [counter.slice(0, dot), counter.slice(dot + 1)]
 }
 
-/** Returns the name of the metric of a family, for example `etalon_wal_syncs_total`. */
+/** Returns a family's metric name, for example `etalon_wal_syncs_total`. */
 export const metricOf = (family: string): string =>
   `etalon_${family.replaceAll('-', '_').replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}_total`

@@ -8,7 +8,7 @@ import { portablePath } from '../../platform/files.js'
 import type { Logger } from '../../protocol/ports.js'
 import { ProblemError } from './problems.js'
 
-/** The built pages. */
+/** The folder with the dashboard's built files. */
 const FOLDER = fileURLToPath(compiledFile('dashboard'))
 /**
  * Files that identify the folder as etalon's dashboard. If etalon is bundled into another program, the path may lead to
@@ -23,7 +23,7 @@ const ENGINE_FOLDER = fileURLToPath(compiledFile('sandbox'))
 /** The pages load nothing from other origins and cannot be embedded. */
 const POLICY = [
   "default-src 'none'",
-  // The sandbox is WebAssembly. This permits no `eval` of JavaScript.
+  // The sandbox needs WebAssembly. This setting does not allow `eval` of JavaScript.
   "script-src 'self' 'wasm-unsafe-eval'",
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data:",
@@ -36,7 +36,10 @@ const POLICY = [
 /** Content security policy for the verification page, a self-contained file that makes no network requests. */
 const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
 
-/** Serves the dashboard under `/`, and returns its routes. Its addresses are relative, so a proxy may add a prefix. */
+/**
+ * Serves the dashboard under `/`, and returns its routes. It uses relative URLs, so it also works behind a proxy that
+ * adds a path prefix.
+ */
 export function dashboardRoutes(app: FastifyInstance, logger: Logger): readonly string[] {
   if (!OWN_FILES.every((name) => existsSync(join(FOLDER, name)))) {
     logger.info(

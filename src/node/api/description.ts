@@ -23,7 +23,7 @@ export interface Answer<Tag extends string = string> {
   readonly kept?: true
   /** Schema of the 202 response, if the route has one. */
   readonly accepted?: Schema
-  /** An observer forwards the request. */
+  /** Set if an observer forwards this request to the voters. */
   readonly forwarded?: true
   /** Other statuses with the same schema. */
   readonly also?: Readonly<Record<number, string>>

@@ -79,14 +79,14 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
       const isAdmitted = places.take(raw, request.ip)
       if (!isAdmitted) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
       reply.hijack()
-      // Hooks have set headers on the reply, such as those of CORS.
+      // Copy the headers that hooks have set on the reply, such as the CORS headers.
       for (const [name, value] of Object.entries(reply.getHeaders()))
         if (value !== undefined) raw.setHeader(name, value)
       raw.writeHead(200, {
         'content-type': 'text/event-stream',
         'cache-control': 'no-store',
         connection: 'keep-alive',
-        // Otherwise nginx holds the events back until its buffer is full.
+        // Without this header, nginx would buffer the events.
         'x-accel-buffering': 'no',
       })
       // Sends the headers at once, so that the listener knows it is connected before the first event.
@@ -152,8 +152,8 @@ class Messages {
   }
 
   /**
-   * Returns where a listener resumes. `Last-Event-ID` takes precedence over `from`, because a browser repeats the
-   * original address.
+   * Returns where a listener's stream starts. `Last-Event-ID` takes precedence over `from`, because a browser
+   * reconnects with the original URL.
    */
   startOf(lastEventId: unknown, from: string | undefined): Start {
     const { finalized } = this.#modules.replica.status()
@@ -169,7 +169,10 @@ class Messages {
     return `id: ${height}@${this.#network}\n`
   }
 
-  /** Returns nothing if the block is not in the ledger yet, and an empty message if it does not match. */
+  /**
+   * Returns a block's encoded message. It is empty if the block does not match the filter, and `undefined` if the block
+   * is not in the ledger yet.
+   */
   at(height: Height, contract: string | undefined, given: FinalBlock | undefined): Buffer | undefined {
     const key = `${height} ${contract ?? ''}`
     const known = this.#recent.get(key)

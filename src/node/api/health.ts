@@ -49,7 +49,8 @@ function healthOf({ replica, context }: ApiModules): Health {
   const { health, problem, sandboxProblem, connected, diskHung, observer, queued, stale } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
-  // Within the window, a replica still votes on the open heights. An observer is judged by its lag instead.
+  // A voter that is at most one window behind can still vote on the open heights. Observers are judged by their time
+  // lag instead.
   const isFarBehind = observer === undefined && behind > context.genesis.parameters.window
   const isCatchingUp = isFarBehind && diskHung !== true
   const advice =

@@ -17,14 +17,15 @@ const FINAL_WAIT_MS = 5_000
 const RELEASED_PER_TURN_MAX = 32
 const RETRY_AFTER_MS = 1_000
 
-/**
- * Interval at which the ledger's height and the read index are checked, because neither change has an event, ms.
- */
+/** How often the ledger's height and the read index are polled, in ms. Neither emits an event when it changes. */
 const RECHECK_MS = 5
 
 interface Waiting {
   readonly height: Height
-  /** Also resolves if the read index falls to the ledger's height, as it can in a leader change. */
+  /**
+   * Whether to also release the read if the read index drops to the ledger's height, which can happen in a leader
+   * change.
+   */
   readonly speculative: boolean
   readonly release: () => void
 }

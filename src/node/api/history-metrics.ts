@@ -3,7 +3,7 @@ import { countHeights } from '../../protocol/types/index.js'
 import type { HistoryStatus } from '../../replica/index.js'
 import type { ApiModules } from './modules.js'
 
-/** Adds the metrics that show where the network's history is, and what this replica lacks. */
+/** Adds the metrics that show which replicas hold the full history, and which blocks this replica lacks. */
 export function historyGauges(registry: Registry, { replica }: ApiModules): void {
   type Samples = readonly (readonly [labels: Readonly<Record<string, string | number>>, value: number])[]
   const gauge = (name: string, help: string, labelNames: readonly string[], read: (it: HistoryStatus) => Samples) => {

@@ -12,7 +12,7 @@ type Peer = ReturnType<ApiModules['replica']['peers']>[number]
 /** Bucket boundaries for the latency histograms, in seconds. */
 const LATENCY_SECONDS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30]
 
-/** Creates the metrics of the replica itself. Gauges and counters read their values when a monitor collects them. */
+/** Creates the replica's own metrics. Gauges and counters read their values when they are scraped. */
 export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   const registry = new Registry()
   const submissions = new Histogram({
@@ -52,7 +52,7 @@ export function addProcessMetrics(registry: Registry): void {
     registry.registerMetric(ofProcess.getSingleMetric(name) as Metric)
 }
 
-/** Measures the phases of blocks. A block that came from a peer has no time of execution. */
+/** Registers the histogram of block phase durations. Blocks downloaded from a peer have no execution time. */
 function phaseHistogram(registry: Registry, { onWritten }: ApiModules): void {
   const phases = new Histogram({
     name: 'etalon_block_phase_seconds',
@@ -71,7 +71,7 @@ function phaseHistogram(registry: Registry, { onWritten }: ApiModules): void {
   })
 }
 
-/** Tells monitors when the certificate of the API must be renewed. */
+/** Registers the gauge for the expiry time of the API's TLS certificate. */
 function certificateGauge(registry: Registry, tls: TlsCertificate | undefined): void {
   new Gauge({
     name: 'etalon_certificate_expiry_seconds',
@@ -98,7 +98,7 @@ function forwardingGauge(registry: Registry, { replica }: ApiModules): void {
   })
 }
 
-/** Returns a replica whose submissions are measured. */
+/** Wraps a replica to record the latency of its submissions. */
 export function measured(replica: ApiModules['replica'], { submissions }: Metrics): ApiModules['replica'] {
   return {
     submitAll(transactions, submitter, onOutcome) {

@@ -56,7 +56,7 @@ export interface ApiModules {
 /** Unverified address hints for a replica that is looking for the voters. */
 export type Whereabouts = Required<Pick<ViewLinks, 'addresses' | 'peerPorts'>>
 
-/** When a block reached each phase in this replica, by a monotonic clock, ms. */
+/** When a block reached each phase on this replica, in ms on a monotonic clock. */
 export interface BlockTimes {
   /** Absent, like `executed`, for a block that came from a peer. */
   readonly executing?: number
@@ -82,7 +82,7 @@ export interface ApiOptions {
   readonly trustedProxies?: readonly string[] | undefined
   /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
   readonly reads?: 'open' | 'members' | undefined
-  /** Time in which a whole request must arrive, ms; 30 s by default. */
+  /** Time limit for receiving a whole request, in ms. Default: 30 s. */
   readonly requestMs?: number | undefined
 }
 
@@ -93,7 +93,7 @@ export interface Metrics {
   readonly submissions: Histogram<'outcome'>
 }
 
-/** The parts that routes use: the node, and the gate where reads wait. */
+/** The dependencies of the routes: the node's modules, plus the gate at which reads wait for a height. */
 export interface RouteModules extends ApiModules {
   readonly gate: HeightGate
   readonly metrics: Metrics
@@ -114,13 +114,19 @@ export interface MinHeightQuery {
   readonly minHeight?: string
 }
 
-/** Lets a client read its own writes, made at this replica or another. @throws ProblemError `read/behind` */
+/**
+ * Waits until all final blocks are written and `minHeight` is reached, so that a client can read its own writes, even
+ * those made at another replica. @throws ProblemError `read/behind`
+ */
 export async function atLeast({ gate }: RouteModules, { minHeight }: MinHeightQuery): Promise<void> {
   await gate.written()
   if (minHeight !== undefined) await gate.reached(Number(minHeight), 'read/behind')
 }
 
-/** Returns the client of an `Authorization` header. The scheme may have any case (RFC 9110, section 11.1). */
+/**
+ * Returns the name of the client that an `Authorization` header identifies. The scheme is case-insensitive (RFC 9110,
+ * section 11.1).
+ */
 export function clientNamed({ authenticate }: ApiModules, authorization: string | undefined): string | undefined {
   const token = /^Bearer +([A-Za-z0-9._~+/-]+=*)$/i.exec(authorization ?? '')?.[1]
   return token === undefined ? undefined : authenticate(token)

@@ -13,12 +13,12 @@ const UNKNOWN: ErrorEntry = {
 const CONTRACT_STATUS = 422
 const IDENTITY_STATUS = 403
 
-/** Builds the problem document of an error of the API. */
+/** Builds the problem document for an API error. */
 export const problem = (code: ErrorCode, detail: string): Problem => reportedProblem(code, detail)
 
 /**
- * Builds the problem document of a code that the replica or a contract reported.
- * @param refusal the entry of the contract if it refused the call
+ * Builds the problem document for an error code that the replica or a contract reported.
+ * @param refusal the contract's description of the code, if a contract refused the call
  */
 export function reportedProblem(code: string, detail: string, retryAfterMs?: number, refusal?: RefusalEntry): Problem {
   const { title, remedy, status = CONTRACT_STATUS }: ErrorEntry = CATALOGUE[code] ?? refusal ?? UNKNOWN
@@ -34,8 +34,8 @@ export function reportedProblem(code: string, detail: string, retryAfterMs?: num
 }
 
 /**
- * Changes a forwarded refusal's status to 502. Clients up to 0.5.0 count matching refusals per address unless the
- * status is retryable, and must not count an observer's as a voter's.
+ * Changes a forwarded refusal's status to 502, unless it is already retryable. Clients up to 0.5.0 would otherwise
+ * count the observer's refusal as if it came from a voter.
  */
 export const asForwarded = (problem: Problem): Problem =>
   problem.status >= 500 || problem.status === 429 ? problem : { ...problem, status: 502 }

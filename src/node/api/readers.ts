@@ -69,7 +69,7 @@ function organizationOf(modules: RouteModules, authorization: string): string {
   const key = keyRecord(modules, read.publicKey)
   if (key === undefined || key.keyType !== read.keyType) throw refusal('the key is not that of a member')
   if (key.retired) throw refusal('the key is retired')
-  // An expelled organization still reads what its own replica holds.
+  // Members of an expelled organization may still read from that organization's own replica.
   if (key.organization !== context.organization && expulsionOf(ledger, key.organization) !== undefined) {
     throw refusal('the organization of the key was expelled')
   }

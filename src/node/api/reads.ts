@@ -51,7 +51,8 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
     async ({ params, query }) => {
       await atLeast(modules, query)
-      // A block that this replica has accepted may already be acknowledged elsewhere. Quorum reads depend on this.
+      // For a quorum read, first wait for the blocks that this replica has accepted, because another replica may
+      // already have acknowledged them to a client.
       if (query.settled === 'true') await modules.gate.settled()
       return stateDocument(modules, params['*'])
     },

@@ -30,7 +30,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
   readonly reads: 'open' | 'members'
   /** The service that runs measuring programs. */
   readonly attestation: {
-    /** Whether this replica attests results. */
+    /** Whether this replica runs measuring programs and signs their results. */
     readonly enabled: boolean
     /** Number of queued requests. */
     readonly waiting: number
@@ -42,7 +42,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
   readonly budget?: status.BudgetStatus
 }
 
-/** Whether the replica can serve clients, and why not. */
+/** Whether the replica can serve clients, and if not, why. */
 export interface Health
   extends Pick<NodeStatus, 'health' | 'problem' | 'sandboxProblem' | 'stale' | 'queued' | 'observer'>,
     Pick<NodeStatus, 'votesNeeded' | 'behind'>,
@@ -65,7 +65,7 @@ export interface Liveness {
 
 /** The result of the readiness probe. */
 export interface Readiness {
-  /** Whether the replica should get clients. */
+  /** Whether clients should be sent to this replica. */
   readonly ready: boolean
   /** Why it is not ready. */
   readonly reason?: string
@@ -101,7 +101,7 @@ export interface Problem extends ObserverMark {
   readonly detail: string
   /** What the caller can do. */
   readonly remedy: string
-  /** Time after which to retry, ms. */
+  /** How long to wait before retrying, in ms. */
   readonly retryAfterMs?: number
   /** Id of the submitted transaction, for looking up its receipt. */
   readonly transaction?: Digest
@@ -135,7 +135,7 @@ export interface TransactionContent {
 
 /** A replica's signed result of a measuring program. */
 export interface AttestationAnswer extends Pick<NodeStatus, 'replica'> {
-  /** The view whose voting key signed. */
+  /** The view whose consensus key made the signature. */
   readonly view: ViewId
   /** Hash of the program. */
   readonly codeHash: Digest
@@ -206,7 +206,7 @@ export interface BlockEvent
   })[]
 }
 
-/** A page of view links, with unproven hints for a replica that looks for the voters. */
+/** A page of view links, with unverified address hints for a replica that is looking for the voters. */
 export interface ViewLinks extends ObserverMark {
   /** The current view. */
   readonly view: ViewId

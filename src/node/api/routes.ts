@@ -13,7 +13,10 @@ import { operationRoutes } from './operations.js'
 import { readRoutes } from './reads.js'
 import { transactionRoutes } from './transactions.js'
 
-/** Registers all routes, and their description at `/openapi.json`. Nothing calls the modules before the first request. */
+/**
+ * Registers all routes, and their OpenAPI description at `/openapi.json`. The modules are not used until the first
+ * request.
+ */
 export async function registerRoutes(app: FastifyInstance, modules: RouteModules): Promise<void> {
   await app.register(swagger, {
     openapi: headOf('etalon replica', 'See docs/reference/http-api.md.'),

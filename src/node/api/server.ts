@@ -29,7 +29,7 @@ export interface Api {
  * @limit bytes: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024
-/** Default number of connections. A node passes its share of the open files instead. */
+/** Default connection limit. A node overrides it with a value derived from the process's open-file limit. */
 const CONNECTIONS_MAX = 1_024
 
 /**
@@ -46,8 +46,8 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     trustProxy: !proxies.isEmpty && proxies.includes,
     clientErrorHandler: answerClientError,
     forceCloseConnections: true,
-    // Reject wrong types instead of coercing them. Skip schema validation, because the schemas are constants and
-    // compiling the meta-schema would slow down every startup.
+    // Reject wrong types instead of coercing them. Do not validate the schemas themselves, because they are constants
+    // and compiling the meta-schema would slow down every startup.
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })

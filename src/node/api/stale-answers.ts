@@ -3,7 +3,7 @@ import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import type { ApiModules } from './modules.js'
 import type { Problem } from './responses.js'
 
-/** Routes that answer from the newest block. */
+/** Routes whose responses depend on the newest block. */
 const AT_TIP: ReadonlySet<string> = new Set([
   '/v1/state/*',
   '/v1/query/:contract/:query',
@@ -12,7 +12,7 @@ const AT_TIP: ReadonlySet<string> = new Set([
   '/v1/views',
 ])
 
-/** Errors that a replica with newer blocks might not give. */
+/** Errors that may only occur because this replica lacks newer blocks. */
 const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
   'block/unknown',
   'read/behind',

@@ -15,7 +15,7 @@ interface Loaded extends SecureContextOptions {
   readonly key: string
 }
 
-/** The certificate that the API serves. It stays in use until its files hold another one that works. */
+/** The API's TLS certificate. It is replaced only when its files contain a different, valid one. */
 export class TlsCertificate {
   readonly #files: TlsFiles
   readonly #onProblem: (why: string) => void

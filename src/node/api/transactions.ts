@@ -170,8 +170,8 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
 }
 
 /**
- * Names the transaction in a refusal that leaves its outcome open. These routes report expiry by the clock alone, and
- * leave the proof to the SDK, so they must not advise a new submission.
+ * Adds the transaction id to a refusal whose outcome is uncertain. These routes report expiry based on the clock alone,
+ * without checking whether the transaction ran earlier, so the remedy must not advise submitting a new one.
  */
 function openOutcome({ context }: RouteModules, bytes: Uint8Array, { code }: Refusal): Partial<Problem> {
   if (code !== 'transaction/expired' && code !== 'transaction/outcome-unknown') return {}

@@ -5,7 +5,7 @@ import { viewLinks } from '../../replica/index.js'
 import type { ApiModules } from './modules.js'
 import type { ViewLinks } from './responses.js'
 
-/** Size of the links after which a response ends early, bytes. Only the links of a large network reach it. */
+/** A response is cut short once its links reach this many bytes. That only happens in large networks. */
 const LINKS_BYTES_MAX = MIB
 
 /** Returns a page of view links, for clients and for replicas that look for the voters (rule V5). */

@@ -95,8 +95,8 @@ function rewrite(file: Uint8Array, guard: Guard): Uint8Array {
 }
 
 /**
- * Returns the results in a function's code that need a guard, by the position after them. A scalar that goes straight
- * into more arithmetic needs none: if it is a NaN, so is the next result.
+ * Returns the floating-point results in a function that need a guard, keyed by the code offset just after each. A
+ * scalar that feeds directly into more arithmetic needs none, because a NaN propagates to the next result.
  */
 function resultsIn(code: Reader): ReadonlyMap<number, Shape> {
   const results = new Map<number, Shape>()
@@ -122,7 +122,7 @@ function rewriteFunction(body: Reader, parameters: number, guard: Guard): readon
   let locals = parameters
   for (let i = 0; i < groups; i++) locals += readLocals(body)
   const declared = body.bytes.subarray(groupsAt, body.at)
-  // Each shape that the function computes gets one more local.
+  // Each result type that the function computes needs one extra local variable.
   const guards = new Map<Shape, Bytes>()
   const code: ArrayLike<number>[] = []
   let copiedTo = body.at

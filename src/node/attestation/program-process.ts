@@ -12,7 +12,7 @@ import type { Digest } from '../../protocol/types/index.js'
 import type { ProgramInput, ProgramOutcome } from './program.js'
 
 const MAIN = fileURLToPath(compiledFile('bundle/cli/program-host.js'))
-/** Compiled programs that one process keeps. */
+/** Maximum number of compiled programs that one process caches. */
 const LOADED_MAX = 8
 /** What the child writes to standard error before it kills itself. */
 const OUT_OF_MEMORY = 'etalon: out of memory'
@@ -42,7 +42,7 @@ export interface Source extends Pick<Program, 'kind' | 'profile'> {
 export interface HostRequest extends ProgramInput {
   readonly key: string
   readonly load?: Source
-  /** Asks for a second run, which adds diagnostics to this outcome of the first. */
+  /** Requests a second run that adds diagnostics. The value is the first run's outcome. */
   readonly diagnosed?: ProgramOutcome
 }
 export interface HostAnswer {
@@ -50,7 +50,7 @@ export interface HostAnswer {
   readonly memoryBytes: number
 }
 
-/** The outcome of a run, with what it used. */
+/** A run's outcome, with the time and memory that it used. */
 export type ProgramRun = ProgramOutcome & {
   readonly timeMs: number
   /** Absent if the process was killed. */
@@ -63,7 +63,7 @@ export type ProgramRun = ProgramOutcome & {
  */
 const keyOf = ({ hash, profile }: Program): string => `${hash} ${profile}`
 
-/** False in an application that has bundled etalon. */
+/** Returns whether the child process's entry point exists. It does not if an application has bundled etalon. */
 export const canRunPrograms = (): boolean => existsSync(MAIN)
 
 /**

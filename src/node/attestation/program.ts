@@ -36,7 +36,7 @@ export interface ProgramInput {
   /** Canonical JSON. */
   readonly parameters: string
   readonly surroundings: keyof typeof SURROUNDINGS
-  /** Collects what helps to find a bug, which may take a second run. Only local tools set it. */
+  /** Collects debugging information, which may take a second run. Only local tools set it. */
   readonly diagnose?: boolean
   /** With `diagnose`: the source map of a JavaScript program. */
   readonly sourceMap?: string | undefined

@@ -63,7 +63,7 @@ export class AttestationService implements Attester {
   readonly #turns: Turns
   readonly #timeMsMax: number
   readonly #whyOff: string | undefined
-  /** The final state of `measuring`. */
+  /** The `measuring` contract's state as of the newest final block. */
   readonly #state: StateView
 
   constructor(options: AttestationOptions, context: ReplicaContext, modules: Modules) {

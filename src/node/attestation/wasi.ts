@@ -14,7 +14,10 @@ const STDOUT_BYTES_MAX = 48 * KIB
 /** Only the start of standard error is kept. */
 const STDERR_BYTES_MAX = 4 * KIB
 
-/** Short reads cycle through all sizes up to this prime, so that they end anywhere in a record. */
+/**
+ * Short reads cycle through all sizes up to this one. It is prime, so that reads end at varying offsets within a
+ * record.
+ */
 const SHORT_READ_BYTES_MAX = 251
 /**
  * How to recognize a Go panic: the runtime writes this prefix to standard error in a separate call, and exits with this
@@ -31,7 +34,7 @@ const BYTES_OF = { vector: 8, fdstat: 24, filestat: 64, subscription: 48, event:
 
 /** The simulated clock and random bytes. A result must not depend on them. */
 export interface Surroundings {
-  /** Go does not start with a clock at zero. */
+  /** The clock's initial value. It must not be zero, or Go programs fail to start. */
   readonly startNs: bigint
   /** How far the clock advances each time it is read. */
   readonly stepNs: bigint
@@ -57,7 +60,10 @@ export interface Command {
   readonly args: readonly string[]
   readonly stdin: Uint8Array
   readonly surroundings: Surroundings
-  /** Without a profile, the host keeps the deviations from WASI that approved programs may rely on. */
+  /**
+   * Whether the program has a profile. If not, the host keeps its old deviations from WASI, because approved programs
+   * may rely on them.
+   */
   readonly hasProfile: boolean
 }
 

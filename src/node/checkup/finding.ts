@@ -2,7 +2,7 @@
 export interface Finding {
   readonly what: string
   readonly isGood: boolean
-  /** Worth a look, but possibly intended. */
+  /** Set if the finding deserves attention, but may be intentional. */
   readonly isWarning?: boolean
   readonly text: string
   /** What to do, if something is missing. */

@@ -25,7 +25,7 @@ interface Platform {
 
 const thisPlatform = (): Platform => ({ whyUnfit: whyOnlyForTrials(), node: process.versions.node, nowMs: Date.now() })
 
-/** Warns of a system or a version of Node on which a replica works, but is unfit for production. */
+/** Warns if the operating system or Node version can run a replica, but is not suitable for production. */
 export function platformFindings({ whyUnfit, node, nowMs }: Platform = thisPlatform()): readonly Finding[] {
   const findings: Finding[] = []
   if (whyUnfit !== undefined) {

@@ -38,9 +38,9 @@ export function sandboxProblem(): string | undefined {
 }
 
 function runKnownCall(): void {
-  // Queries run on a second machine. Booting it would double the cost of this test, and the only extra thing that can
-  // fail is reserving its memory. Reserve that first, so that a process with room for only one memory does not keep it
-  // after the test fails.
+  // Queries use a second sandbox instance. Booting it would double the cost of this test, so only check that its memory
+  // can be reserved. Do that first, so that a process with room for only one instance does not keep that memory after
+  // the test fails.
   const queryMemory = new Memory()
   const machine = machineOfCalls()
   // Keep `queryMemory` alive until here, so that both memories exist at the same time.

@@ -28,7 +28,10 @@ export const DEFAULTS = {
 export const verifyWorkersDefault = (replicas = 1, cores = usableCores(), memoryBytes = memoryLimitBytes()): number =>
   Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
-/** By default, programs share at most half of the memory. Kubernetes kills a whole container that exceeds its limit. */
+/**
+ * Returns the attestation options with defaults filled in. By default, measuring programs together may use half of the
+ * memory, because Kubernetes kills the whole container if it exceeds its limit.
+ */
 export function attestationOptions(
   given: NodeConfigFile['attestation'],
   memoryBytes = memoryLimitBytes(),

@@ -51,8 +51,8 @@ export interface NodeConfigFile {
    */
   readonly stateDir?: string
   /**
-   * Time (ISO 8601 with zone) after which the key is assumed to have voted. This protects a key file that cannot record
-   * its first start, in case `stateDir` is lost along with `data`.
+   * Time (ISO 8601 with zone) after which the key is assumed to have voted already. A read-only key file cannot record
+   * its first start, so this prevents double voting if `stateDir` is lost along with `data`.
    */
   readonly firstStartBefore?: string
   /** Path of the folder for the ledger and the write-ahead log. */
@@ -230,8 +230,8 @@ const ConfigSchema = Type.Object(
 )
 
 /**
- * Names of all fields. Exporting the schema would make every program that imports the package compile its types.
- * @internal
+ * The names of all config fields. The schema itself is not exported, because every program that imports the package
+ * would then have to compile its types. @internal
  */
 export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
 

@@ -48,7 +48,10 @@ export async function importModule(path: string): Promise<Readonly<Record<string
   }
 }
 
-/** Resolves `etalon/contracts` from this file if the importer cannot. Node runs it in a thread of its own. */
+/**
+ * A module resolution hook that falls back to this installation for `etalon/contracts`. Node runs it in a separate
+ * thread.
+ */
 const RESOLVE_HOOK = `export const resolve = (name, context, next) => name !== 'etalon/contracts' ? next(name, context) :
   next(name, context).catch(() => next(name, { ...context, parentURL: ${JSON.stringify(import.meta.url)} }))`
 

@@ -9,7 +9,9 @@ import type { NodeConfigFile } from './config.js'
 type ObserverSettings = Required<Pick<NodeConfigFile, 'organization' | 'api' | 'observer'>> &
   Partial<Pick<NodeConfigFile, 'genesis' | 'clients'>>
 
-/** Writes the keys, the config and the public part of an observer. Its consensus key stays unused until a promotion. */
+/**
+ * Writes an observer's keys, config and public details. Its consensus key stays unused unless it is promoted to voter.
+ */
 export async function createObserver(folder: string, settings: ObserverSettings) {
   const files = {
     keys: join(folder, 'keys.json'),

@@ -27,7 +27,7 @@ const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stoppi
  * execute.
  */
 export function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
-  // An async function would cost each call another promise.
+  // This function is deliberately not `async`, which would allocate an extra promise per call.
   try {
     checkCallOptions(options)
     const early = alreadyAbandoned(options)
@@ -60,7 +60,7 @@ class PendingCall {
   readonly #isKeyed: boolean
   /** The program gave a deadline that had already passed. */
   readonly #isLate: boolean
-  /** A promise while an asynchronous signer is working. */
+  /** The encoded transaction, or a promise of it while an asynchronous signer is working. */
   #transaction: EncodedTransaction | Promise<EncodedTransaction>
   #place: Place | undefined
   #isAbandoned = false

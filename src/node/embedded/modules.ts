@@ -30,7 +30,8 @@ export function refusalError(
 
 function remedyOf(runtime: Runtime, code: string): string | undefined {
   if (code === 'runtime/signature-required') return 'Pass a member key: `node.contract(definition, { key })`.'
-  // Describing its refusal codes is optional for a contract, and the error catalogue does not list them.
+  // Contracts need not describe their refusal codes, and the error catalogue does not list them, so fall back to a
+  // generic remedy.
   const fallback = code in ERRORS ? undefined : 'See the documentation of the contract.'
   return runtime.explain(code)?.remedy ?? fallback
 }

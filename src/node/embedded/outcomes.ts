@@ -28,7 +28,7 @@ export async function settleRefused(
   if (outcome.kind === 'final') return receiptOf(modules, outcome)
   if (isInvalid(refusal)) throw refusalError(modules, refusal)
   if (replica.isRunning() && transaction.validUntilMs < replica.timeMs) {
-    // An observer has no lane, so it asks its voters for the block that proves the expiry.
+    // An observer cannot order transactions, so it asks the voters to produce the block that proves the expiry.
     if (replica.isObserver()) replica.submit(transaction.bytes, { settles: true }, () => undefined)
     outcome = await settleExpired(modules, transaction)
     if (outcome.kind === 'final') return receiptOf(modules, outcome)

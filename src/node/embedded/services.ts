@@ -9,7 +9,7 @@ import { outcomeOf } from './outcomes.js'
 import { runQuery } from './queries.js'
 import type { NodeBlocksOptions } from './types.js'
 
-/** Returns what a node offers to the program that runs it. */
+/** Returns the `Node` methods that an embedding program uses to make calls and read blocks. */
 export function programServices(modules: CallModules): Pick<Node, 'contract' | 'outcome' | 'blocks'> {
   const contract: Node['contract'] = (definition, defaults = {}) =>
     handleOf(

@@ -52,7 +52,8 @@ function readOpen(descriptor: number, bytesMax: number): Buffer {
   if (size > bytesMax) throw new TooLarge(`it has ${size} bytes, more than`, bytesMax)
   const chunks: Buffer[] = []
   for (let total = 0; total <= bytesMax; ) {
-    // The extra byte shows whether a file has grown. If it has not, one chunk holds it and nothing is copied.
+    // Read one byte more than the expected size, to detect a file that has grown. Normally the file then fits in one
+    // chunk, and nothing is copied.
     const chunk = Buffer.allocUnsafe(Math.max(size + 1 - total, CHUNK_BYTES))
     const length = fill(descriptor, chunk)
     chunks.push(chunk.subarray(0, length))

@@ -118,7 +118,7 @@ export class AddressBook {
     return known.length === 0
   }
 
-  /** Renews the hints that are in use, and forgets those that are needless or too old. Called periodically. */
+  /** Renews the hints that are in use, and drops those that are expired or no longer needed. Called periodically. */
   review(): void {
     if (this.#found.length === 0) return
     const inUse = new Set(this.#inner.connections().map(({ source, dialled }) => `${source.peerId} ${dialled}`))

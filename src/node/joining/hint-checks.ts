@@ -45,7 +45,7 @@ export class HintChecks {
       const owner = await reader.inTime((signal) => prober.dial(address, signal)).catch(() => undefined)
       const isPeer = owner !== undefined && this.note(owner, address, source)
       if (owner !== undefined && !isPeer) {
-        // Its links may prove that it is a voter.
+        // The listener is not a known peer, but its view links may prove that it is a voter.
         turn = turn.then(() => reader.read(owner, accounts.ofHints(source))).catch(() => undefined)
         await turn
         this.note(owner, address, source)
@@ -55,7 +55,7 @@ export class HintChecks {
     await Promise.all(chosen.map(checkOne)).finally(() => prober.close())
   }
 
-  /** Notes the key that a handshake has proven. @returns whether it belongs to a peer */
+  /** Records the address at which a transport key authenticated. @returns whether the key belongs to a peer */
   note({ peerId }: Pick<ViewSource, 'peerId'>, address: string, source: string): boolean {
     const { book, logger, stopped } = this.#modules
     const peer = book.peers.find((it) => it.peerId === peerId)

@@ -6,7 +6,7 @@ import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
 
 /** The `addresses` file has one hint per line. Release 0.7.0 writes and reads only the first two fields. */
 
-/** An address at which a handshake has proven a peer's transport key. */
+/** An address at which a peer has authenticated with its transport key. */
 export interface Hint {
   readonly peerId: string
   readonly address: string
@@ -35,7 +35,7 @@ export function readHints(path: string, countMax: number, nowMs: TimeMs): readon
 export function writeHints(path: string, hints: readonly Hint[]): void {
   const lines = hints.map(({ peerId, address, provenMs, source }) => `${peerId} ${address} ${provenMs} ${source}\n`)
   try {
-    // A sync would block the event loop, and losing this cache only costs a search.
+    // Do not sync the file. That would block the event loop, and losing this cache only means searching again.
     writeFileSync(path, lines.join(''), { mode: OWNER_ONLY })
   } catch {
     // The disk may be full. The next start then searches again.

@@ -3,9 +3,9 @@ import { TokenBucket } from '../../base/token-bucket.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../../replica/index.js'
 
-/** The first pause between searches, which then doubles, ms. */
+/** Initial delay between searches, in ms. It doubles while nothing changes. */
 const PAUSE_MS_MIN = 1_000
-/** Longest pause between searches, ms. */
+/** Maximum delay between searches, in ms. */
 export const PAUSE_MS_MAX = 30_000
 /** The longest pause between searches while no voter is connected, in ms. */
 const CUT_OFF_PAUSE_MS_MAX = 4_000

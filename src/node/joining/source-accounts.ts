@@ -18,7 +18,7 @@ import {
  */
 export const HINT_DIALS_MAX = 16
 const HINT_DIALS_PER_SECOND = 0.5
-/** Minimum interval between two log lines about the same source, ms. */
+/** Minimum interval between two log lines about the same source, in ms. */
 const LOG_INTERVAL_MS = 60_000
 
 /** A CPU time budget for processing one source's responses. */

@@ -13,7 +13,7 @@ import { SearchPace, type Situation, type Subject } from './search-pace.js'
 import { SourceAccounts } from './source-accounts.js'
 import { sourceAt } from './views-page.js'
 
-/** Interval at which the config and the connections are checked, ms. */
+/** Interval at which the config and the connections are checked, in ms. */
 const CHECK_MS = 500
 
 const REMEDY =
@@ -35,9 +35,9 @@ interface Parts {
 }
 
 /**
- * Finds the current voters from any one live address (rule V5). No source is trusted: view links prove the voters'
- * transport keys from the genesis, and an address counts only once a handshake there has proven such a key. Searches
- * may overlap, so a source that stalls delays only its own next request.
+ * Finds the current voters, starting from any one live address (rule V5). No source is trusted. The voters' transport
+ * keys are verified through the view links from the genesis, and an address is used only after authenticating with one
+ * of those keys. Searches may overlap, so a stalled source does not delay the others.
  */
 export class VoterSearch {
   readonly #context: ReplicaContext
@@ -58,7 +58,7 @@ export class VoterSearch {
     this.#pace = new SearchPace(modules)
   }
 
-  /** Why this replica reaches no voter, once a search has failed. */
+  /** Why this replica cannot reach any voter. Set only after a search has failed. */
   get problem(): string | undefined {
     return this.#problem !== undefined && this.#isCutOff() ? this.#problem : undefined
   }
@@ -155,7 +155,8 @@ export class VoterSearch {
     counters.add('search.started')
     if (this.#missing().length > 0 || this.#seemsOutdated(parts)) this.#askPeers(parts)
     const mistaken = book.peers.filter(({ id }) => transport.mistaken().includes(id))
-    // A successor often takes over the address of the replica that it replaces.
+    // Find out who is listening at these addresses now. A new voter often takes over the address of the one that it
+    // replaces.
     for (const { peerId, addresses } of mistaken.filter(({ id }) => live.peers?.[id] === undefined))
       this.#inBackground(parts.hints.check(peerId, this.#undialled(addresses)))
     const found = book.found.filter(({ peerId }) => this.#isCutOff() || mistaken.some((it) => it.peerId === peerId))
@@ -167,7 +168,7 @@ export class VoterSearch {
     if (!this.#stopped.signal.aborted) this.#report()
   }
 
-  /** Leaves out the addresses that the transport already dials with the right key. */
+  /** Filters out the addresses that the transport already dials, unless a different key responds there. */
   #undialled(addresses: readonly string[]): readonly string[] {
     const { book, transport } = this.#modules
     const mistaken = transport.mistaken()
@@ -231,7 +232,8 @@ export class VoterSearch {
     const voters = book.peers.filter(({ id }) => this.#otherVoters().some((voter) => voter.id === id))
     const named = voters.map(({ id, organization }) => `${organization} (replica ${id})`).join(', ')
     const text = [`It reaches no voter of view ${this.#newest.id}: ${named}.`, ...reasons.sort(), REMEDY].join(' ')
-    // Replicas that start together need a moment to find each other.
+    // Report the problem only after several searches, because replicas that start together need a moment to find each
+    // other.
     const problem = this.#isCutOff() && this.#pace.hasSettled ? text : this.problem
     if (problem !== undefined && problem !== this.#problem) logger.warn({ problem }, 'cannot join the network')
     this.#problem = problem

@@ -6,7 +6,7 @@ import { EtalonError } from '../../base/errors.js'
 
 /** Key files encrypted with a passphrase: scrypt (RFC 7914) and AES-256-GCM. */
 
-/** 128 MiB and about half a second for each guess. */
+/** scrypt parameters. Each passphrase guess takes 128 MiB and about half a second. */
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1 } as const
 /** Memory that scrypt may use to derive a key from a passphrase. */
 const MEMORY_BYTES_MAX = 256 * 1024 * 1024

@@ -26,7 +26,7 @@ interface Founder {
   readonly organization: string
   /** The folder created by `etalon init organization`. Some files may be missing. */
   readonly folder: string
-  /** From the config. Unlike the key file, it stays the same after a rotation. */
+  /** The original admin key, from the config. Unlike the key file, it does not change when the key is rotated. */
   readonly foundingAdminKey?: string | undefined
   /** Verdict if the genesis differs from `public.json`, and the config names no key. */
   readonly otherwise: 'doubtful' | 'wrong'
@@ -114,7 +114,7 @@ function compare(genesis: Genesis, founder: Founder): KeyComparison | undefined 
   const own = sentKeys ?? (foundingAdminKey === undefined ? undefined : [foundingAdminKey])
   const foreign = own && members.find(({ publicKey }) => !own.includes(publicKey))
   if (foreign !== undefined) {
-    // Only public.json tells whether the founder has added members of its own.
+    // Without public.json, an unknown key may be one that the founder added itself, so it is only doubtful.
     const verdict = sentKeys === undefined ? 'doubtful' : foundingAdminKey === undefined ? founder.otherwise : 'wrong'
     const { kind, name, publicKey } = foreign
     const source = sentKeys === undefined ? 'its config' : join(folder, 'public.json')

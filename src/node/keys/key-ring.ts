@@ -20,7 +20,7 @@ export class FileKeyRing implements KeyRing {
   #erased: number
   #unused: readonly string[]
   readonly #started: boolean
-  /** Keys named by views; the next key must be a different one. */
+  /** The keys that views already use. The next key must be a different one. */
   #named: ReadonlySet<string> = new Set()
 
   constructor(path: string, keys: ReplicaKeys) {

@@ -11,8 +11,8 @@ import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../files/bounded-fi
 const known = new Map<string | undefined, string>()
 
 /**
- * Returns the passphrase of encrypted key files: from the file that ETALON_PASSPHRASE_FILE names, from the systemd
- * credential `etalon-passphrase`, or typed at the terminal, once for each process.
+ * Returns the passphrase for encrypted key files. It comes from the file in ETALON_PASSPHRASE_FILE, the systemd
+ * credential `etalon-passphrase`, or a terminal prompt, and is cached for the life of the process.
  * @throws EtalonError `keys/no-passphrase`
  */
 export function readPassphrase(): string {

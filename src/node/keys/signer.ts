@@ -24,7 +24,8 @@ export function createSigner(seed: Uint8Array): Signer {
   const publicKey = new Uint8Array(32)
   const secretKey = new Uint8Array(64)
   native.crypto_sign_seed_keypair(publicKey, secretKey, seed)
-  // Passing a new array to native code would move it off the heap, which costs more than a copy.
+  // Reuse one output buffer. Passing a new array to native code would move it off the JavaScript heap, which costs more
+  // than copying the result.
   const signature = new Uint8Array(64)
   return {
     sign(statement) {

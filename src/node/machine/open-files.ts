@@ -10,7 +10,7 @@ export interface OpenFiles {
 
 /** Descriptors reserved for peers, the write-ahead log, checkpoints, worker threads and Node itself. */
 const RESERVED = 320
-/** LevelDB keeps at least 74 files of each of the two databases open. */
+/** Minimum descriptors for the ledger. LevelDB's lowest open-file limit is 74, and there are two databases. */
 const LEDGER_MIN = 148
 /** The maximum number of open LevelDB table files. */
 const LEDGER_MAX = 1_000

@@ -1,6 +1,6 @@
 import type { Clock } from '../../protocol/ports.js'
 
-/** Intervals up to this long are assumed to be all CPU time, which saves a system call. In ms. */
+/** Intervals up to this many ms are assumed to be pure CPU time, which saves a system call. */
 const UNCHECKED_MS_MAX = 1
 
 const busy = { ms: 0, atMs: 0, cpuMs: 0 }

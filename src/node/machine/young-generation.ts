@@ -1,7 +1,7 @@
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
-/** Size of a semi-space at which it stops growing, bytes. Node 24 would let it reach 64 MiB, and has two of them. */
+/** Maximum size of one of V8's two semi-spaces, in bytes. Node 24 would let each grow to 64 MiB. */
 const SEMI_SPACE_BYTES = 32 * 1024 * 1024
 
 /**

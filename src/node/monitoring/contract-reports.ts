@@ -3,7 +3,7 @@ import type { RuntimeOptions } from '../../contracts/index.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
 import { RETURN_MS_MAX } from './contract-watchdog.js'
 
-/** Logs and counts what goes wrong in contracts. `etalon up` finds these lines by their messages. */
+/** Logs and counts problems in contracts. `etalon up` recognizes these log lines by their message text. */
 export const contractReports = (
   logger: Logger,
   counters: Counters,

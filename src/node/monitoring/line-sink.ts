@@ -103,7 +103,7 @@ export class LineSink {
   #notice(): Entry {
     const lines = this.#unreported
     const notice = { level: WARN, time: Date.now(), lines, msg: 'dropped lines that could not be written to the log' }
-    // A full volume may have cut the last line.
+    // Start a new line if the last one was only partly written, for example because the disk was full.
     return { rest: Buffer.from(`${this.#endsInLine ? '\n' : ''}${JSON.stringify(notice)}\n`), lines, isNotice: true }
   }
 

@@ -30,7 +30,7 @@ export function registryOfFamilies<Observed>(
     }
     const metric: Counter | Gauge = name.endsWith('_total') ? new Counter(options) : new Gauge(options)
   }
-  // The default precision samples the event loop a hundred times per second.
+  // Sample the event loop every 200 ms. The default of 10 ms would wake the process a hundred times per second.
   collectDefaultMetrics({ register: registry, prefix: 'etalon_', eventLoopMonitoringPrecision: 200 })
   return registry
 }

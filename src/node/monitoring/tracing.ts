@@ -11,7 +11,7 @@ type OpenTelemetry = typeof import('@opentelemetry/api')
 /** The maximum number of traced transactions that are not final yet. The oldest is evicted first. */
 const TRACED_MAX = 10_000
 
-/** What a replica does with a transaction, in order. Each phase ends when the next one starts. */
+/** The phases that a transaction goes through, in order. Each ends when the next one starts. */
 const PHASES = ['order', 'execute', 'accept', 'write'] as const
 
 /** A traced transaction, with the time at which its batch was verified. */
@@ -121,7 +121,7 @@ class Tracing {
     }
   }
 
-  /** All replicas derive the same trace and the same parent from the id. */
+  /** Derives the trace and parent span from the transaction id, so that they are the same on all replicas. */
   #traceOf(id: Digest): Context {
     const { ROOT_CONTEXT, trace, TraceFlags } = this.#api
     const [traceId, spanId] = [id.slice(0, 32), id.slice(32, 48)]

@@ -19,7 +19,7 @@ const CRASH_CHECK_MS_MAX = 5_000
 interface RunNote {
   /** Address of the API. */
   readonly url?: string
-  /** The last check did not reach every table. */
+  /** Set if the last table check ran out of time. */
   readonly isPartlyChecked?: boolean
   /** Path of the table that the last check could not read. */
   readonly unreadable?: string
@@ -36,7 +36,7 @@ export interface Run {
 
 const pathOf = (data: string): string => join(data, 'running.json')
 
-/** Returns the note of a replica that runs or has crashed. A note that is damaged counts as an empty one. */
+/** Returns the run note, which exists if the replica is running or has crashed. A damaged note is treated as empty. */
 export function readRunNote(data: string): RunNote | undefined {
   try {
     return { ...(JSON.parse(readFileSync(pathOf(data), 'utf8')) as RunNote) }
@@ -101,6 +101,6 @@ function ignoringErrors(change: () => void): void {
   try {
     change()
   } catch {
-    // See above.
+    // The replica can run without the note.
   }
 }

@@ -7,7 +7,7 @@ import type { NodeConfig } from '../config/config.js'
 import { DEFAULTS } from '../config/config-defaults.js'
 
 /**
- * Refuses to start while another process answers with the key of this replica at the address that its peers know. Two
+ * Refuses to start if another process with this replica's key is listening at the address that its peers dial. Two
  * processes with one key would interrupt each other's connections (rule T5).
  * @throws EtalonError `node/key-in-use`
  */

@@ -46,7 +46,8 @@ export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
   const { started = false, unused = [] } = keys
   const known = existsSync(join(config.data, 'wal')) ? countIn(counterOf(config)) : 0
   if (known >= countOfKey(config, keys)) return false
-  // A recovery may give this replica a key that has never voted (rule T3).
+  // Abstain instead of failing if there are peers to ask, or if there is an unused key that a recovery could assign to
+  // this replica (rule T3).
   if (knowsOfOthers(config) || unused.length > 0) return true
   const isPresumed = !started && !existsSync(markerOf(config))
   const voted = isPresumed ? 'counts as used because `firstStartBefore` has passed' : 'has voted before'
@@ -75,7 +76,7 @@ export function countStop(config: NodeConfig): void {
   try {
     count(config)
   } catch {
-    // The disk may be full. Then only the other replicas can detect such a copy (rule T1).
+    // The disk may be full. In that case, only the other replicas can detect a stale copy of the data folder (rule T1).
   }
 }
 

@@ -26,7 +26,7 @@ export async function backUpLedger(config: LedgerConfig, to: string, copy = copy
     try {
       copy(from, to)
     } catch (error) {
-      // A file is missing if the ledger is damaged or has an older format. Opening it tells which.
+      // A missing file means that the ledger is damaged or has an older format. Open it to get the more specific error.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') await checkedTip(config, from)
       throw error
     }
@@ -45,7 +45,8 @@ async function checkedTip(config: LedgerConfig, path: string): Promise<CheckedCo
   try {
     const ledger = await openConfiguredLedger(config, { path: copy.path })
     try {
-      // Pruning removes the oldest blocks first, so this read throws if it ran between copying the two databases.
+      // Read the oldest block. Pruning deletes it first, so this throws if pruning ran between the copies of the two
+      // databases.
       const lowest = nextHeight(ledger.held(), 1)
       if (!hasHeight(markedBlocks(path), lowest)) ledger.record(lowest)
       for (let from = 1; from < Infinity; ) from = await ledger.recheck({ from, to: Infinity })
@@ -58,7 +59,7 @@ async function checkedTip(config: LedgerConfig, path: string): Promise<CheckedCo
   }
 }
 
-/** A container may have a read-only root. */
+/** Returns whether a folder is writable. In a container with a read-only root, even the temporary folder may not be. */
 function isWritable(folder: string): boolean {
   try {
     accessSync(folder, constants.W_OK)

@@ -25,7 +25,7 @@ const LANES = 'lanes'
 
 type Named = Omit<ContractVersion, 'code'>
 
-/** Returns the versions that another installation may lack. */
+/** Returns the contract versions that are not part of every release, so that another installation may lack them. */
 export const addedVersions = ({ versions }: Runtime): readonly ContractVersion[] =>
   versions.filter((version) => !isInEveryRelease(version))
 
@@ -91,7 +91,7 @@ async function approvedVersions(ledger: Ledger): Promise<readonly Named[]> {
 async function ownersOfState(ledger: Ledger): Promise<readonly string[]> {
   const names: string[] = []
   while (names.length < CONTRACT_VERSIONS_MAX) {
-    // `0` is the character after `/`.
+    // Skip the remaining keys of the last segment. `0` is the character that sorts right after `/`.
     const [next] = await ledger.list('', 1, names.length === 0 ? undefined : `${names.at(-1)}0`)
     if (next === undefined) break
     names.push(next.key.slice(0, next.key.indexOf('/')))

@@ -1,8 +1,9 @@
 import type { SignatureJob } from '../../protocol/ports.js'
 
 /**
- * One flat buffer for a batch of jobs, which moves to a worker without copying each object. Each job: key type (1
- * byte), lengths of key, message and signature (2 bytes each), then the three fields.
+ * A batch of signature jobs is packed into one buffer, so that it can be sent to a worker without cloning each object.
+ * Each job is its key type (1 byte), the lengths of its key, message and signature (2 bytes each), and then those three
+ * fields.
  */
 const HEAD_BYTES = 7
 const KEY_TYPES = ['ed25519', 'p256'] as const

@@ -34,7 +34,7 @@ function run(job: TaskJob): string | undefined {
 }
 
 parentPort?.on('message', (order: WorkerOrder) => {
-  // This ends only the thread, even if a module has started a timer.
+  // In a worker, `process.exit` ends only this thread. It does so even if a contract module has started a timer.
   if (order.kind === 'end') process.exit(0)
   if (order.kind === 'signatures') {
     parentPort?.postMessage(unpackJobs(order.packed).map((job) => isValidSignature(nativeSuite, job)))

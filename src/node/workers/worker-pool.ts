@@ -8,7 +8,10 @@ import { packJobs } from './signature-frame.js'
 
 /** Number of signatures below which moving them to a worker costs more than it saves. */
 const WORKER_JOBS_MIN = 4
-/** Young generation of a worker, MiB. Imported keys hold memory outside the heap until it is collected. */
+/**
+ * Size of a worker's young generation, in MiB. It is small so that garbage collection runs often, because imported keys
+ * hold native memory until they are collected.
+ */
 const YOUNG_MIB = 8
 /**
  * Time for a worker thread to exit when its replica stops.

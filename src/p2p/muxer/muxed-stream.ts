@@ -38,7 +38,7 @@ export class MuxedStream extends AbstractStream {
   readonly number: number
   readonly #muxer: FrameSender
   readonly #windowBytes: number
-  /** Bytes that the peer still accepts. */
+  /** Number of bytes that this side may still send before it needs more credit. */
   #credit: number
   /** Bytes that arrived since the peer last got credit. */
   #received = 0
@@ -74,7 +74,7 @@ export class MuxedStream extends AbstractStream {
     return this.#reader !== undefined && (this.readStatus === 'readable' || this.readStatus === 'paused')
   }
 
-  /** Writes a buffer, which must not change afterwards. Only what exceeds the credit is copied and waits. */
+  /** Writes a buffer, which must not be modified afterwards. Any part that exceeds the credit is copied and queued. */
   write(bytes: Uint8Array): void {
     const isFree = this.writeStatus === 'writable' && !this.writableNeedsDrain && this.writeBufferLength === 0
     if (isFree && bytes.length <= this.#credit) this.#send(bytes)
@@ -114,7 +114,10 @@ export class MuxedStream extends AbstractStream {
     this.onData(new Uint8Array(chunk))
   }
 
-  /** Gives credit for data that was read, in large steps: a message for each chunk would cost as much as the chunk. */
+  /**
+   * Returns credit to the peer for data that has been read. It does so in large steps, because a credit message per
+   * chunk would cost as much as the chunk itself.
+   */
   #giveCredit(): void {
     const read = this.#received - this.readBufferLength
     if (this.readStatus !== 'readable') return

@@ -32,7 +32,7 @@ export const UNSENT_CONTROLS_MAX = 1_024
 export interface MuxerOptions {
   /** Bytes that a peer may send on a stream before this side has read them. Equal on all replicas. */
   readonly windowBytes: number
-  /** Open streams that the peer may have. */
+  /** Maximum number of streams that the peer may have open. */
   readonly inboundStreamsMax: number
   /** Called when a connection is paused, because it has overdrawn its budget. */
   readonly onPause?: () => void

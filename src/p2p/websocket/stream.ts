@@ -20,7 +20,7 @@ const WEB_SOCKET_MESSAGE_BYTES_MAX = 256 * KIB
 const WEB_SOCKET_MESSAGES_MAX = 20_000
 const RARE_MESSAGE_COST = 100
 
-/** The payload is encrypted, so it cannot be compressed. */
+/** Compression is off, because the payload is already encrypted. */
 export const WEB_SOCKET_OPTIONS = {
   maxPayload: WEB_SOCKET_MESSAGE_BYTES_MAX,
   maxFragments: 64,

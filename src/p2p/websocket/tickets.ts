@@ -49,7 +49,7 @@ function sharedSecret(key: TransportKey, peerId: string): Uint8Array | undefined
     const theirs = ed25519.utils.toMontgomery(peerIdFromString(peerId).publicKey?.raw ?? new Uint8Array())
     return x25519.getSharedSecret(ed25519.utils.toMontgomerySecret(key.raw.subarray(0, 32)), theirs)
   } catch {
-    // A member may have registered an id without a valid key.
+    // A member may have registered a peer id that does not contain a valid key.
     return undefined
   }
 }

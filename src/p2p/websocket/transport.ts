@@ -23,7 +23,7 @@ import { type ListenerModules, WebSocketListener } from './listener.js'
 import type { WebSocketStream } from './stream.js'
 import { TICKET_HEADER, Tickets } from './tickets.js'
 
-/** How a listener tells its callers apart. */
+/** Callbacks that let a listener identify incoming connections. */
 export interface Callers {
   /** Returns the client's IP address, as reported by a trusted reverse proxy. */
   readonly clientOf?: ((request: IncomingMessage) => string) | undefined

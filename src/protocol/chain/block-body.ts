@@ -4,7 +4,7 @@ import type { Sha256 } from '../codec/statements.js'
 import { type CarriedBatch, type CodecContext, decodeBatch, isRefused, type Refused } from '../codec/transaction.js'
 import type { Batch, BlockRecord, Digest, Transaction, Value } from '../types/index.js'
 
-/** A decoded block body: the value that was decided, and the batches that it names, in order. */
+/** A decoded block body: the decided value, and its batches in order. */
 export interface OpenedBody<B = CarriedBatch> {
   readonly value: Value
   readonly batches: readonly B[]
@@ -19,8 +19,8 @@ export interface BodyProblem {
 type Body = Pick<BlockRecord, 'sealed' | 'body'>
 
 /**
- * Decodes the body of a block and checks that it belongs to the header: the header names the value, and the value names
- * the batches. Does not verify signatures.
+ * Decodes a block body and checks it against the header. The header must contain the value's digest, and the value the
+ * batches' digests. Does not verify signatures.
  */
 export const openBody = (context: CodecContext, block: Body): OpenedBody | BodyProblem =>
   open(context, block, (bytes) => decodeBatch(context, bytes))

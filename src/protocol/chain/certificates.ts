@@ -70,7 +70,7 @@ export function finalityProblem(
   )
 }
 
-/** Returns whether a certificate names this header. Does not verify signatures. */
+/** Returns whether a certificate is for this header. Does not verify signatures. */
 export const isCertificateOf = (
   { cid: height, digest, header: hash }: FinalityCertificate,
   { header, hash: own }: SealedHeader,

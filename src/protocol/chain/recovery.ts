@@ -47,7 +47,7 @@ export interface RecoveryChecks {
   readonly isKnownKey: (consensusKey: string) => boolean
 }
 
-/** A link that claims to be a recovery. */
+/** A view link that contains a recovery statement, which may not have been verified yet. */
 export type RecoveryLink = ViewLink & { readonly recovery: Recovery }
 
 export const isRecovery = (link: ViewLink): link is RecoveryLink => link.recovery !== undefined
@@ -93,7 +93,7 @@ function baseProblem({ sealed, certificate }: RecoveryLink, { view, from, hash, 
   return below === undefined || below === sealed.hash ? undefined : `view ${view.id} begins above another header`
 }
 
-/** Members of the new view must be members of the old one, each with a new key. */
+/** Checks that every member of the new view was a member of the old one, and has a new key. */
 function membersProblem({ replicas }: View, old: View, { isKnownKey }: RecoveryChecks): string | undefined {
   if (replicas.length === 0) return 'the new view has no replica'
   for (const { id, organization, consensusKey } of replicas) {
@@ -166,11 +166,14 @@ export function administratorProblem(
   return readJson(standing).ended === undefined ? undefined : `${organization} was expelled`
 }
 
-/** Parses a value of the state. It is proven, so it is canonical JSON. */
+/** Parses a state record. It has been proven against the state root, so it is known to be valid JSON. */
 function readJson({ value }: ProvenRecord): Readonly<Record<string, unknown>> {
   return (JSON.parse(fromUtf8(value) ?? 'null') ?? {}) as Readonly<Record<string, unknown>>
 }
 
-/** Explains why a certificate of the old view above the base is void. */
+/**
+ * Returns the error message for a block that the old view certified above the recovery's base, and that is therefore
+ * abandoned.
+ */
 export const leftBehind = (height: Height, view: number, base: Height): string =>
   `block ${height} was certified by view ${view} but the recovery at height ${base} left it behind`

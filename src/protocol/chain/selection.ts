@@ -26,8 +26,9 @@ export interface SelectionRules {
 }
 
 /**
- * Selects the transactions of a block that are executed: each id once, only while it is valid, and within the cost of a
- * block (rule N1). The result depends only on the chain, so it is the same on every replica.
+ * Selects which of a block's transactions to execute. It skips duplicates, transactions that are not valid at the
+ * block's time, and those beyond the block's cost limit (rule N1). The result depends only on the chain, so it is the
+ * same on every replica.
  */
 export function selectTransactions(candidates: readonly Transaction[], rules: SelectionRules): Selected {
   const { timeMs, dedupWindowMs, costMax, costOf, isExecuted } = rules

@@ -9,8 +9,8 @@ export const batchStatement = (networkId: Uint8Array, view: ViewId, digest: Dige
   statementBytes(networkId, { view, kind: 'batch', regency: 0, height: 0, digest })
 
 /**
- * Finds a transaction that the author of a batch must not vouch for. A replica vouches only for clients of its own
- * organization.
+ * Finds a transaction that the batch's author vouched for without being allowed to. A replica may vouch only for its
+ * own organization's clients.
  */
 export const foreignVouching = ({ transactions }: Batch, organization: string | undefined): Transaction | undefined =>
   transactions.find(

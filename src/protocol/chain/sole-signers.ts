@@ -2,11 +2,16 @@ import { defined } from '../../base/defined.js'
 import type { ProvenReceipt } from '../codec/proven-receipt.js'
 import type { FinalityCertificate, Genesis, ViewId } from '../types/index.js'
 
-/** The steps of a proof that only one organization signed. Its keys are enough to forge such a proof. */
+/**
+ * The parts of a proof that were signed by only one organization, which could therefore have forged them on its own.
+ */
 export interface SoleSigners {
   /** Present if all replicas that signed the block belong to this organization. */
   readonly soleSigner?: string
-  /** The first view whose link only one organization signed. It could have invented that view and all later ones. */
+  /**
+   * The first view whose link was signed by only one organization. That organization could have forged this view and
+   * all later ones.
+   */
   readonly soleLinkSigner?: { readonly view: ViewId; readonly organization: string }
 }
 

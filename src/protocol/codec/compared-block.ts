@@ -10,7 +10,7 @@ export const COMPARED_ITEMS_MAX = 1_024
  */
 const COMPARED_KEY_LENGTH_MAX = 512
 
-/** How a replica executed a block. Each list holds the first `COMPARED_ITEMS_MAX` items at most. */
+/** A summary of how a replica executed a block. Each list is truncated to `COMPARED_ITEMS_MAX` items. */
 export interface ComparedBlock {
   readonly height: Height
   /** Encoded header. */

@@ -13,7 +13,7 @@ const WIRE_TYPES: Readonly<Record<FieldType, number>> = { uint32: 0, uint64: 0, 
 
 /** Mask for the payload bits of a varint byte. The high bit signals that more bytes follow. */
 const VALUE_BITS = 0x7f
-/** Longest varints, in bytes. 56 bits cover all safe integers. */
+/** Maximum lengths of a varint, in bytes. Eight bytes hold 56 bits, enough for any safe integer. */
 const UINT64_LENGTH = 8
 const SIZE_LENGTH = 4
 
@@ -29,7 +29,7 @@ const EMPTY = new Uint8Array(0)
 export class ExactReader {
   readonly #layout: Layout
   readonly #wireTypes: readonly number[]
-  /** Where the value of each field starts and ends, by its number. Both are equal if the field is absent. */
+  /** Start and end offsets of each field's value, indexed by field number. They are equal if the field is absent. */
   readonly #starts: number[]
   readonly #ends: number[]
   #bytes: Uint8Array = EMPTY
@@ -116,8 +116,8 @@ export class ExactReader {
 }
 
 /**
- * Returns the offset after a varint, or `undefined` if it is truncated, zero or overlong. The last two both end in a
- * zero byte.
+ * Returns the offset after a varint, or `undefined` if it is truncated, zero or overlong. Zero and overlong varints are
+ * both recognized by their final zero byte.
  */
 function numberEnd(bytes: Uint8Array, start: number): number | undefined {
   let at = start

@@ -5,9 +5,10 @@ import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../t
 import { digestBytes } from './statements.js'
 
 /**
- * The genesis and the signed bytes of the format-2 release. They are here because `parseGenesis`
- * and the light client are synchronous. For the same reason, src/client/format-2.ts verifies its
- * certificates and src/node/storage/format-2-genesis.ts computes its block 0. src/apps/ledger-format-2/ reads the ledger.
+ * The genesis schema and signed statements of the first release, whose ledgers have format 2. They cannot be loaded on
+ * demand, because `parseGenesis` and the light client are synchronous. For the same reason, src/client/format-2.ts
+ * verifies its certificates and src/node/storage/format-2-genesis.ts computes its block 0. src/apps/ledger-format-2/
+ * reads the ledger.
  *
  * Only the genesis decides which protocol applies. The network id is its hash, and every signature covers that id, so
  * no file of a later network can verify under these rules.
@@ -15,9 +16,7 @@ import { digestBytes } from './statements.js'
 
 const PROPOSAL_BOUNDS = ['proposalTransactionsMax', 'proposalBytesMax', 'proposalCostMax']
 
-/**
- * Returns whether a genesis document has the shape of the format-2 release: parameters without any bound of proposals.
- */
+/** Returns whether a genesis document comes from the format-2 release, whose parameters have no proposal bounds. */
 export function isFormat2(genesis: unknown): boolean {
   const { parameters } = (genesis ?? {}) as { readonly parameters?: unknown }
   return typeof parameters === 'object' && parameters !== null && !PROPOSAL_BOUNDS.some((name) => name in parameters)
@@ -52,7 +51,10 @@ const REPLICA = record({
   addresses: list(TEXT, 0, 8),
 })
 
-/** Accepts every genesis that the release accepted. Later releases check keys, names and peer ids more strictly. */
+/**
+ * Accepts every genesis that the format-2 release accepted. Later releases check keys, names and peer ids more
+ * strictly.
+ */
 export const FORMAT_2_GENESIS = record({
   format: oneOf('etalon-genesis-1'),
   network: NAME,

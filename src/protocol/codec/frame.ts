@@ -61,16 +61,16 @@ export interface SnapshotReply {
  */
 export type Frame =
   | { readonly kind: 'envelope'; readonly bytes: Uint8Array }
-  /** @property sequence requests an acknowledgement (rule L9) */
+  /** @property sequence if present, the receiver acknowledges the batch with this number (rule L9) */
   | { readonly kind: 'batch'; readonly bytes: Uint8Array; readonly sequence?: number }
-  /** @property receivedMs monotonic clock of the batch's receiver */
+  /** @property receivedMs when the batch arrived, on the receiver's monotonic clock */
   | { readonly kind: 'acknowledgement'; readonly sequence: number; readonly receivedMs: number }
   | { readonly kind: 'status'; readonly status: Status }
   | { readonly kind: 'fetch'; readonly request: FetchRequest }
   | { readonly kind: 'reply'; readonly reply: FetchReply }
   | { readonly kind: 'snapshot-request'; readonly request: SnapshotRequest }
   | { readonly kind: 'snapshot-reply'; readonly reply: SnapshotReply }
-  /** A certificate that answers a vote, or helps a peer that lacks votes. The receiver verifies it. */
+  /** A certificate, sent in response to a late vote or to a peer that has missed votes. The receiver verifies it. */
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
   /** Encoded STOPs of the quorum that installed a regency (rule R3). */
   | { readonly kind: 'installation'; readonly stops: readonly Uint8Array[] }
@@ -82,7 +82,9 @@ export type Frame =
   | { readonly kind: 'ask'; readonly view: ViewId }
   /** Encoded envelopes: the newest ACCEPT and the newest STOPDATA, without proofs. */
   | { readonly kind: 'told'; readonly view: ViewId; readonly envelopes: readonly Uint8Array[] }
-  /** An encoded link to a view that began by a recovery, for a replica in the previous view (rule T3). */
+  /**
+   * An encoded link to a view started by a recovery, sent to a replica that is still in the previous view (rule T3).
+   */
   | { readonly kind: 'recovery'; readonly link: Uint8Array }
   /** Asks a peer how it executed the block with this header hash (rule N8). */
   | { readonly kind: 'compare'; readonly height: Height; readonly header: Digest }

@@ -2,12 +2,16 @@ import type { ReplicaId } from '../types/index.js'
 
 /**
  * Returns the text that a replica signs, as UTF-8, to prove that it holds the key it announces (rule V3). A key can be
- * registered only once, so without this proof a member could void an open proposal by announcing its key first.
+ * registered only once, so without this proof a member could invalidate an open proposal by announcing the proposed key
+ * as its own.
  */
 export const keyStatement = (replica: ReplicaId, consensusKey: string): string =>
   `etalon governance key 1\n${replica}\n${consensusKey}`
 
-/** The text whose UTF-8 bytes the first admin of an organization signs, to claim its key for that organization (rule V3). */
+/**
+ * Returns the text that an organization's first admin signs, as UTF-8, to confirm that the key belongs to that
+ * organization (rule V3).
+ */
 export const admissionStatement = (organization: string, publicKey: string): string =>
   `etalon governance admission 1\n${organization}\n${publicKey}`
 

@@ -27,7 +27,7 @@ export interface Status extends PeerStatus {
   readonly snapshot: Height
   /** Certificate for `final`, sent to abstaining peers that need proof of the height. Not verified yet. */
   readonly finality?: FinalityCertificate
-  /** A number to echo at once, which measures the round trip. */
+  /** A number that the receiver echoes immediately in a pong, to measure the round-trip time. */
   readonly ping?: number
   /** A random process id chosen at startup, or 0 if not reported (rule T5). */
   readonly instance: number
@@ -41,18 +41,20 @@ export interface Status extends PeerStatus {
   readonly release?: Release
   /** Absent if the sender runs a release up to 0.6.0. */
   readonly history?: HistoryClaim
-  /** A disk operation has not returned. It is for operators, and no protocol rule depends on it. */
+  /**
+   * Set while a disk operation on the sender is hanging. It only informs operators, and no protocol rule depends on it.
+   */
   readonly diskHung?: boolean
 }
 
 /** Maximum number of gaps in a status. */
 export const GAPS_CLAIMED_MAX = 16
 
-/** Which blocks a replica says that it holds and wants (rules H2 and H3). */
+/** Which blocks a replica claims to hold, and which it wants (rules H2 and H3). */
 export interface HistoryClaim {
   /** Whether the replica keeps all blocks, because it is not configured to prune. */
   readonly isFull: boolean
-  /** It wants no block below this height. */
+  /** The replica does not want any blocks below this height. */
   readonly floor: Height
   /** The tip of its ledger. */
   readonly written: Height
@@ -67,7 +69,7 @@ export interface Twin {
 }
 
 export interface SignedReady extends Omit<ReadyStatement, 'replica'> {
-  /** 64 bytes, made with the consensus key that the proposal names; unverified. */
+  /** A 64-byte signature by the proposed consensus key. Not verified yet. */
   readonly signature: Uint8Array
 }
 

@@ -68,7 +68,7 @@ function transactionDocument(bytes: Uint8Array): ProvenBlockDocument['transactio
   }
 }
 
-/** Reads only a block's header and the proof that it is final. Throws if the proof has another form. */
+/** Reads only a block's header and its proof of finality. Throws if the proof is malformed. */
 export function readBlockHead(
   sha256: Sha256,
   proof: ProvenBlockDocument['proof'],

@@ -127,8 +127,8 @@ export interface ReceiptFile {
 }
 
 /**
- * Parses a receipt file. Returns `undefined` unless it contains exactly what `formatProvenReceipt` writes. Editors may
- * have changed white space and the order of members.
+ * Parses a receipt file. Returns `undefined` unless its content matches what `formatProvenReceipt` writes. Only white
+ * space and key order may differ, since editors can change those.
  */
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {

@@ -1,8 +1,8 @@
 import { canonicalText } from './genesis.js'
 
 /**
- * Returns whether two values are the same in JSON. The order of the members of an object has no meaning there, and
- * databases and formatters change it. Parse a file with `parseExactJson`, which refuses duplicate members.
+ * Returns whether two values are equal as JSON. Key order is ignored, because databases and formatters change it. Files
+ * should be parsed with `parseExactJson` first, which rejects duplicate keys.
  */
 export function isSameJson(one: unknown, other: unknown): boolean {
   const [first, second] = [JSON.stringify([one]), JSON.stringify([other])]

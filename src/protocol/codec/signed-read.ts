@@ -6,7 +6,7 @@ export interface SignedRead {
   readonly keyType: KeyType
   /** Hexadecimal, as in the identity contract. */
   readonly publicKey: string
-  /** Time of the network until which the signature is accepted. */
+  /** When the signature expires, in network time. */
   readonly validUntilMs: TimeMs
   readonly signature: Uint8Array
 }

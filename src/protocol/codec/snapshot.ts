@@ -32,7 +32,7 @@ export interface StateChunk {
   readonly rows: readonly StateRow[]
 }
 
-/** A block with its receipts, which a replica that did not execute it cannot compute. */
+/** A block together with its receipts, for a replica that stores the block without executing it. */
 export interface WholeBlock {
   readonly record: BlockRecord
   /** Encoded, in order. */
@@ -79,7 +79,10 @@ export function decodeChunk(bytes: Uint8Array): StateChunk | undefined {
   return { path: carried.path, rows }
 }
 
-/** Returns whether a correct replica would have split this chunk. Check that first, because hashing it can take seconds. */
+/**
+ * Returns whether a chunk is so large that a correct replica would have split it. Check this before hashing the chunk,
+ * which could take seconds.
+ */
 export function isOversized({ rows }: StateChunk): boolean {
   const bytes = rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
   return rows.length > 1 && bytes > LIMITS.snapshotChunkBytesMax
@@ -105,7 +108,7 @@ export interface BlockHead {
   readonly leaves: readonly Uint8Array[]
 }
 
-/** A part of a block that exceeds a frame. It has at least one leaf or receipt. */
+/** One part of a block that is too large for a single frame. It contains at least one receipt or receipt hash. */
 export type BlockPart = BlockHead | { readonly receipts: readonly Uint8Array[] }
 
 const LEAF_BYTES = 32

@@ -38,7 +38,7 @@ export interface Statement {
   /** 0 if not applicable (stop, stop-data, sync, batch). */
   readonly height: Height
   readonly digest: Digest
-  /** Hash of the header that an ACCEPT names. */
+  /** The header hash, for an ACCEPT. */
   readonly header?: Digest
 }
 

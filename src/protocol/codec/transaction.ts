@@ -129,7 +129,7 @@ export function decodeTransactions(context: CodecContext, encoded: readonly Uint
   return envelopes.map((envelope, i) => readTransaction(context, envelope, ids[i] as Digest))
 }
 
-/** The outer message of a transaction. Its body and signature are empty if it is refused. */
+/** A transaction's outer message. The body and signature are empty if it could not be decoded. */
 interface Envelope {
   readonly bytes: Uint8Array
   /** The part that the id covers. */
@@ -206,7 +206,7 @@ function authenticationOf(
   return { mode: 'signed', keyType, publicKey: toHex(publicKey) }
 }
 
-/** Names are short and plain, so that they can be part of state keys and addresses. */
+/** Returns whether a name is valid. Names must be short and plain, so that they can be used in state keys and URLs. */
 export const isName = (text: string): boolean => text.length <= LIMITS.nameLengthMax && NAME.test(text)
 
 function nameProblem(field: string, { length }: string): string {

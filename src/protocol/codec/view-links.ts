@@ -41,7 +41,10 @@ export function certificateDocument({ view, regency, signatures }: FinalityCerti
   return { view, ...(regency === NO_REGENCY ? {} : { regency }), signatures: signed } as CertificateDocument
 }
 
-/** Cuts a list to one item more than its limit, which is enough for verification to reject it. */
+/**
+ * Truncates a list to one item more than its limit. That bounds the work, and verification still rejects the list as
+ * too long.
+ */
 export const cutAfter = <T>(items: readonly T[], lengthMax: number): readonly T[] => items.slice(0, lengthMax + 1)
 
 /**
@@ -134,7 +137,7 @@ export function provenRecordDocument({ value, siblings }: ProvenRecord): ProvenR
   return { value: toBase64(value), siblings: siblings.map((hash) => (hash === undefined ? null : toHex(hash))) }
 }
 
-/** @returns `undefined` if the document has another form */
+/** @returns `undefined` if the document is malformed */
 export function readProvenRecord({ value, siblings }: ProvenRecordDocument): ProvenRecord | undefined {
   const bytes = fromBase64(value)
   if (bytes === undefined || siblings.length > TREE_DEPTH) return undefined
@@ -191,7 +194,7 @@ export function viewLinkDocument({ view, sealed, certificate, recovery }: ViewLi
   }
 }
 
-/** Parses a link without verifying it. @returns `undefined` if the document has another form */
+/** Parses a link without verifying it. @returns `undefined` if the document is malformed */
 export function readViewLink(sha256: Sha256, document: ViewLinkDocument): ViewLink | undefined {
   const bytes = fromBase64(document.header)
   const sealed = bytes && decodeHeader(sha256, bytes)
@@ -277,8 +280,8 @@ export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly Vie
 }
 
 /**
- * Decodes links from a replica's own ledger. Their views need not be consecutive, and an early release may have stored
- * a peer's malformed links among the valid ones.
+ * Decodes links from a replica's own ledger. Their views need not be consecutive. Malformed links are skipped, because
+ * an early release may have stored some that a peer sent.
  */
 export function decodeStoredLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
   try {

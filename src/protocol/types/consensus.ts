@@ -57,7 +57,7 @@ export interface Propose {
   readonly value: Value
 }
 
-/** The first vote (rule N2a): the sender holds the value and its batches, verified. */
+/** The first vote (rule N2a). It states that the sender has the value and all its batches, and has verified them. */
 export interface Write {
   readonly kind: 'write'
   readonly height: Height
@@ -66,8 +66,8 @@ export interface Write {
 }
 
 /**
- * The second vote (rule N5): the value is prepared, executed and durable at the sender. It includes every open height
- * below.
+ * The second vote (rule N5). It states that the sender has prepared, executed and durably logged the value. It also
+ * covers all open heights below.
  */
 export interface Accept {
   readonly kind: 'accept'
@@ -80,12 +80,12 @@ export interface Accept {
 export type Vote = Write | Accept
 
 /**
- * Why a replica votes for another regency. `unserved`: the leader does not serve the network. `barred`: the replica cannot
- * vote in the current regency. `resign`: the leader is about to stop.
+ * Why a replica requests a new regency. `unserved`: the leader is slow or faulty. `barred`: the replica cannot vote in
+ * the current regency. `resign`: the leader is shutting down.
  */
 export type StopReason = 'unserved' | 'barred' | 'resign'
 
-/** A request for another leader (rules R1 and R2). It does not bind the sender. */
+/** A request for a new leader (rules R1 and R2). The sender can keep voting, and can withdraw the request. */
 export interface Stop {
   readonly kind: 'stop'
   /** The requested regency; 0 withdraws an earlier request. */
@@ -168,9 +168,9 @@ export interface Evidence {
   readonly messages: readonly Uint8Array[]
 }
 
-/** Records that must survive a crash of this replica. They belong to the view of the last `view` record. */
+/** Records that must survive a crash of this replica. Each belongs to the view given by the preceding `view` record. */
 export type WalRecord =
-  /** The records up to the next one of this kind belong to this view. */
+  /** Starts a view. All records up to the next `view` record belong to it. */
   | {
       readonly kind: 'view'
       readonly view: ViewId
@@ -196,7 +196,10 @@ export type WalRecord =
       /** Hash of the previous block's header. Absent for the first height of a view. */
       readonly previous?: Digest
     }
-  /** The disk with earlier votes is lost. Holds the bounds of rule T2 once a quorum of others has answered. */
+  /**
+   * Records that the disk with this replica's earlier votes was lost. `bounds` is set once a quorum of peers has
+   * responded (rule T2).
+   */
   | { readonly kind: 'lost'; readonly bounds?: LostBounds }
   /**
    * The clean-shutdown record, written last. It lists what the replica sent in the current regency without logging it
@@ -206,7 +209,7 @@ export type WalRecord =
       readonly kind: 'mark'
       readonly regency: Regency
       readonly writes: readonly { readonly height: Height; readonly digest: Digest }[]
-      /** The highest instance proposed; 0 if there is none. */
+      /** The highest height that this replica proposed, or 0. */
       readonly proposed: Height
       readonly synced: boolean
       /**

@@ -52,7 +52,7 @@ export const LIMITS = {
   fetchItemsMax: 64,
   /** Maximum number of blocks per fetch. */
   fetchBlocksMax: 64,
-  /** Size at which the answer to a fetch is cut; the requester asks for the rest. */
+  /** Size at which a fetch response is truncated. The requester then asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
    * Chunks per snapshot, each with up to 1 MiB of state.
@@ -64,7 +64,8 @@ export const LIMITS = {
 } as const
 
 /**
- * Pattern of names that people compare by eye: no control characters, and none that change the direction of text. Names
- * are not normalized, because replicas with different versions of Unicode could disagree about the result.
+ * Pattern for names that are shown to people. It excludes control characters and characters that change the text
+ * direction. Names are not normalized, because replicas with different Unicode versions could disagree about the
+ * result.
  */
 export const SHOWN_NAME = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]+$'

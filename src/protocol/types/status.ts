@@ -2,9 +2,12 @@ import type { LanePlace } from './transaction.js'
 import type { Height, Regency, ReplicaId, ViewId } from './view.js'
 
 /**
- * Why a replica abstains. `barred`: it restarted and may have voted in the current regency (rule D3). `lost`: the disk
- * with its earlier votes is gone (rule T2). `following`: it is not in the view, or has no key. `asking`: it has just
- * started and asks the others for its earlier votes (rule T1). `twin`: another process uses its key (rule T5).
+ * Why a replica abstains.
+ * - `barred`: it restarted, and may already have voted in the current regency (rule D3).
+ * - `lost`: the disk with its earlier votes is gone (rule T2).
+ * - `following`: it is not in the view, or has no key.
+ * - `asking`: it has just started, and is asking its peers for its earlier votes (rule T1).
+ * - `twin`: another process is using its key (rule T5).
  */
 export type Abstention = 'barred' | 'lost' | 'following' | 'asking' | 'twin'
 
@@ -42,7 +45,10 @@ export interface PeerStatus {
   readonly roundTripMs: number
   /** Height from which the replica holds every block. Defaults to 1. */
   readonly oldest?: Height
-  /** Absent up to release 0.7.0, which neither acknowledges batches nor relays (rules L9 and L10). */
+  /**
+   * The replica's broken links. Absent in releases up to 0.7.0, which neither acknowledge batches nor relay messages
+   * (rules L9 and L10).
+   */
   readonly links?: { readonly broken: readonly BrokenLink[] }
 }
 

@@ -33,7 +33,7 @@ export interface Transaction {
 
 /** A position in a lane (rule L1). Numbers start at 1 and have no gaps within an incarnation. */
 export interface LanePlace {
-  /** Grows with every restart of the author. */
+  /** Increases whenever the batch's author restarts or enters a new view. */
   readonly incarnation: number
   readonly number: number
 }

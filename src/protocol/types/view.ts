@@ -1,6 +1,7 @@
 /**
- * SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. Bytes
- * would save less than 3 % of a replica's main thread, and an accidental `===` on them would compile and be wrong.
+ * A SHA-256 hash as 64 lower-case hexadecimal characters. Unlike a byte array, it can be compared with `===`, used as a
+ * map key and read in logs. Byte arrays would save less than 3 % of the main thread's time, and comparing them with
+ * `===` would be a silent bug.
  */
 export type Digest = string & { readonly __digest?: never }
 

@@ -23,8 +23,8 @@ interface AuditorModules extends Pick<ReplicaModules, 'ledger' | 'logger'> {
 }
 
 /**
- * Lets an observer audit the voters. It verifies the client signatures in certified blocks, which other replicas trust
- * the quorum for, and saves the evidence if a block is wrong (rule O4).
+ * Lets an observer audit the voters. Other replicas trust that the quorum checked the client signatures in a certified
+ * block. The auditor verifies them itself, and saves the evidence if a block is wrong (rule O4).
  */
 export class Auditor {
   /** Returns whether this replica audits the voters. */

@@ -15,7 +15,9 @@ export interface DivergenceDocument {
   /** The observer's last final header, and then the headers up to the certified one. */
   readonly headers: readonly string[]
   readonly certificate: CertificateDocument
-  /** Present for a fork: the certificate of the first header, which the second header does not extend. */
+  /**
+   * Present if the chain forked. It is the certificate of the first header, which the second header does not extend.
+   */
   readonly rival?: CertificateDocument
   /** The block bodies from the second header up to the disputed one. */
   readonly bodies: readonly string[]

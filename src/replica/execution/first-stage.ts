@@ -113,7 +113,7 @@ export class FirstStage {
         finish(chunk)
         this.#pump()
       }
-      // Whatever fails here fails again in the ordered stage, which reports it.
+      // Ignore errors. The same failure will occur when the block is executed, and is reported there.
       this.#run(chunk).then(end, end)
     }
   }

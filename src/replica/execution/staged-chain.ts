@@ -99,7 +99,10 @@ export class Chain {
 
   #finalReader = (): StateReader => ({ get: (key) => this.#blocks.get(key, this.final) })
 
-  /** State after the newest final block, written or not. Clients that hold a receipt rely on it. */
+  /**
+   * The state after the newest final block, even if it is not written yet. A client that has a receipt expects to see
+   * its effects.
+   */
   get finalState(): StateReader {
     return this.#finalState
   }
@@ -266,7 +269,7 @@ export class Chain {
     this.#report({ kind: 'executed', token, block: this.#summary(block) })
   }
 
-  /** Marks a block and all below it as final. The certificate must name the block that is executed here. */
+  /** Marks a block and all earlier ones as final. The certificate must match the locally executed block. */
   makeFinal(certificate: FinalityCertificate): void {
     const { cid: top } = certificate
     if (top <= this.final) return
@@ -360,7 +363,10 @@ export class Chain {
     return new Diverged(own, certified, await this.#saveEvidence(error.message, segment, error.height))
   }
 
-  /** The evidence builds on the ledger's tip, so the final blocks are written first. */
+  /**
+   * Saves the evidence of a divergence. The final blocks are written first, because the evidence starts at the ledger
+   * tip.
+   */
   async #saveEvidence(claim: string, segment: CarriedSegment, height: Height): Promise<ErrorOptions> {
     await this.flushed()
     return await this.#modules.auditor.save(claim, segment, height)

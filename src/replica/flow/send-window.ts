@@ -3,7 +3,7 @@ import { KIB, MIB } from '../../base/units.js'
 
 /** Queueing delay that a lane may cause on the links to a quorum, in ms. */
 const TARGET_DELAY_MS = 90
-/** The window before the first measurement: 50 ms of a 10 Mbit/s line. */
+/** The initial window, which is about 50 ms of data on a 10 Mbit/s link. */
 const INITIAL_BYTES = 64 * KIB
 /** The smallest window, and the size of a probe. */
 export const WINDOW_BYTES_MIN = 8 * KIB
@@ -12,11 +12,11 @@ const WINDOW_BYTES_MAX = 1_024 * MIB
 /** Maximum ratio of a window estimate to the bytes that were actually in flight during its measurement. */
 const GROWTH_MAX = 4
 /**
- * How long a good measurement overrides worse ones, in ms. This separates real congestion, which persists, from a
- * receiver's brief pause.
+ * How long a good measurement takes precedence over worse ones, in ms. Real congestion lasts longer than this, while a
+ * receiver's brief pause does not.
  */
 const MEMORY_MS = 400
-/** The window halves whenever the load has been too light to validate it for this long, in ms. */
+/** The window is halved if the load stays too light to test it for this long, in ms. */
 const UNTESTED_MS = 10_000
 /** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
 const PROBE_INTERVAL_MS = 10_000
@@ -114,7 +114,7 @@ export class SendWindow {
     this.#congestion = undefined
   }
 
-  /** Forgets old measurements, because the line may have changed. Called periodically. */
+  /** Ages out old measurements, because the link may have changed. Called periodically. */
   decay(nowMs: number): void {
     if (nowMs - this.#testedMs < UNTESTED_MS) return
     this.#testedMs = nowMs

@@ -232,7 +232,10 @@ export class Uplink {
     this.#watch.note(delivery, nowMs)
   }
 
-  /** Returns the queueing delay to the fastest quorum. The f highest claims do not count, so liars cannot slow the lane. */
+  /**
+   * Returns the queueing delay to the fastest quorum. The slowest peers are ignored, so faulty ones cannot throttle the
+   * lane by reporting high delays.
+   */
   #queuedMs(sentMs: number): number | undefined {
     const links = this.#others().map((peer) => this.#linkTo(peer))
     const recent = links.filter(({ measuredMs }) => measuredMs >= sentMs - DELAY_VALID_MS)

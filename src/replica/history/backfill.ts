@@ -41,9 +41,9 @@ const FIRST_BLOCKS = 4
 const WORK_SHARE = 0.2
 /** Time after which verification yields to the event loop, in ms. */
 const SLICE_MS = 2
-/** Time that a peer has to begin its reply, and for which it is skipped after a failure, in ms. */
+/** How long a peer has to start its reply, in ms. After a failure, the peer is also skipped for this long. */
 const REPLY_MS_MAX = 10_000
-/** Time after which the next peer gets its turn, because this one may be slow on purpose, in ms. */
+/** Time after which backfill moves on to the next peer, in ms, in case the current one is deliberately slow. */
 const TURN_MS = 20_000
 /**
  * Time limit for a turn that has not completed a block yet, in ms. It is longer than `TURN_MS`, because a large block
@@ -219,7 +219,7 @@ export class Backfill {
     const held = this.#modules.ledger.held()
     const isAllowed = ({ to }: HeightRange): boolean => held.length < HELD_RANGES_MAX || hasHeight(held, to + 1)
     const gap = intersection(wanted, offered).findLast(isAllowed)
-    // A damaged header beside a gap delays backfill until it is repaired.
+    // If a header next to the gap is damaged, wait until it has been repaired.
     return gap && unlessDamaged(() => new GapFill(this.#context, this.#modules, gap, offered))
   }
 

@@ -231,7 +231,7 @@ export class BlockRepair {
       if (block === undefined || this.#isStopped) break
       isPartial = block === 'part'
       source.below = isPartial ? height + 1 : height
-      // A late part may complete another block than the one requested.
+      // A late part may complete a different block from the one requested.
       if (block === 'part' || block.record.sealed.header.height !== height) break
       const wasDamaged = hasHeight(ledger.damaged(), height)
       const addsCertificate =

@@ -11,7 +11,10 @@ import {
 import type { ReplicaContext } from '../context.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 
-/** Describes this replica's history for its status. Damaged blocks count as gaps. Beyond the limit, the newest gaps are reported as one. */
+/**
+ * Describes this replica's history for its status. Damaged blocks count as gaps. If there are too many gaps, the newest
+ * are merged into one.
+ */
 export function ownClaim(ledger: Pick<Ledger, 'damaged' | 'floor' | 'held' | 'tip'>, isFull: boolean): HistoryClaim {
   const gaps = union(complement(ledger.held()), ledger.damaged())
   const merged = heightsFrom(gaps[GAPS_CLAIMED_MAX - 1]?.from ?? Infinity, gaps.at(-1)?.to ?? 0)

@@ -38,9 +38,9 @@ export class GapFill {
   ) {
     this.#ledger = ledger
     this.#lowest = gap.from
-    // Start just below the nearest stored certificate, not at the top of the gap. Replicas keep certificates for
-    // different heights, and an earlier source may have withheld some, so this source's might otherwise be too far from
-    // the stored one.
+    // Start just below the nearest stored certificate, rather than at the top of the gap. Replicas keep certificates
+    // for different heights, and an earlier source may have withheld some. Starting lower could leave too many blocks
+    // between this source's first certificate and the stored one.
     const certified = ledger.finality(gap.to + 1)?.certificate.cid ?? gap.to + 1
     const first = Math.min(certified - 1, offered.find(({ to }) => to >= gap.to)?.to ?? gap.to)
     this.#descent = new BlockDescent(context, ingress, first, anchorAt(ledger, first))

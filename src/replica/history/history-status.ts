@@ -1,8 +1,9 @@
 import type { Height, HeightRanges, OperatedReplica, TimeMs } from '../../protocol/types/index.js'
 
 /**
- * What a full replica is doing about its gaps. `no-source`: no connected voter supplies the blocks. `disk-low`: it
- * leaves the remaining space to new blocks. `fork`: a peer sent a certified block that contradicts the ledger.
+ * The state of backfill. `running`: it is fetching missing blocks. `no-source`: no connected voter supplies the blocks.
+ * `disk-low`: paused to leave the remaining disk space for new blocks. `fork`: a peer sent a certified block that
+ * contradicts the ledger.
  */
 export type BackfillState = 'running' | 'no-source' | 'disk-low' | 'fork'
 

@@ -10,7 +10,7 @@ import { claimants, claimOf, ownClaim } from './claims.js'
 import type { HistoryHolder, HistoryStatus } from './history-status.js'
 import type { PruneWait } from './prune-wait.js'
 
-/** Blocks that a replica may be behind the voters, and still count as a copy of the whole history. */
+/** Maximum number of blocks by which a replica may lag and still count as holding the whole history. */
 const HOLDER_LAG_BLOCKS_MAX = 1_000
 
 export interface HistoryWatchModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
@@ -95,7 +95,7 @@ export class HistoryWatch {
    */
   #holders(heard: readonly Claimant[], needed: number): readonly HistoryHolder[] {
     const { clock, peers, roles } = this.#modules
-    // A replica that is catching up knows only an old view, so it must listen to the later voters too.
+    // Include peers outside the current view, because a replica that is catching up may only know an old one.
     const ofPeers = [...peers.all].filter(([id]) => !roles.onlyReads(id) && peers.isHeard(id, clock.monotonicMs()))
     const claims = [this.claim(), ...ofPeers.map(([, { status }]) => claimOf(status))]
     const isAhead = (one: HistoryClaim, { written }: HistoryClaim): boolean =>

@@ -28,7 +28,7 @@ export async function importRepairs(context: ReplicaContext, modules: ImportModu
     for (let height = to; height >= from; height--) {
       unlessDamaged(() => [ledger.whole(height), ledger.finality(height)])
       if (!isDamaged(height)) continue
-      // The certificate that covers it may be lost too.
+      // The later block whose certificate covers this one may be damaged too. If so, replace it first.
       const certified = unlessDamaged(() => source.finality(height))?.certificate.cid ?? height
       if (certified > height && certified <= to && unlessDamaged(() => ledger.finality(height)) === undefined)
         await replace(context, modules, certified)

@@ -17,7 +17,7 @@ export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024
 
 /** Another copy of the ledger. Nothing in it is trusted. */
 export interface ImportSource extends Pick<Ledger, 'finality' | 'held' | 'recoveries' | 'tip'> {
-  /** @param sealed stands in for the block's header if the source has lost it */
+  /** @param sealed used in place of the block's header if the source has lost it */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
 }
 
@@ -48,14 +48,17 @@ export function offeredBlocks(modules: ImportModules): HeightRanges {
   return intersection(held, heightsFrom(1, held.at(-1)?.to === Infinity ? lastUsable(modules) : base))
 }
 
-/** Returns the first recovery that the source never learned of. Its blocks above that base were abandoned (rule T3). */
+/**
+ * Returns the first recovery that is missing from the source. Any blocks that the source has above that recovery's base
+ * were abandoned (rule T3).
+ */
 export function missedRecovery({ ledger, source }: ImportModules): ViewLink | undefined {
   const isKnown = ({ view, sealed }: ViewLink): boolean =>
     source.recoveries().some((other) => other.view.id === view.id && other.sealed.hash === sealed.hash)
   return ledger.recoveries().find((link) => !isKnown(link))
 }
 
-/** Returns the last height at which the source may be on the network's chain. */
+/** Returns the highest height in the source that no recovery has abandoned. */
 export const lastUsable = (modules: ImportModules): Height =>
   Math.min(modules.source.tip().header.height, missedRecovery(modules)?.sealed.header.height ?? Infinity)
 

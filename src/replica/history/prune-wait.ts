@@ -79,8 +79,8 @@ export class PruneWait {
     let below = Math.min(step, ...this.#awaited.map(({ needs }) => needs))
     const expiredMs = nowMs - this.#waitMs
     if (!disk.hasRoomForHistory || this.#waitMs === 0) below = step
-    // Prune only blocks that are themselves older than the limit, because the replica that needs them may have gone
-    // offline long after the wait began.
+    // Prune only blocks that are older than `pruneWaitMs` themselves. The replica that needs them may have gone offline
+    // long after the wait began.
     else if ((this.#notes.sinceMs ?? nowMs) <= expiredMs)
       while (below < step && (ledger.header(below)?.header.timeMs ?? 0) <= expiredMs) below += 1
     this.#reportOverruled(below)

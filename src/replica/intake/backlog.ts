@@ -35,8 +35,8 @@ export interface Submission {
 export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(bytes) ? bytes.byteLength : 0)
 
 /**
- * How a submission leaves the backlog. A denied one still gets its real outcome if the replica already knows the
- * transaction.
+ * How a submission leaves the backlog. If it is denied but the replica already knows the transaction, the client still
+ * gets the real outcome.
  */
 export type Turn = 'granted' | 'denied'
 

@@ -20,9 +20,9 @@ const LANE_VERIFYING_MAX = 1_024
 /** Bytes of unverified batches per lane above which the connection of the author is paused (rule P2). */
 const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
 /**
- * Fraction of the CPU cost that a peer is charged for forwarding another author's batch. The forwarder has already
- * charged the author in full, so the author runs out of budget there before it can exhaust the forwarder's budget here
- * (rule P3).
+ * Fraction of the CPU cost that a peer is charged for forwarding another author's batch (rule P3). The forwarder
+ * charges the author the full cost, so a faulty author is throttled there before it can use up the forwarder's budget
+ * here.
  */
 const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */

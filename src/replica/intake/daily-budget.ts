@@ -81,7 +81,8 @@ export class DailyBudget {
 
   #reserveOf(transaction: Transaction, nowMs: TimeMs): string | undefined {
     const { organization, contract, method, validUntilMs } = transaction
-    // An expired transaction gets this far only if its client needs a later block as proof that it was not executed.
+    // An expired transaction only reaches this point if its client needs a newer block as proof that it was not
+    // executed.
     if (validUntilMs < nowMs) return `${organization} expired`
     if (!isExempt(transaction)) return undefined
     const { chain, runtime } = this.#modules

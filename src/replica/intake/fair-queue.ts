@@ -40,8 +40,9 @@ export class FairQueue<T> {
   }
 
   /**
-   * Adds an item, unless the free space would fall below its client's usage plus its connection's. One connection can
-   * thus fill at most a third of the queue and one client half, which leaves room for newcomers.
+   * Adds an item, unless that would leave less free space than its client and its connection use, added together. One
+   * connection can therefore fill at most a third of the queue and one client at most half, which leaves room for
+   * newcomers.
    */
   push(name: string, number: number, item: T, bytes: number): boolean {
     const client: Client<T> = this.#clients.get(name) ?? { connections: new Map(), bytes: 0 }

@@ -67,8 +67,8 @@ export class Lane {
     this.#modules = modules
     this.#options = options
     // Choose an incarnation that no earlier run has used, because peers may still hold that run's batches. The second
-    // term covers a lost start counter. It adds `start` rather than 1, because two runs see the same head if the first
-    // had no batch executed.
+    // argument applies if the start counter was lost. It adds `start` rather than 1, because two runs see the same head
+    // if none of the first run's batches was executed.
     this.#incarnation = Math.max(start * INCARNATIONS_PER_START, this.#head().incarnation + start)
   }
 
@@ -208,8 +208,8 @@ export class Lane {
   }
 
   /**
-   * Takes the transactions of the next batch. Keeps it within the cost of a block, so that execution skips none of them
-   * (rule N1).
+   * Removes and returns the transactions for the next batch. Their total cost stays within a block's limit, so that
+   * execution skips none of them (rule N1).
    */
   #take(bytesMax: number): Transaction[] {
     const { costMax } = this.#context.views.current.bounds

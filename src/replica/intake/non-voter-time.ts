@@ -5,7 +5,9 @@ import type { ReplicaId } from '../../protocol/types/index.js'
  * @limit ms per second: The voter pauses reading from those that use more than their share.
  */
 export const NON_VOTERS_MS_PER_SECOND = 80
-/** Debt up to which a peer is not paused, in ms. It covers a status, a fetch and a reply of ordinary size. */
+/**
+ * CPU debt that a peer may have without being paused, in ms. It is enough for a status, a fetch and an ordinary reply.
+ */
 const FREE_MS = 5
 
 /**

@@ -160,7 +160,7 @@ export class OrderedCalls {
       entry.state = transaction.authentication.mode === 'vouched' ? 'ready' : 'unverified'
     }
     const queue = this.#queues.get(entry.caller)
-    // With nobody ahead, the call need not wait for the next turn of the event loop.
+    // No other call is ahead of this one, so it need not wait for the next event-loop turn.
     if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#takeTurn(queue)
     else this.resume()
   }

@@ -56,7 +56,10 @@ export class PeerEnvelopes {
     return this.#modules.ingress.open(copy(bytes))
   }
 
-  /** Returns whether this is the peer's first vote of its kind at a height, or the first that it relays on request. Those are free (rule P3). */
+  /**
+   * Returns whether this is the peer's first vote of its kind at a height, or the first that it has relayed at this
+   * replica's request. Such votes are not charged to its CPU budget (rule P3).
+   */
   noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
     const { message, sender } = carried?.signed ?? {}
     if (message === undefined || sender === undefined || !('height' in message)) return false
@@ -66,7 +69,7 @@ export class PeerEnvelopes {
     return isNear && marks[message.kind].advance(message.height)
   }
 
-  /** Handles the messages of the current view that arrived before it began. */
+  /** Processes the messages that arrived for the current view before this replica entered it. */
   replayEarly(): void {
     const early = [...this.#early]
     this.#early.clear()

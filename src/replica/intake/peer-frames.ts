@@ -129,7 +129,7 @@ export class PeerFrames {
     this.#envelopes = new PeerEnvelopes(context, modules)
   }
 
-  /** Handles the messages of the current view that arrived before it began. */
+  /** Processes the messages that arrived for the current view before this replica entered it. */
   replayEarly(): void {
     this.#envelopes.replayEarly()
   }
@@ -267,7 +267,7 @@ export class PeerFrames {
         if (!health.isRunning) return
         if (isBackfill(frame.reply))
           return this.#modules.backfill.onReply(from, frame.reply) ? Promise.resolve() : undefined
-        // Blocks that are fetched for a repair belong to no snapshot.
+        // Height 0 marks a reply to a block repair request, which does not refer to a snapshot.
         if (frame.reply.height === 0) return repair.onReply(from, frame.reply) ? Promise.resolve() : undefined
         return transfer.onReply(from, frame.reply)
     }
@@ -285,8 +285,8 @@ export class PeerFrames {
   }
 
   /**
-   * Records clock and round-trip samples, from voters only. One organization could run enough candidates to dominate
-   * every median.
+   * Records clock and round-trip samples, but only from voters. Otherwise one organization could run enough candidate
+   * replicas to control the medians.
    */
   #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
     const { clocks, measures, uplink } = this.#modules

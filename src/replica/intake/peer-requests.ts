@@ -61,7 +61,7 @@ export class PeerRequests {
 
   fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
     const serve = (bytesMax: number): number => this.#serveFetch(from, traffic, request, bytesMax)
-    // A vote may depend on the batches and values that a voter fetches, so they never wait.
+    // Serve a voter's request for batches and values immediately, because its vote may depend on them.
     if (request.fromHeight === 0 && !this.#modules.roles.onlyReads(from)) serve(0)
     else this.#modules.pacer.submit(from, 'catch-up', serve)
   }

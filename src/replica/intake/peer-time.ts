@@ -73,7 +73,10 @@ const PRICES_MS = { ed25519: 0.1, p256: 0.3, costUnit: 0.1, mebibyte: 4, frame: 
 const MEASURED_MS_MAX = 50
 /** Maximum number of refundable charges tracked per account. Beyond that, the oldest is forfeited. */
 const DEPOSITS_MAX = 256
-/** Number of recently finalized batches remembered in each of two generations. One late copy of each is free. */
+/**
+ * Number of recently finalized batches to remember, in each of two generations. One late copy of each batch is not
+ * charged to its author.
+ */
 const FINAL_MAX = 4_096
 /** Interval at which a paused peer is checked, because a refund can end the pause at any time, in ms. */
 const PAUSE_MS = 25
@@ -164,7 +167,7 @@ export class PeerTime {
     this.chargeUseful(peer, ms)
   }
 
-  /** Charges work that is not wasted. It is free for voters, but counts against the budget of the non-voters. */
+  /** Charges a peer for useful work. It is free for voters, but counts against the budget that all non-voters share. */
   chargeUseful(peer: ReplicaId, ms: number): void {
     if (!this.sharesBudget(peer)) return
     this.#nonVoters.charge(peer, ms, this.#modules.clock.monotonicMs())

@@ -3,7 +3,8 @@ import type { Refusal } from '../interface.js'
 
 export const RETRY_AFTER_MS = 250
 /**
- * Time after which clients may retry while the disk is full, in ms. An operator must free space first, so it is longer.
+ * Retry delay while the disk is full, in ms. It is longer than `RETRY_AFTER_MS`, because an operator must free space
+ * first.
  */
 const DISK_RETRY_AFTER_MS = 5_000
 
@@ -28,7 +29,10 @@ export function badSignature(): OwnRefusal {
   return { code: 'transaction/bad-signature', detail: 'the signature does not match key and content' }
 }
 
-/** The refusal that clients get after the replica has halted. It does not resume without an operator. */
+/**
+ * Returns the refusal for clients of a halted replica. It has the longer retry delay, because resuming usually needs an
+ * operator.
+ */
 export function halted(problem: string): OwnRefusal {
   return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }
 }

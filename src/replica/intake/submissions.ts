@@ -32,8 +32,8 @@ import { Tally } from './tally.js'
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
 /**
- * While the uplink is saturated, an unsent transaction is refused once it is this close to expiry, in ms, plus four
- * round trips.
+ * While the uplink is saturated, an unsent transaction is refused once its remaining validity is less than this many ms
+ * plus four round trips.
  */
 const SHED_BEFORE_EXPIRY_MS = 2_000
 
@@ -100,7 +100,7 @@ export class Submissions {
   readonly #checks: SignatureChecks<Incoming>
   /** Transactions that came through `offer`. */
   readonly #offered = new Tally()
-  /** Transactions that were neither granted by the backlog nor passed to `offer`. */
+  /** Transactions submitted directly, without going through the backlog or `offer`. */
   readonly #direct = new Tally()
   #forwardedBytes = 0
   #stopped: OwnRefusal | undefined
@@ -302,8 +302,8 @@ export class Submissions {
       .forward(transaction, settles, isAwaited)
       .then((refusal) => {
         if (refusal === undefined || !isAwaited()) return
-        // The client will next ask this replica for a block that proves the expiry, so hold the outcome until that
-        // block has arrived.
+        // The client's next step is to ask this replica for a block that proves the expiry, so delay the outcome until
+        // that block has arrived.
         if (settles && refusal.code === 'transaction/expired') return
         this.#remove(id)
         for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
@@ -317,8 +317,8 @@ export class Submissions {
     const { forwarder, observing } = this.#modules
     if (forwarder !== undefined && observing.isObserver)
       return this.#forward(forwarder, { transaction, listener, settles })
-    // Reads the final state, not the ledger: receipts leave before their block is written, and a client may submit as
-    // soon as it is enrolled.
+    // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
+    // submit as soon as it has the receipt for its enrolment.
     const { finalState, final } = this.#modules.chain
     const refusal = this.#modules.runtime.admit(transaction, finalState, final + 1)
     if (refusal !== undefined) {

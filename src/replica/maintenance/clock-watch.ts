@@ -59,7 +59,7 @@ export class ClockWatch {
     sortNumbers(recent)
     const lower = recent[(recent.length - 1) >> 1] as number
     const upper = recent[recent.length >> 1] as number
-    // With an even number of samples, use the middle one that is closer to the local clock.
+    // With an even number of samples, use whichever of the two middle ones is closer to the local clock.
     const median = Math.abs(lower) <= Math.abs(upper) ? lower : upper
     // If only a few peers respond, most of them could be lying. Clamp the offset to what f + 1 of them confirm.
     const least = Math.min(0, recent[f] as number)

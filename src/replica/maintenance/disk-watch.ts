@@ -16,7 +16,7 @@ export const ROOM_CHECK_MS = 1_000
  * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
-/** Smallest disk reserve that old blocks may not use, in bytes. */
+/** Minimum disk space that is kept free of old blocks, on top of the minimum free space, in bytes. */
 const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
 
 interface DiskWatchModules {

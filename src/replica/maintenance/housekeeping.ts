@@ -4,7 +4,7 @@ import { awaitedHeight } from '../status/releases.js'
 import { networkOf } from '../status/replica-status.js'
 import type { ReplicaParts } from '../wiring.js'
 
-/** Interval at which submissions expire, and disk, keys and round trips are checked, in ms. */
+/** Interval for expiring submissions and for checking the disk, keys and round-trip times, in ms. */
 const SWEEP_MS = 1_000
 /** Interval of maintenance steps, in ms. */
 const MAINTENANCE_MS = 500
@@ -47,7 +47,8 @@ export class Housekeeping {
     const { announcer, clocks, cores, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
     clocks.check()
     this.#parts.watchdog.check()
-    // A non-voting replica may only know an outdated view, whose members say nothing about the network's health.
+    // A non-voting replica checks for a quorum only once it has caught up. Before that, it may only know an outdated
+    // view.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
     this.#parts.uplink.check()
@@ -100,7 +101,7 @@ export class Housekeeping {
     const { view, bounds } = context.views.current
     const { replicas } = view
     const peers = replicas.map(({ id }) => id).filter((id) => id !== context.self)
-    // Batches reveal a full link sooner than the median of the pings does.
+    // Include the batch acknowledgement time, which reveals a congested link sooner than the median ping time does.
     const roundTripMs = Math.max(measures.roundTripMs(peers, quorumOf(replicas.length).votes), uplink.roundTripMs)
     const proposalMs = measures.proposalMs(bounds.transactionsMax)
     report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })

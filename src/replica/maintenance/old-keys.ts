@@ -33,7 +33,7 @@ export class OldKeys {
   readonly #context: ReplicaContext
   readonly #modules: OldKeysModules
   readonly #read: () => readonly Takeover[] | undefined
-  /** The takeovers at the last check. */
+  /** The pending admin takeovers that the last check found. */
   #known: readonly string[] = []
   #isRetiring = false
 

@@ -11,7 +11,7 @@ import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
 const PRUNE_STEP_BLOCKS_MIN = 32
 /** Maximum number of blocks per pruning step. */
 const PRUNE_STEP_BLOCKS_MAX = 1_000
-/** A step takes this share of the backlog, so that pruning outruns new blocks after waiting for a full replica. */
+/** Fraction of the backlog that one step prunes. This lets pruning catch up after it has waited for a full replica. */
 const PRUNE_STEP_SHARE = 0.01
 /** Number of times in a row that a step may be postponed while blocks wait for execution. */
 const POSTPONEMENTS_MAX = 20
@@ -76,8 +76,8 @@ export class Pruning {
   }
 
   /**
-   * Prunes old blocks. Keeps those that the configuration, the dedup window, a snapshot served here or a full replica
-   * requires. Without a snapshot nothing is pruned, because a new replica could not start.
+   * Prunes old blocks, except those needed for `retainBlocks`, the deduplication window, a served snapshot or a full
+   * replica. Nothing is pruned while there is no snapshot, because a new replica would have no way to catch up.
    */
   async #prune(): Promise<void> {
     const { counters, ledger, pruneWait, snapshots } = this.#modules
@@ -91,7 +91,8 @@ export class Pruning {
     const step = Math.min(Math.max(share, PRUNE_STEP_BLOCKS_MIN), PRUNE_STEP_BLOCKS_MAX)
     const below = pruneWait.limit(wanted, Math.min(wanted, lowest + step))
     await pruneWait.save()
-    // `retainBlocks` supersedes the floor left by manual pruning, so removing the setting later backfills all blocks.
+    // Clear the floor left by manual pruning. `retainBlocks` replaces it, so removing that setting later backfills all
+    // blocks.
     if (ledger.floor() > 1) await ledger.setFloor(1)
     const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
     if (count === 0) return

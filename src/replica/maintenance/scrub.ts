@@ -21,7 +21,9 @@ const FIRST_SHARE = 0.002
 /** Maximum fraction of a CPU core. A pass ramps up to it linearly over `RAMP_MS`. */
 const FULL_SHARE = 0.05
 const RAMP_MS = 2 * DAY_MS
-/** A pass that is older than this stops hashing each receipt, so that a large ledger is read in time too. */
+/**
+ * Once a pass has run for this long, it stops hashing each receipt, so that it finishes in time even on a large ledger.
+ */
 const THOROUGH_MS = 10 * DAY_MS
 /** How much idle time the scrub may save up as credit, in ms. This covers the interval between ticks. */
 const CREDIT_MS = 1_000

@@ -46,7 +46,9 @@ export class CurrentCore {
   #changing: CoreChange | undefined
   /** The existing log belongs to another view and must be rewritten. */
   #needsNewLog: boolean
-  /** Whether this replica started as a newcomer with a seeded ledger, and has not reported ready yet. */
+  /**
+   * Whether this replica started as a new member with a ledger copied from elsewhere, and has not reported ready yet.
+   */
   #isPresumedNew: boolean
 
   /** @param log what the write-ahead log held at the start */
@@ -64,7 +66,7 @@ export class CurrentCore {
     // Every log starts with a view record. If the log is empty although the ledger has blocks, the original log was
     // lost.
     const lacksLog = log.empty && height > 0
-    // The exception is a newcomer whose ledger was seeded, and whose key has never belonged to a voter.
+    // The exception is a new member that was given a copy of the ledger, and whose key has never belonged to a voter.
     this.#isPresumedNew = lacksLog && options.firstStart === true && !this.#holdsVoterKey()
     const isGone = lacksLog && !this.#isPresumedNew
     // A key that was created for a recovery has never voted, so a lost disk does not matter (rule T3).
@@ -186,7 +188,8 @@ export class CurrentCore {
       this.#needsNewLog = false
       this.markKeyUsed()
     }
-    // A replica that catches up from far behind may have voted in any view that it enters.
+    // The new core asks for earlier votes in every new view, because a replica that is catching up may already have
+    // voted there.
     this.#core = this.#newCore(records, asks)
     this.#changing = undefined
   }
@@ -203,8 +206,8 @@ export class CurrentCore {
     // data folder is therefore a stale copy, and votes may be lost.
     if (this.#isPresumedNew && this.#signer !== undefined) return [VOTES_LOST]
     const { silent: abstention } = this.#core.status()
-    // A non-voting replica has never determined its lost-disk bounds, so it must abstain in the first view that it
-    // joins.
+    // A replica that lost its disk while it was not a voter has not yet determined which votes it may have lost, so it
+    // must abstain in the first view that it joins.
     const isLost = abstention === 'lost' || (abstention === 'following' && records.some(({ kind }) => kind === 'lost'))
     return isLost ? [VOTES_LOST] : []
   }

@@ -9,7 +9,7 @@ const SAMPLES_MS = 30_000
 const SAMPLES_MAX = 16
 /** Minimum interval between two pings of an idle replica, in ms. */
 const PING_MS = 3_000
-/** Weight of a new measurement in the moving average of the cost of a proposal. */
+/** Weight of a new measurement in the moving averages of execution and sync time. */
 const NEW_SHARE = 0.1
 /**
  * Cap on the estimated time to process a proposal, in ms. Without it, a few blocks with one expensive call each could
@@ -41,7 +41,7 @@ export class Measures {
     this.#clock = clock
   }
 
-  /** Returns a number for peers to echo at once, or `undefined` if an idle replica has pinged recently. */
+  /** Returns a ping value for peers to echo, or `undefined` if this replica is idle and has pinged recently. */
   ping(isBusy = false): number | undefined {
     const nowMs = this.#clock.monotonicMs()
     if (!isBusy && nowMs - this.#pingedMs < PING_MS) return undefined

@@ -9,7 +9,7 @@ import { NewestVotes } from './newest-votes.js'
 
 /** Maximum number of answers per peer and second. */
 const ANSWERS_PER_SECOND_MAX = 10
-/** Number of heights of the ledger that are searched for a signature of the peer. */
+/** Maximum number of recent blocks whose certificates are searched for a peer's signature. */
 const SEARCHED_HEIGHTS_MAX = 64
 
 export interface OwnVotesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'transport'> {

@@ -5,7 +5,8 @@ import type { Chain } from '../execution/staged-chain.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
 
 /**
- * Time for which a removed peer may still fetch the blocks up to its removal, so that it can tell its operator, in ms.
+ * How long a removed peer may still fetch blocks, in ms. This lets it learn of its removal and report that to its
+ * operator.
  */
 const LEAVE_MS = 3_000
 
@@ -79,7 +80,7 @@ export class PeerRoles {
     return this.#own
   }
 
-  /** Returns whether a peer may only read, so that nothing it says affects this replica. */
+  /** Returns whether a peer has read-only access, so that its messages cannot influence this replica. */
   onlyReads(peer: ReplicaId): boolean {
     const info = this.#observers.get(peer) ?? this.#leaving.get(peer)?.info
     return info !== undefined && hasObserverId(info)

@@ -3,8 +3,8 @@ import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * How many times a peer must return to an earlier process id before it counts as two processes. Delayed frames alone
- * cause fewer returns.
+ * How many times a peer's process id must switch back to an earlier one before the peer counts as two processes.
+ * Delayed frames alone cause fewer switches.
  */
 const RETURNS = 3
 /** How long a return to an earlier process id is remembered, in ms. */
@@ -37,17 +37,17 @@ interface Seen {
  * includes it in its statuses. A restart changes the id for good, so ids that alternate reveal two live processes.
  *
  * Invariants: the history kept per peer is bounded, and a twin is reported only after `RETURNS` alternations within
- * `RETURN_MS`, or on the peer's own admission.
+ * `RETURN_MS`, or if the peer itself reports having one.
  */
 export class TwinWatch {
   readonly #own: Twin
   readonly #modules: { readonly counters: Counters; readonly logger: Logger }
   readonly #seen = new Map<ReplicaId, Seen>()
-  /** By peer: time of its last report that two processes use the key of this replica. */
+  /** When each peer last reported that two processes are using this replica's key. */
   readonly #reports = new Map<ReplicaId, number>()
-  /** By peer: time of its last status in which it abstains because of a second process. */
+  /** When each peer last reported that it is abstaining because a second process is using its key. */
   readonly #admissions = new Map<ReplicaId, number>()
-  /** Since when peers accept connections of this process but send nothing to it, by the monotonic clock. */
+  /** The monotonic time since which peers have accepted this process's connections without sending it anything. */
   #unheardSinceMs: number | undefined
   #connectedMs = Number.NEGATIVE_INFINITY
   #heardMs = Number.NEGATIVE_INFINITY
@@ -118,10 +118,11 @@ export class TwinWatch {
    */
   checkShadow(isConnected: boolean, isHeard: boolean, nowMs: number): void {
     if (isHeard) this.#heardMs = nowMs
-    // A replica that is cut off hears nothing either, and its connections look open until their pings time out.
+    // A replica that is merely cut off also receives nothing, and its connections look open until their pings time out.
+    // Wait until that can be ruled out.
     const isAccepted = isConnected && nowMs - this.#heardMs > DEAD_LINK_MS
     if (isAccepted) this.#connectedMs = nowMs
-    // Two processes with one key displace each other's connections, so short gaps do not count.
+    // Tolerate short disconnections, because two processes with one key keep displacing each other's connections.
     const isUnheard = !isHeard && nowMs - this.#connectedMs < SHADOWED_MS
     this.#unheardSinceMs = isUnheard ? (this.#unheardSinceMs ?? nowMs) : undefined
     const isLongUnheard = this.#unheardSinceMs !== undefined && nowMs - this.#unheardSinceMs >= SHADOWED_MS

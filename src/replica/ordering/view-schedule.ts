@@ -185,7 +185,7 @@ export class ViewSchedule {
     return noted
   }
 
-  /** Returns whether a view was scheduled before a recovery replaced it, and so never begins. */
+  /** Returns whether a scheduled view was cancelled by a recovery, and so will never start. */
   #isVoid(id: ViewId): boolean {
     const { id: current } = this.#current.view
     return this.#views.some(({ view, recovery }) => recovery !== undefined && view.id > current && view.id <= id)
@@ -227,7 +227,7 @@ export class ViewSchedule {
       if (linkProblem(link, hash, old, checksOf(view.id)) !== undefined) return false
       const known = this.byId(view.id)
       if (known !== undefined && isSame(known, link, hash)) continue
-      // Only a recovery may replace a view, and only one that has not begun.
+      // A known view can be replaced only by a recovery, and only if it has not started yet.
       if (known !== undefined && (!isRecovery(link) || view.id <= this.#current.view.id)) return false
       // A link does not carry the proposal bounds, so the previous ones serve as a placeholder. Execution and voting
       // read the real bounds from the state, which has them before the view starts.
@@ -311,7 +311,7 @@ export class ViewSchedule {
       .flatMap(({ members }) => members.get(replica)?.info.consensusKey ?? [])
   }
 
-  /** Returns the height since which a replica has continuously been a member with its current key. */
+  /** Returns the height since which a replica has been a member without interruption, using its current key. */
   keySince(replica: ReplicaId): Height | undefined {
     const keyIn = ({ members }: ViewInForce) => members.get(replica)?.info.consensusKey
     const key = keyIn(this.#current)

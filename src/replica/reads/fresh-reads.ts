@@ -119,7 +119,8 @@ export class FreshReads {
     const round = this.#round
     if (round === undefined) return
     if (round.view.id !== this.#view().id) {
-      // The new view's quorum may have acknowledged writes that no member of the old one knows.
+      // Discard the old view's responses. The new view's quorum may have acknowledged writes that no member of the old
+      // view has seen.
       round.view = this.#view()
       round.indexes.clear()
     }
@@ -215,7 +216,10 @@ export class FreshReads {
     return view.id < this.#context.views.newest.id
   }
 
-  /** Releases up to 0.6.0, whose status has no `history`, would count the question as a malformed frame. */
+  /**
+   * Returns whether a peer runs release 0.6.0 or older, which would treat a read-index request as malformed. Its status
+   * then has no `history` field.
+   */
   #isTooOld(peer: ReplicaId): boolean {
     const heard = this.#modules.peers.all.get(peer)
     return heard !== undefined && heard.status.history === undefined

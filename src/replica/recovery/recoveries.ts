@@ -18,7 +18,7 @@ import type { Health } from '../status/health.js'
 
 /** Interval at which a peer in an old view is sent the recovery, in ms. */
 const SEND_MS = 2_000
-/** Minimum interval between two recoveries that a peer may send, in ms. */
+/** Minimum interval between two recovery statements accepted from the same peer, in ms. */
 const ACCEPT_MS = 1_000
 /** Time for which a peer that sent an invalid recovery is ignored, in ms. Verifying one costs many signature checks. */
 const IGNORE_MS = 10_000
@@ -84,7 +84,7 @@ export class Recoveries {
     const problem = recoveryProblem(link, this.#oldView(old), this.#checks(link))
     if (problem !== undefined) return this.#refuse(from, problem)
     if (known?.recovery !== undefined) return this.#contradiction(from, link)
-    // An ordinary change had begun the next view already, so the statement is void.
+    // The next view has already started through an ordinary view change, so the recovery no longer applies.
     if (id <= views.current.view.id) return void ingress.reject('void-recovery')
     return rebase({ kind: 'recovery', link }).catch((error: unknown) => report({ kind: 'failed', error }))
   }

@@ -11,7 +11,7 @@ import type { RecoveryLink } from '../../protocol/chain/index.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ProposalBounds } from '../../protocol/types/index.js'
 
-/** The state record of a view that began by a recovery, with the content of the statement. */
+/** The state record of a view started by a recovery, including the content of the recovery statement. */
 export type RecoveredViewRecord = ViewRecord & {
   readonly recovery: {
     readonly height: number

@@ -2,7 +2,7 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
-/** Number of blocks whose time is remembered: one for the key, and one for the view. */
+/** Number of block timestamps to cache: one for the key's age, and one for the view's. */
 const TIMES_KEPT = 2
 
 /**
@@ -48,7 +48,7 @@ export class Ages {
     try {
       return this.#ledger.header(height)?.header.timeMs
     } catch {
-      // The scrub reports damaged rows, and the status must work without them.
+      // Ignore damage here. The scrub reports it, and the status must still be available.
       return undefined
     }
   }

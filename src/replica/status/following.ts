@@ -33,7 +33,7 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   const { genesis, organization, self, views } = context
   if (cores.signer !== undefined && !views.isOutdated) return undefined
   if (parts.watchdog.isHung) return 'This replica cannot follow the network while its disk is hung.'
-  // The view and the state are those before a recovery, so they say nothing about this replica's role.
+  // A recovery has replaced the current view, so neither the view nor the state shows this replica's actual role.
   if (views.isLeftBehind && !views.isOutdated) return observing.isObserver ? observing.advice() : undefined
   const expelled = expulsionOf(ledger, organization)
   if (expelled !== undefined) {

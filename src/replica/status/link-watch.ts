@@ -4,7 +4,10 @@ import type { OperatedReplica, ReplicaId, View } from '../../protocol/types/inde
 import type { PeerStatuses } from './peer-statuses.js'
 import type { MissingLinks } from './status-types.js'
 
-/** A link is reported after this many seconds. Statuses disagree for a while whenever a voter starts or stops. */
+/**
+ * A link is reported as missing only after this many seconds, because statuses disagree briefly whenever a voter starts
+ * or stops.
+ */
 const MISSING_SECONDS_MIN = 10
 
 interface LinkWatchModules {
@@ -40,7 +43,7 @@ export class LinkWatch {
       const unheard = this.#unheardBy(voter.replica, view, voters, nowMs)
       return unheard === undefined ? [] : { ...voter, unheard }
     })
-    // A voter that nobody hears is down, which the status reports already.
+    // Ignore a voter that no other voter can reach. It is down, and the status already reports that.
     const running = new Set(voters.filter((voter) => reports.some(({ unheard }) => !unheard.includes(voter))))
     const seconds = new Map<string, number>()
     const missing: MissingLinks[] = []
@@ -91,7 +94,10 @@ export class LinkWatch {
   }
 }
 
-/** Releases up to 0.7.0 list no broken links, but stop reporting a round trip once a peer no longer answers. */
+/**
+ * Returns whether a status shows that its sender receives messages from `peer`. Releases up to 0.7.0 do not list broken
+ * links, but they stop reporting a round-trip time for a peer that no longer responds.
+ */
 const hears = ({ links, roundTrips }: Status, peer: ReplicaId): boolean =>
   links === undefined
     ? roundTrips.some(({ replica }) => replica === peer)

@@ -7,7 +7,7 @@ import { type HeardStatus, STATUS_MS_MAX } from './peer-statuses.js'
 import { changedError, conflictError, problemText } from './problem-text.js'
 import type { AbstainingMember, NetworkView } from './status-types.js'
 
-/** What this replica knows of the others. */
+/** This replica's information about its peers. */
 export interface Heard {
   readonly statuses: ReadonlyMap<ReplicaId, HeardStatus>
   /** Peers that run another network or protocol version. */
@@ -23,9 +23,9 @@ export interface OwnState {
   readonly silentUntil: Height
   /** Why this replica is not a voter. Absent if it is one. */
   readonly following?: string
-  /** The other members send to another process with the same key (rule T5). */
+  /** Set if the other members are sending to another process that has this replica's key (rule T5). */
   readonly isShadowed?: boolean
-  /** It has just started, so it may not have heard from all others yet. */
+  /** Set if this replica has just started, so that some peers' statuses may still be missing. */
   readonly isStarting?: boolean
   readonly isDiskHung?: boolean
   readonly conflict?: HeaderConflict

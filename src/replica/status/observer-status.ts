@@ -2,9 +2,12 @@ import type { Height, OperatedReplica } from '../../protocol/types/index.js'
 
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {
-  /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while it hears from too few of them. */
+  /**
+   * How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have
+   * sent it a status.
+   */
   readonly lagMs?: number
-  /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
+  /** The height from which it has executed every block itself. Absent if an older release did not record that. */
   readonly executedFrom?: Height
   /** Present while it can reach none of the voters to which it forwards transactions. */
   readonly forwardingProblem?: string

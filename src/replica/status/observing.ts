@@ -53,8 +53,8 @@ export class Observing {
   }
 
   /**
-   * Whether this replica is an observer: it does not vote, and was either created as one, or admitted or removed as one
-   * by a vote.
+   * Whether this replica is an observer. That is the case if it does not vote, and either it was created as an observer
+   * or a governance vote has granted or revoked its observer access.
    */
   get isObserver(): boolean {
     const { cores, roles } = this.#modules
@@ -101,7 +101,7 @@ export class Observing {
     return this.#modules.watchdog.isHung ? 'its disk is hung' : 'it is catching up'
   }
 
-  /** The final heights of the voters that this replica hears, including itself if it is a member. */
+  /** Returns the final heights of the voters with a recent status, including this replica if it is a member. */
   #voterHeights(): Height[] {
     const { self, views } = this.#context
     const own = views.newest.replicas.some(({ id }) => id === self) ? [this.#modules.chain.final] : []
@@ -124,7 +124,7 @@ export class Observing {
     return Math.max(0, Math.round(Math.min(nowMs - this.#caughtUpMs, ageMs)))
   }
 
-  /** Whether a vote has disconnected this replica. */
+  /** Whether a governance vote has removed this replica's access to the network. */
   get isRemoved(): boolean {
     return this.#modules.roles.own === 'removed'
   }

@@ -16,7 +16,9 @@ import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { PeerStatuses } from './peer-statuses.js'
 import { ownRelease } from './releases.js'
 
-/** Minimum interval between two extra statuses to observers, so that one fetch brings several blocks, in ms. */
+/**
+ * Minimum interval between extra statuses to observers, in ms. The delay lets an observer fetch several blocks at once.
+ */
 const TELL_MS = 100
 
 export interface StatusSenderModules {
@@ -50,7 +52,10 @@ export class StatusSender {
   readonly #instance: number
   readonly #release: Release
   #last: Status | undefined
-  /** Observers that fetched from this replica and have not been told of later blocks, with the height that they got. */
+  /**
+   * Observers that have fetched blocks from this replica and have not been notified of newer ones yet, with the last
+   * height that each received.
+   */
   readonly #served = new Map<ReplicaId, Height>()
   #cancelPause: (() => void) | undefined
 
@@ -79,7 +84,8 @@ export class StatusSender {
   probe(peer: ReplicaId, ping: number): void {
     if (this.#last === undefined) return
     const { chain, cores } = this.#modules
-    // A peer that has lost its disk may take its bounds from this status, so they must be current (rule T2).
+    // Use current values. A peer that has lost its disk may rely on this status to work out which votes it could have
+    // cast (rule T2).
     const bounds = { final: chain.final, requested: Math.max(this.#last.requested, cores.core.requestedRegency()) }
     const status = { ...this.#last, ...bounds, executed: Math.max(this.#last.executed, chain.final), ping }
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'status', status })

@@ -60,25 +60,25 @@ export interface PeerSummary extends OperatedReplica {
   readonly roundTripMs?: Fractional
   /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
   readonly roundTrips?: readonly RoundTrip[]
-  /** The members that it does not hear directly, as its last status claims. Absent up to release 0.7.0. */
+  /** The members from which it receives nothing directly, according to its last status. Absent up to release 0.7.0. */
   readonly unheard?: readonly ReplicaId[]
 }
 
 /** A voter that lacks direct links to other voters. */
 export interface MissingLinks extends OperatedReplica {
-  /** The running voters that it claims not to hear. */
+  /** The running voters from which it reports receiving nothing. */
   readonly unheard: readonly OperatedReplica[]
 }
 
-/** A member that lacks a version, or has not said that it has it. */
+/** A member that lacks a contract version, or has not reported having it. */
 export interface LackingMember extends OperatedReplica {
   /** Absent if no status of the member has arrived. */
   readonly release?: string
 }
 
 /**
- * A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`,
- * and is missing at the members that cannot run the sandbox.
+ * A proposed or approved contract version, with the members that would halt when it takes effect. For deployed code,
+ * which has an `engine`, those are the members that cannot run the sandbox.
  */
 export interface MissingVersion extends WantedVersion {
   readonly lacking: readonly LackingMember[]

@@ -20,7 +20,7 @@ export interface Answered {
   readonly readBytes: number
 }
 
-/** Where the requested data may be. */
+/** The places in which to look for requested data. */
 export interface Holdings {
   readonly store: BatchStore
   readonly core: Pick<ReplicaCore, 'value'>
@@ -64,7 +64,8 @@ function answerBlocks(
   sha256: Sha256,
 ): { readonly blocks: readonly BlockRecord[]; readonly readBytes: number } {
   if (fromHeight === 0 || toHeight < fromHeight) return { blocks: [], readBytes: 0 }
-  // Blocks without their own certificate are sent with at least the headers up to the next one.
+  // If the last block has no certificate of its own, the reply also includes at least the headers up to the next
+  // certificate.
   const last = fromHeight + LIMITS.fetchBlocksMax - 1
   const isHeld = new Set(held)
   const records: BlockRecord[] = []

@@ -60,7 +60,7 @@ export class BlockAdopter {
     const segments = long === undefined ? cutAtCertificates(opened, genesis.parameters.window) : [long]
     const newest = segments.at(-1)?.certificate
     if (newest === undefined) return
-    // Their certificates are verified later, when the blocks are executed.
+    // Charge the peer for the certificates now, although they are verified only when the blocks are executed.
     budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
     chain.adopt({ segments })
     // Keep tracking the run that is already queued. Unrequested blocks must neither extend nor shorten the wait for it.

@@ -63,7 +63,7 @@ export class BlockDescent {
     })
     if (isSkipped) this.#next -= 1
     if (typeof block !== 'object') return isSkipped ? 'part' : block
-    // The descent may have moved on since the first part of this block arrived.
+    // Check again, because the expected height may have changed since this block's first part arrived.
     return this.resume(block.record) ? block : this.#ingress.reject('bad-snapshot')
   }
 

@@ -30,14 +30,18 @@ const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 const BUFFERED_BYTES_MAX = 16 * MIB
 /** Extra memory charged per buffered reply, in bytes, because its frame may keep a whole socket read buffer alive. */
 const REPLY_OVERHEAD_BYTES = 64 * KIB
-/** Time for which a silent, slow or lying peer is asked only for blocks that no other peer has, in ms. */
+/**
+ * How long a silent, slow or lying peer is avoided, in ms. During that time, it is asked only for blocks that no other
+ * peer has.
+ */
 const AVOID_MS = 10_000
 /** Time for which a peer is not asked at all after a useless reply, in ms. */
 const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
 const DURING_SNAPSHOT_MS = 5_000
 /**
- * Minimum ratio of a request's length to its expected overlap with the next request. This limits duplicate downloads.
+ * A request must be at least this many times as long as its expected overlap with the next one. This limits duplicate
+ * downloads.
  */
 const OVERLAP_FACTOR = 8
 

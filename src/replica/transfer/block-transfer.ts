@@ -10,7 +10,7 @@ import type {
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 
-/** A block of a peer whose header, value and batches match. Its finality is not verified yet. */
+/** A block from a peer whose header, value and batches are consistent. Its finality has not been verified yet. */
 export interface CarriedBlock {
   readonly sealed: SealedHeader
   readonly value: Value
@@ -57,7 +57,10 @@ export function openChain(
   return blocks
 }
 
-/** Splits at the last certificate of each window and of each view, so that one certificate per window is verified. */
+/**
+ * Splits blocks into segments that each end with a certificate, so that only about one certificate per window has to be
+ * verified. It splits at the last certificate in each window, and at the end of each view.
+ */
 export function cutAtCertificates(all: readonly CarriedBlock[], window: number): readonly CarriedSegment[] {
   const segments: CarriedSegment[] = []
   let start = 0

@@ -6,7 +6,7 @@ import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
 
 /** Minimum time before a request can be considered late, in ms. */
 const LATE_MS_MIN = 800
-/** A silent peer is late after this multiple of the fastest peer's last reply time. */
+/** A silent peer counts as late after this many times the fastest peer's last reply time. */
 const LATE_FACTOR = 4
 /** Longest wait for a peer that sends nothing, on top of its pause between replies, in ms. */
 const SILENT_MS_MAX = 10_000
@@ -24,7 +24,10 @@ const LOST_MS = 30_000
  * downlink does not make a peer look slow.
  */
 const SLOW_FACTOR = 8
-/** Shortest time over which a rate is computed, because links let short bursts through at a higher speed, in ms. */
+/**
+ * Minimum period over which a transfer rate is computed, in ms. Links let short bursts through faster than their
+ * sustained rate.
+ */
 const RATE_MS_MIN = 250
 /** Time after which a measurement is discarded, in ms. */
 const SAMPLE_MS = 180_000
@@ -90,7 +93,7 @@ export class PeerSpeeds {
     const { size, counts } = this.#speeds.get(peer) ?? { size: new ReplySize(), counts: new Map<Item, number>() }
     size.measure(bytes, elapsedMs, this.#modules.measures.shortestRoundTripTo(peer))
     const fitting = Math.round((size.bytes * count) / bytes)
-    // Growing gradually limits the size of a reply when the items become larger.
+    // Increase the count gradually, so that a reply does not become huge if the items get larger.
     const grown = Math.max(GROWTH * count, counts.get(item) ?? 0)
     counts.set(item, Math.max(1, Math.min(fitting, grown)))
     this.#speeds.set(peer, { size, counts, bytesPerMs: bytes / Math.max(elapsedMs, RATE_MS_MIN), elapsedMs, atMs })
@@ -142,7 +145,7 @@ export class PeerSpeeds {
     return silentMs >= waitMs && (heardMs >= pull.progressMs + waitMs || silentMs >= LOST_MS)
   }
 
-  /** Polls the transport, and returns for how long no byte of the reply has arrived. */
+  /** Returns how long ago the last byte of the reply arrived, in ms. It polls the transport for progress. */
   silentMs(pull: Pull): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const bytes = this.#modules.transport.arrivingBytes?.(pull.peer) ?? 0

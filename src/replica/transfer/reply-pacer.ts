@@ -9,11 +9,13 @@ import { GROWTH, REPLY_BYTES_MIN, REST_MS_MAX, ReplySize } from './reply-size.js
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52
-/** Interval at which a probe is repeated while a request waits, because a reconnect loses frames, in ms. */
+/**
+ * Interval at which an unanswered probe is resent while a request is waiting, in ms. Frames can be lost on a reconnect.
+ */
 const REPROBE_MS = 1_000
 /** How long after the last final block consensus is assumed to still need the uplink, in ms. */
 const ORDERING_MS = 5_000
-/** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
+/** Maximum number of queued requests per peer. Further ones are dropped, and the peer retries them. */
 const WAITING_REQUESTS_MAX = 72
 /** Minimum interval between two log lines, in ms. */
 const LOG_INTERVAL_MS = 60_000
@@ -138,7 +140,7 @@ export class ReplyPacer {
   #onServed(requester: Requester, bytes: number): void {
     requester.isServing = false
     requester.unprobedBytes += bytes
-    // Small replies share a probe.
+    // Send a probe only once enough bytes have accumulated, so that small replies share one.
     if (requester.unprobedBytes >= this.#bytesFor(requester) / 2) {
       const sentMs = this.#modules.clock.monotonicMs()
       requester.probe = { ping: this.#nextPing(), sentMs, bytes, repeatedMs: sentMs }

@@ -61,7 +61,7 @@ export class SnapshotPeers {
     this.#peers.set(from, { status, atMs: nowMs })
   }
 
-  /** Keeps a peer's status valid after a reply, because newer ones were queued behind it. */
+  /** Refreshes a peer's last status when its reply arrives, because newer statuses were queued behind that reply. */
   replied(from: ReplicaId, nowMs: TimeMs): void {
     const status = this.#peers.get(from)?.status
     if (status !== undefined) this.heard(from, status, nowMs)
@@ -101,8 +101,8 @@ export class SnapshotPeers {
     const ahead = this.#recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
     if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
     const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
-    // Below a recovery's base, the next block is known to be final, but perhaps only one member still has a ledger. So
-    // peers that are behind also count as lacking the block (rule T3).
+    // If this replica is below a recovery's base, the next block is known to be final, but only one member may still
+    // have a ledger. So peers that are behind also count as lacking the block (rule T3).
     const isRecovering = this.#ledger.recoveries().some(({ sealed }) => sealed.header.height > height)
     const behind = isRecovering ? this.#recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
     const isPruned = this.#includesCorrect(without)
@@ -117,9 +117,12 @@ export class SnapshotPeers {
     return isFar ? 'far-behind' : undefined
   }
 
-  /** Returns whether more than f members are among the peers. Candidates do not count: any member can propose them. */
+  /**
+   * Returns whether the peers include more than f members, so that at least one is correct. Candidate replicas do not
+   * count, because any member can propose them.
+   */
   #includesCorrect(peers: readonly (readonly [ReplicaId, Status])[]): boolean {
-    // The members of the ledger's view may all be gone (rule V5).
+    // Use the newest proven view, because all members of the ledger's view may have left (rule V5).
     const { replicas } = this.#context.views.newest
     return replicas.filter(({ id }) => peers.some(([peer]) => peer === id)).length > quorumOf(replicas.length).f
   }

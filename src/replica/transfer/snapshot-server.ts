@@ -61,8 +61,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Returns whether a snapshot is due at `height`. Replicas that end a ledger write exactly there all serve the same
-   * snapshot.
+   * Returns whether a snapshot is due at `height`. Ending a ledger write exactly at that height lets all replicas serve
+   * the same snapshot.
    */
   isDue(height: Height): boolean {
     return height % this.#options.everyBlocks === 0

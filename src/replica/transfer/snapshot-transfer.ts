@@ -16,8 +16,8 @@ const FETCH_MS_MAX = 5_000
 /** Time to wait for a manifest, in ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
 /**
- * How long to pursue a snapshot that some peers lack before trying another peer's, in ms, because its only source may
- * be slow on purpose. The limit doubles with each switch, so a large snapshot still completes eventually.
+ * How long to keep fetching a snapshot that some peers lack before trying another peer's, in ms. Its only source may be
+ * deliberately slow. The limit doubles with each switch, so a large snapshot still completes eventually.
  */
 const JOB_MS_MIN = 30_000
 /** Number of blocks in the first request to a peer, before block sizes are known. */
@@ -72,7 +72,7 @@ export class SnapshotTransfer {
   readonly #fetches = new Map<ReplicaId, Fetch>()
   #job: Job | undefined
   #jobMs = JOB_MS_MIN
-  /** A reply is being handled, or the snapshot is being adopted. Steps of a transfer do not overlap. */
+  /** Set while a reply is being handled or the snapshot is being installed, so that steps never overlap. */
   #busy = false
   #stopped = false
 

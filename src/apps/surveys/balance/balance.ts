@@ -29,7 +29,7 @@ interface Point {
   readonly instrument: number
   /** Fuel burnt minus fuel billed. */
   readonly surplus: number
-  /** The surplus to expect per unit of the station's error. */
+  /** The expected surplus per unit of the station's error. */
   readonly exposure: number
 }
 
@@ -102,7 +102,7 @@ const residualOf = ({ surplus, exposure }: Point, error: number): number => surp
 const scoreOf = ({ points, weight }: Cluster, error: number): number =>
   weight * sumOf(points, (it) => it.instrument * residualOf(it, error))
 
-/** Roughly the number of directly measured refuels that would be as informative. */
+/** Returns how informative a cluster is, roughly as an equivalent number of directly measured refuels. */
 const informationOf = ({ points, weight }: Cluster): number =>
   weight * sumOf(points, (it) => it.instrument * it.exposure)
 
@@ -111,7 +111,7 @@ const spreadOf = ({ points }: Cluster): number => sumOf(points, (it) => it.volum
 const errorOf = (clusters: readonly Cluster[]): number =>
   sumOf(clusters, (it) => scoreOf(it, 0)) / sumOf(clusters, informationOf)
 
-/** Caps each member's weight, and drops the member who pulls hardest in each direction. */
+/** Caps each club member's weight, and drops the most influential member in each direction. */
 function limitMembers(members: readonly Cluster[]): Cluster[] {
   const capped = members.map((it) => ({ ...it, weight: Math.min(1, MEMBER_REFUELS_MAX / Math.abs(informationOf(it))) }))
   const error = errorOf(capped)
@@ -119,8 +119,9 @@ function limitMembers(members: readonly Cluster[]): Cluster[] {
 }
 
 /**
- * Estimates how much the fill level varies at the station itself. A low fill shifts litres from one loop to the next, so
- * adjacent loops covary negatively. This may depend on a loop's length, so it does not average out.
+ * Estimates the variance of the fill level at the station itself. If a tank is not filled completely, litres shift from
+ * one loop to the next, so adjacent loops have a negative covariance. The effect may depend on a loop's length, so it
+ * does not average out.
  */
 function fillVariance(points: readonly Point[], error: number): number {
   const pairs = points.flatMap((point, i) => {

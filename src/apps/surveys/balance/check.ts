@@ -9,13 +9,19 @@ import { type Balance, balanceOf } from './balance.js'
 import { loopsOf } from './loops.js'
 import { hasUnevenFills } from './uneven-fills.js'
 
-/** Chooses each station's result in calculation 4. A balance only checks a comparison, and never accuses by itself. */
+/**
+ * Chooses each station's result in calculation 4. A fuel balance (see balance.ts) can confirm or overrule the
+ * comparison with other stations, but never accuses a station by itself.
+ */
 
-/** Sampling errors by which a balance must exceed a result to overrule it. */
+/** A balance overrules a result only if it is higher by more than this many standard errors. */
 const VETO_ERRORS = 2
-/** Standard deviations by which a balance must be short, beyond its method's margin, to confirm a shortage. */
+/** A balance confirms a shortage if it falls below its method's margin by more than this many standard deviations. */
 const CONFIRMING_DEVIATIONS = 2
-/** Uncertainty of a result that needs a balance and has none. Its odds stay near 1, so such results do not add up. */
+/**
+ * Minimum uncertainty of a result that needs a balance but has none. It keeps the odds near 1, so that many such
+ * results cannot add up to an accusation.
+ */
 const UNCONFIRMED_UNCERTAINTY = 0.5
 
 const CONSUMPTION_METHODS: readonly ConsumptionMethod[] = ['counter', 'odometer']
@@ -27,7 +33,10 @@ export interface MethodResult extends StationResult {
 
 interface Candidate {
   readonly result: MethodResult
-  /** Includes the uncertainty of a required balance, but not the credit. */
+  /**
+   * The result's blind spot (see `blindSpotPpm`), where lower means more sensitive. It includes the uncertainty of a
+   * required balance, but not the credit for saturated sensors.
+   */
   readonly blindPpm: number
   readonly needsBalance: boolean
 }
@@ -43,7 +52,8 @@ export function balanceChecker(
   const consumption = series.filter(({ method }) => method !== 'level')
   const positions = new Map<Refuel, number>()
   for (const history of histories) for (const [i, refuel] of history.entries()) positions.set(refuel, i)
-  // An odometer may be too noisy to show uneven fills that a counter reveals, so either one decides for both.
+  // An odometer may be too noisy to show uneven fills that a counter reveals, so if either method detects them, both
+  // are treated as affected.
   const unevenProducts = new Set(
     [...groupBy(consumption, (it) => `${it.method} ${it.product}`).values()]
       .filter((group) => hasUnevenFills(group, positions))
@@ -72,7 +82,10 @@ export function balanceChecker(
 const resultFrom = ({ place, product }: StationResult, balance: Balance): StationResult =>
   resultOf({ ...balance, place, product }, balance.method)
 
-/** Takes the comparison or its balance, whichever has lower odds. No balance can confirm a contrast, so that is dropped. */
+/**
+ * Returns the comparison or its balance, whichever gives lower odds of a shortage. Any contrast is dropped, because a
+ * balance cannot confirm it.
+ */
 function requireBalance(compared: StationResult, balances: readonly Balance[]): Candidate {
   const { method, deviationPpm, uncertaintyPpm } = compared
   const restated = (uncertainty: number): StationResult =>
@@ -87,7 +100,10 @@ function requireBalance(compared: StationResult, balances: readonly Balance[]): 
   return { result, blindPpm: blindSpotPpm(leastSensitive), needsBalance: true }
 }
 
-/** Odometers never make a suspect, so the credit alone is no reason to prefer them to levels. */
+/**
+ * Returns the most sensitive candidate. The credit for saturated sensors is ignored when deciding whether to use
+ * odometers, because an odometer result can never make a station a suspect.
+ */
 function mostSensitive(candidates: readonly Candidate[]): Candidate {
   const best = leastBy(candidates, (it) => it.blindPpm)
   if (best.result.method === 'odometer') return best
@@ -107,7 +123,7 @@ function checked(candidate: Candidate, balances: readonly Balance[]): StationRes
   const overrules = (it: StationResult): boolean =>
     best.deviation - it.deviationPpm / 1e6 > VETO_ERRORS * Math.sqrt(best.samplingVariance) &&
     balanced.evidenceMilli < it.evidenceMilli
-  // Fuel that is missing from the balance cannot be hiding above the sensor, so no credit is due.
+  // If the balance confirms the shortage, the fuel cannot be above the sensor's range, so the credit is dropped.
   const waivesCredit = confirms && uncredited !== undefined && !overrules(uncredited)
   const result = waivesCredit ? { ...uncredited, detectablePpm: credited.detectablePpm } : credited
   const balance: BalanceCheck = {

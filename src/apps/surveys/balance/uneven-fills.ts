@@ -8,8 +8,8 @@ import { sumOf } from '../statistics.js'
 const AUTOCORRELATION_GAP = 0.2
 
 /**
- * Detects unmarked partial fills. The next refuel makes up for each, so consecutive ratios of burnt to billed fuel are
- * negatively correlated. Lag 2 serves as a control for slow changes, such as seasons.
+ * Detects unmarked partial fills. A partial fill makes the next refuel larger, so consecutive ratios of burnt to billed
+ * fuel are negatively correlated. Lag 2 serves as a control for slow changes, such as seasons.
  * @param series for one product, by counter or odometer
  * @param positions index of each refuel in its vehicle's history
  */
@@ -19,7 +19,7 @@ export function hasUnevenFills(series: readonly Series[], positions: ReadonlyMap
   const ranks = owners.map((own) => own.map((it) => ranksOf(it, positions)))
   const autocorrelation = (lag: number): number => {
     const products = ranks.map((own) => own.flatMap((it) => laggedProducts(it, lag))).filter((it) => it.length > 0)
-    // No member of a pool outweighs the median member.
+    // In a club's pool, cap each member's weight at that of the median member.
     const cap = isPool ? median(products.map((it) => it.length)) : Number.POSITIVE_INFINITY
     const weightOf = (own: readonly number[]): number => Math.min(cap, own.length)
     const total = sumOf(products, (own) => (weightOf(own) * sumOf(own, (it) => it)) / own.length)

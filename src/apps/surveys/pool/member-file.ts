@@ -27,7 +27,8 @@ export async function readMemberFile(
     const levels = await readLevelLog(table, { name, usualOrder: options.order, months: options.months, earlier })
     if (!levels.channels.some(({ kind }) => kind === 'level'))
       levels.file.notes.push(`no known title for the level among ${titleList(head[0]?.cells ?? [])}`)
-    // If its rows are days apart, it is not a level log but a list of refuels, with volumes in the "Fuel" column.
+    // If the rows are days apart, the file is not a level log. It is a list of refuels whose "Fuel" column holds
+    // volumes.
     if (levels.isPeriodic || !Number.isFinite(levels.stepMs)) return levels
   }
   const log = readFuelLog(path, await readTableText(path, { part }), options)

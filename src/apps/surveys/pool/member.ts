@@ -22,7 +22,7 @@ import { readMemberFile, TABLE_NAME } from './member-file.js'
  * @limit folders: The folder is left out.
  */
 const MEMBER_DEPTH_MAX = 4
-/** No car drives further in a day. */
+/** The greatest plausible distance for a car in one day. */
 const DAILY_KM_MAX = 2_500
 const SYSTEM_NAME = /^(?:\.|~\$|__MACOSX$|thumbs\.db$|desktop\.ini$)/i
 
@@ -58,7 +58,7 @@ async function attempt<T>(problems: EtalonError[], step: () => T | Promise<T>): 
     return await step()
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
-    // The readers' remedies may name options of other commands.
+    // Replace a remedy that mentions `--part` or `--column`, because those options belong to other commands.
     const isForeign = /--(?:part|column)/.test(error.remedy)
     const remedy = 'Hand in each table as a CSV file of its own, with one column for each quantity.'
     problems.push(isForeign ? badTable(error.message, remedy) : error)
@@ -90,7 +90,7 @@ async function readFiles(paths: readonly string[], options: FuelLogOptions) {
     return failed
   }
   const unread: EtalonError[] = []
-  // A later file may show the language of the months in an earlier one, so those that fail get a second try.
+  // Retry the files that failed. A later file may have revealed the language of their month names.
   await readEach(await readEach(paths, []), unread)
   return { exports, logs, unread }
 }
@@ -124,11 +124,16 @@ export async function readMember(folder: string, options: Omit<FuelLogOptions, '
   }
 }
 
-/** A file that was left out may have refuels between those of two exports. */
+/**
+ * Marks a gap before the first refuel of each further export, because a skipped file may have had refuels in between.
+ */
 const withGapBetweenExports = (refuel: LoggedRefuel, i: number, all: readonly LoggedRefuel[]): LoggedRefuel =>
   i > 0 && all[i - 1]?.file !== refuel.file ? { ...refuel, followsGap: true } : refuel
 
-/** A driver may correct a refuel between two exports, so the export that ends last wins. */
+/**
+ * Removes refuels that appear in several exports. The export that ends last wins, because the driver may have corrected
+ * the entry in the meantime.
+ */
 function withoutSuperseded(exports: readonly FuelLog[]): FuelLog[] {
   const endOf = ({ refuels }: FuelLog): number => refuels.reduce((last, it) => Math.max(last, it.timeMs), 0)
   const known = new Set<number>()
@@ -158,7 +163,7 @@ function signOfTwoCars(exports: readonly FuelLog[], logs: readonly LevelLog[]): 
       const km = to.odometer - from.odometer
       return km < -DAILY_KM_MAX || km > DAILY_KM_MAX * (1 + (to.timeMs - from.timeMs) / DAY_MS)
     })
-    // A typing error makes two impossible steps.
+    // Tolerate a few impossible steps, since one mistyped odometer reading already causes two.
     const [first] = impossible
     if (first === undefined || 4 * impossible.length < some.length || (isWithinFile && impossible.length <= 2)) continue
     const [from, to] = [first.from, first.to].map(

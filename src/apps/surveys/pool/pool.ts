@@ -27,7 +27,7 @@ export interface PooledRefuel extends LoggedRefuel {
 }
 
 export interface PooledMember extends Member {
-  /** `null` without refuels. */
+  /** `null` if the member has no refuels. */
   readonly pseudonym: string | null
   readonly refuels: readonly PooledRefuel[]
 }
@@ -80,13 +80,17 @@ async function readMembers(folder: string, { product = [], dates }: PoolOptions,
   return members
 }
 
-/** A copy would give one car two votes. The day and the volume survive an import into another app. */
+/**
+ * Throws if two members' folders contain the same refuels, because that car would count twice. Refuels are compared by
+ * day and volume, which stay the same when a log is imported into another app.
+ */
 function refuseCopies(folder: string, members: readonly Member[]): void {
   const saleOf = ({ timeMs, litres }: LoggedRefuel): string => `${Math.floor(timeMs / DAY_MS)} ${litres.toFixed(2)}`
   const exact = sharedRefuels(members, (it) =>
     it.odometer > 0 ? `${saleOf(it)} ${Math.round(it.odometer)}` : undefined,
   )
-  // A cheat may change the odometer. Without it, round volumes and partial fills are often equal by chance.
+  // Compare again without the odometer, which a cheating member could have edited. Skip whole-litre volumes and partial
+  // fills here, because they often match by chance.
   const alike = sharedRefuels(members, (it) => (it.isRound || Number.isInteger(it.litres) ? undefined : saleOf(it)))
   const copy = exact[0] ?? alike.find(({ pair, count }) => pair.some(({ refuels }) => 2 * count >= refuels.length))
   if (copy === undefined) return
@@ -117,7 +121,10 @@ function sharedRefuels(members: readonly Member[], keyOf: (refuel: LoggedRefuel)
 const HEADER =
   'member,vehicle,date,product,litres,full,odometer,level before,level after,station id,station,address,city,tax id'
 
-/** Returns the statement. A refuel without a station stays in it, because it ends an interval. */
+/**
+ * Returns the pooled statement as CSV. Refuels without a station are kept, because consumption is measured from one
+ * refuel to the next.
+ */
 export function poolText(members: readonly PooledMember[]): string {
   const numberOf = ({ pseudonym }: PooledMember): number => Number(pseudonym?.slice(1) ?? 0)
   const fixed = (value: number, digits: number): string =>
@@ -129,7 +136,7 @@ export function poolText(members: readonly PooledMember[]): string {
         const { id = '', name = '', address = '', city = '', taxId = '' } = it.station ?? {}
         const date = new Date(it.timeMs).toISOString().slice(0, 16).replace('T', ' ')
         const product = it.product === 'gas' ? 'LPG/CNG' : it.product
-        // The survey drops a row without a product.
+        // The survey drops rows without a product, so the row after one must be marked as following a gap.
         const isFirst = it.followsGap === true || (it.hasProduct && refuels[i - 1]?.hasProduct === false)
         const full = it.isRound ? 'no' : isFirst ? 'first' : 'yes'
         const readings = [fixed(it.odometer, 1), fixed(it.level - it.rise, 2), fixed(it.level, 2)]

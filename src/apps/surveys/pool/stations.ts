@@ -4,7 +4,10 @@ import type { LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
 import type { Position } from '../../readers/fuel/places.js'
 import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.js'
 
-/** Finds the station of a driver's refuel in a register. A wrong match accuses the wrong owner, so it never guesses. */
+/**
+ * Matches a driver's refuel to a station in a register. It never guesses, because a wrong match would accuse the wrong
+ * owner.
+ */
 
 /**
  * Distance from a refuel's position to its station. No other station may be within twice this.
@@ -13,7 +16,7 @@ import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.
 const STATION_METRES_MAX = 50
 /** A name does not match a station that is further than this from the refuel's position. */
 const NAMED_METRES_MAX = 1_000
-/** Beyond this, a station with the same name is a coincidence. */
+/** Stations with a matching name are ignored beyond this distance, since the match is probably a coincidence. */
 const TOWN_METRES = 20_000
 const METRES_PER_DEGREE = 111_195
 

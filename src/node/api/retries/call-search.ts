@@ -26,7 +26,7 @@ function sortedText(args: Uint8Array): string | undefined {
   try {
     return withSortedKeys(fromUtf8(args) ?? '')
   } catch {
-    // A block can contain any bytes as arguments. They match no HTTP call.
+    // Blocks can contain arguments that are not valid JSON. No HTTP call can match those.
     return undefined
   }
 }

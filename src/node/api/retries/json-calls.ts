@@ -18,11 +18,14 @@ interface JsonCall {
 
 interface Submitted {
   readonly id: Digest
-  /** Absent if the call is pending, and its client does not wait. */
+  /** Absent if the call is still pending and the client did not ask to wait. */
   readonly outcome?: Outcome | undefined
 }
 
-/** Submits the calls of `POST /v1/calls`. Their clients have no SDK, so the replica itself proves that one expired. */
+/**
+ * Submits the calls made through `POST /v1/calls`. These clients have no SDK to check whether an expired call was
+ * executed, so the replica does that for them.
+ */
 export class JsonCalls {
   readonly #modules: ApiModules
   readonly #keyed: KeyedCalls
@@ -58,7 +61,8 @@ export class JsonCalls {
   #order({ client, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {
     return new Promise((resolve) => {
       this.#modules.replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address }, resolve)
-      // A call without an address is not queued, so the replica has accepted or refused it by now.
+      // The call was submitted without a client address, so it was not queued. The replica has already accepted or
+      // refused it.
       if (wait === 'accepted') resolve(undefined)
     })
   }

@@ -39,14 +39,15 @@ export function encodeVouched({ networkId, sha256 }: ReplicaContext, fields: Tra
 const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/busy', detail, retryAfterMs: 1_000 })
 
 /**
- * Recognizes a retried HTTP call even if its JSON keys come in another order, which gives it another id.
+ * Recognizes a retried HTTP call even if its JSON keys are in a different order, which gives it a different transaction
+ * id.
  *
- * Invariant: of all encodings of one call, only one can execute. This process submits only the first that it receives.
- * Before that, it waits until no batch of an earlier process can execute any more, and searches the ledger.
+ * Invariant: at most one encoding of a call can execute. This process submits only the first that it receives. Before
+ * that, it waits until no batch of an earlier process can execute any more, and searches the ledger.
  */
 export class KeyedCalls {
   readonly #modules: ApiModules
-  /** The first attempt of each call, by fingerprint. It is kept until a block is later than its deadline. */
+  /** The first attempt of each call, by fingerprint. It is kept until block time has passed its deadline. */
   readonly #attempts = new Map<string, Attempt>()
   #bytes = 0
   #sweptMs = Number.NEGATIVE_INFINITY
@@ -65,7 +66,8 @@ export class KeyedCalls {
     const { context, ledger, replica } = this.#modules
     const { validUntilMs } = fields
     const hasExpired = (): boolean => validUntilMs < replica.timeMs
-    // The replica refuses these itself. Remembering distant deadlines would fill the memory for good.
+    // Pass the call on without remembering it, because the replica will refuse it. Remembering calls with distant
+    // deadlines would fill the memory.
     if (!replica.isRunning() || validUntilMs > replica.timeMs + this.#horizonMs) return own
     const receipt = findReceipt(this.#modules, own.id)
     if (receipt !== undefined) return receipt
@@ -100,7 +102,10 @@ export class KeyedCalls {
     })
   }
 
-  /** No replica accepts a deadline that is further ahead than this. The margin covers the time a call is queued. */
+  /**
+   * How far ahead a deadline may be, in ms. No replica accepts a later one. It includes a margin for time spent in the
+   * queue.
+   */
   get #horizonMs(): number {
     const { dedupWindowMs, clockDriftMsMax } = this.#modules.context.genesis.parameters
     return 2 * (dedupWindowMs + clockDriftMsMax)
@@ -134,7 +139,7 @@ export class KeyedCalls {
     assert(this.#attempts.size > 0 || this.#bytes === 0, 'no memory may be counted without attempts')
   }
 
-  /** Makes one attempt, which all waiting calls share, to read the calls of earlier processes. */
+  /** Loads the calls that earlier processes submitted. All concurrent callers share one attempt. */
   #loadInherited(): Promise<void> {
     this.#loading ??= this.#load().finally(() => {
       this.#loading = undefined

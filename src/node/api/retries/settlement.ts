@@ -37,7 +37,10 @@ export function findReceipt({ context, ledger }: SettlementModules, id: Digest):
   return location && block && { kind: 'final', block, index: location.index }
 }
 
-/** Has new blocks ordered and written until a condition holds. Returns false on timeout, or if the replica stops. */
+/**
+ * Keeps requesting new blocks and writing them until `isDone` returns true. Returns false on timeout, or if the replica
+ * stops.
+ */
 export async function advanceUntil(
   { replica }: SettlementModules,
   isDone: () => boolean,
@@ -55,7 +58,7 @@ export async function advanceUntil(
 /**
  * Determines the outcome of a transaction whose deadline has passed. It reports `transaction/expired` only
  * if the ledger holds every block that could contain the transaction, and a later one.
- * @param findEquivalent searches for a transaction that has another id, but stands for the same call
+ * @param findEquivalent searches for the same call under a different transaction id
  */
 export async function settleExpired(
   modules: SettlementModules,
