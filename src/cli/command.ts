@@ -62,7 +62,7 @@ export const reading = (name: string) =>
     .option('--token-file <file>', 'bearer token file, for replicas that restrict reads')
     .optionsGroup('')
 
-/** A command that acts for a member or a client. */
+/** A command that acts on behalf of a member or a client. */
 export const submittingAs = (name: string) =>
   withGenesis(name)
     .optionsGroup(SHARED.submitter)

@@ -257,7 +257,7 @@ export class EtalonClient {
     const { height, proven } = receipt
     const { view } = proven.finality.certificate
     const before = this.#newestOwn
-    // T3: after a recovery, a newer receipt can have a lower height.
+    // Compare views first, because after a recovery a newer receipt can have a lower height (rule T3).
     if (view === before.view ? height > before.height : view > before.view) this.#newestOwn = { view, height }
     return receipt
   }
@@ -306,7 +306,8 @@ export class EtalonClient {
     const context = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
     const path = `/v1/transactions/${transaction}/content`
     const { identity, token } = this.#options
-    // Each replica serves only its own organization.
+    // A replica serves content only to its own organization, so a client that cannot sign must ask the replica that
+    // knows its token.
     const byToken = token !== undefined && (identity === undefined || !('signer' in identity))
     const question = byToken ? ({ as: 'token' } as const) : {}
     return this.#requests.ask(path, question, (text) => readContent(context, transaction, readJson(text)))

@@ -196,7 +196,7 @@ export class LightClient {
     return signatureProblem(link, signature, this.view, this.#checksFor(this.#views.length))
   }
 
-  /** @param id of the view that the recovery begins */
+  /** @param id the id of the view that the recovery starts */
   #checksFor(id: ViewId): RecoveryChecks {
     return {
       networkId: this.networkId,
@@ -276,7 +276,8 @@ export class LightClient {
       return { problem: newer ?? 'not a receipt file of this network, or changed after it was written' }
     }
     const { views = [], finality } = file.proven
-    // The streaming channel of the format-2 release wrote no links. They must be known from other files.
+    // Receipts from the format-2 release's streaming channel contain no view links, so the links must have been learned
+    // from other files.
     const isBare = this.#isFormat2 && file.proven.views === undefined
     if (!isBare && (views.length !== finality.certificate.view || !isEachView(views)))
       return { problem: 'it does not contain exactly the links to its view' }

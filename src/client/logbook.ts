@@ -34,7 +34,7 @@ export interface LogFilter {
   readonly toMs?: number
 }
 
-/** Maximum length of the name of a subject or category. The logbook allows less. */
+/** Maximum length of a subject or category name that the client accepts. The logbook's own limit is lower. */
 const NAME_LENGTH_MAX = 512
 const chainShape = record<LogChain>({ by: oneOf('subject', 'category'), name: text('', NAME_LENGTH_MAX) })
 

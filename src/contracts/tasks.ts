@@ -3,7 +3,10 @@ import { isCommitSigned, judgeDeclaration } from './fuel/tasks.js'
 import { evaluateMeasurement } from './measuring/evaluation.js'
 import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/tasks.js'
 
-/** Listed separately from their contracts, which would take a worker thread much longer to load. */
+/**
+ * The built-in contracts' tasks. They are listed separately, because loading the whole contracts would take a worker
+ * thread much longer.
+ */
 const BUILT_IN_TASKS: readonly Task[] = [
   examineRecord,
   examineAnyRecord,

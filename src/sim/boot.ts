@@ -31,7 +31,7 @@ const CARE_MS = 60_000
 /** Ticks and statuses are less frequent than in a real node, because they take most of the simulation's time. */
 const CALM_TIMINGS = { tickMs: 200, statusMs: 2_000 } as const
 
-/** Each machine gets its own range of this many instance numbers, so that they never collide. */
+/** Size of the range of instance numbers that each machine gets. Separate ranges keep the numbers from colliding. */
 const INSTANCES_OF_MACHINE = 1_000_000
 
 /** Tiny sizes, so that even a short simulation writes and merges runs of the transaction index. */
@@ -84,7 +84,7 @@ export interface BootOptions {
   readonly disksFill?: boolean
   /** CPU time per transaction, in ms. Zero by default. */
   readonly transactionMs?: number
-  /** Whether a replica has workers that run tasks ahead of execution. By default, none has. */
+  /** Returns whether a replica has workers that run tasks ahead of execution. By default, no replica does. */
   readonly hasWorkers?: (id: number) => boolean
 }
 

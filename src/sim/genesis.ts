@@ -45,7 +45,7 @@ export function simGenesis(
   }
 }
 
-/** Block 0, as every replica computes it. */
+/** Returns block 0, as every replica computes it. */
 export function genesisBlock(sha256: CryptoSuite['sha256'], genesis: Genesis, runtime: Runtime): LedgerGenesis {
   const changes = runtime.genesisState()
   const header = genesisHeader(sha256, genesis, stateRootOf(sha256, changes), runtime.contractSetHash)

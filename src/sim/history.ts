@@ -287,8 +287,9 @@ export class History {
   }
 
   /**
-   * Checks that no correct replica has leftover work. A Byzantine author can always send new batches behind a gap in
-   * its lane, so it is paused to let them expire. If a block appears meanwhile, the leftovers were real work.
+   * Checks that no correct replica has leftover work. A Byzantine replica can keep sending new batches behind a gap in
+   * its lane, so it is paused until they expire. If a block appears in the meantime, the apparent leftovers were real
+   * work.
    */
   async #checkLeftovers(): Promise<void> {
     const { machines, scheduler } = this.world
@@ -380,7 +381,7 @@ export class History {
     if (header) this.#report('agreement', machine, this.#agreement.check(message.height, header))
   }
 
-  /** A receipt must belong to the agreed block and carry its proof. */
+  /** Checks that a receipt belongs to the agreed block and has a valid proof. */
   #onReceipt(machine: Machine, { sealed, finality }: FinalBlock): void {
     const { height } = sealed.header
     this.#report('agreement', machine, this.#agreement.check(height, sealed.hash))

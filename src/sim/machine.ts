@@ -32,7 +32,10 @@ export interface Machine {
   observer?: { readonly peerId: string }
   /** The start counter for its key. It is stored next to the key, so it survives the loss of the disk. */
   starts: number
-  /** The start counter on the disk. If it differs from `starts`, the disk was lost or is old, and so are its votes. */
+  /**
+   * The start counter stored on the disk. If it differs from `starts`, the disk was lost or replaced with an old copy,
+   * so votes may be missing.
+   */
   startsOnDisk: number
   /** The blocks in its ledger after the last acknowledged write. */
   held: HeightRanges
@@ -42,21 +45,24 @@ export interface Machine {
   running: Running | undefined
   /** Set if it counts among the f machines that may fail, for example because its disk lost synced data. */
   faulty: boolean
-  /** A second machine has its key, or its disk is an undetected old copy. Checkers ignore what it holds and sends. */
+  /**
+   * Set if a second machine has its key, or if its disk is an undetected old copy. Checkers then ignore what it holds
+   * and sends.
+   */
   byzantine: boolean
-  /** A second machine has its key, and both must keep running. */
+  /** Set if a second machine has its key. Both must keep running. */
   twin: boolean
-  /** It may contradict its earlier messages. */
+  /** Set if it may have lost votes without noticing, and so may contradict its earlier messages. */
   forgetful: boolean
   /** Set if its disk is an old copy and no peer has revealed this yet. */
   oldDisk: OldDisk | undefined
   /** Set if it is Byzantine. The strategy rewrites the messages that its replica sends. */
   adversary: Adversary | undefined
-  /** Its disk was emptied or is old. It counts as faulty until it has caught up. */
+  /** Set if its disk was emptied or replaced with an old copy. It counts as faulty until it has caught up. */
   recovering: boolean
-  /** Its ledger has blocks above the base of a recovery, so it must halt. */
+  /** Set if its ledger has blocks that a recovery abandoned, in which case it must halt. */
   leftBehind: boolean
-  /** It stays down permanently. */
+  /** Set if it has been switched off permanently. */
   gone: boolean
   /** The error code with which it halted, if it has halted since its last start. */
   halt: string | undefined
@@ -71,7 +77,7 @@ export interface Backup {
   readonly height: Height | undefined
 }
 
-/** A stopped machine with an empty disk. */
+/** Creates a stopped machine with an empty disk. */
 export function newMachine(
   random: Random,
   { address, id, organization, keys }: Pick<Machine, 'address' | 'id' | 'organization' | 'keys'>,

@@ -103,7 +103,7 @@ export class SimNetwork {
     this.cutUnless((a, b) => group.includes(a) === group.includes(b))
   }
 
-  /** Keeps only the links that lead to this address. */
+  /** Cuts all links except those that lead to this address. */
   cutAllBut(address: Address): void {
     this.cutUnless((_, b) => b === address)
   }
@@ -173,7 +173,7 @@ export class SimNetwork {
     return Math.max(0, ...senders.map(({ address }) => this.bandwidth.partialTransferBytes(address, to)))
   }
 
-  /** Sends to every process of this replica. */
+  /** Sends a frame to every process that runs the replica `to`. */
   send(from: SimEndpoint, to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean {
     if (traffic === 'consensus') this.onConsensus(from.address, frame)
     let taken = false

@@ -174,7 +174,7 @@ export class World {
     return machine
   }
 
-  /** Machines whose replica must keep its promises and catch up. */
+  /** Returns the correct machines: those whose replica must never contradict itself, and must catch up. */
   correct(): readonly Machine[] {
     return this.machines.filter(({ faulty, gone }) => !faulty && !gone)
   }
@@ -293,7 +293,7 @@ export class World {
     if (observer !== undefined) this.violate('broken-promise', from, `an observer sent ${signed.message.kind}`)
     this.#onVoteFromOldDisk(this.machine(from), signed)
     this.conformance.sent(this.machine(from), signed)
-    // Relayed messages come from another replica.
+    // Skip messages that this machine only relays, and machines that are allowed to contradict themselves.
     if (adversary !== undefined || forgetful || signed.sender !== id) return
     const views = running?.context.views
     const problem =

@@ -28,7 +28,7 @@ transaction with another receipt. It does not name state keys, because the API d
       return
     }
     const difference = await differenceAt(replicas, height)
-    // Earlier blocks were pruned, and may differ too.
+    // If the oldest available block already differs, the pruned blocks before it may differ too.
     const isOldest = height === oldest && oldest > 1
     const { blocks: _, ...result } = difference
     printResult(options.json, { equal: false, height, isOldest, ...result }, differenceText(difference, isOldest))

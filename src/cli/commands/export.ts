@@ -75,7 +75,8 @@ export const exportBlocks = declared
     const folder = await dataFolderOf(options)
     const { backupDamage, missingManifest } = await import('../../apps/operations/backup/manifest-check.js')
     const { error } = backupDamage(folder.data, 'ledger/') ?? {}
-    // Without an explicit end, the export could silently lack the newest blocks.
+    // Reject a damaged backup unless `--to` is given, because the export could otherwise silently lack the newest
+    // blocks.
     if (error !== undefined && options.to === undefined) throw error
     const warning = error ?? missingManifest(folder.data)?.error
     if (warning !== undefined) say(`warning: ${warning.message}`)
@@ -102,7 +103,8 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   const from = wholeNumber('--from', options.from, 1, Math.max(1, finalized)) ?? oldest
   const to = wholeNumber('--to', options.to, 1, Math.max(1, finalized)) ?? finalized
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
-  // Another replica of a network may still have older blocks.
+  // Pruned blocks are an error only for a local ledger. When exporting from a network, another replica may still have
+  // them.
   const isBelowGap = older.some((held) => held.from <= from && to <= held.to)
   if (from < oldest && !isBelowGap && !(source instanceof BlockReader)) {
     throw new EtalonError('block/pruned', `blocks below height ${oldest} were pruned`)

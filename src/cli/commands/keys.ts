@@ -107,7 +107,7 @@ export const showKey = reading('show')
     }
     const votes = await votingKey(readReplicaKeys(path), options)
     const result = { file: path, ...part, votes: typeof votes === 'string' ? null : votes }
-    // Label it as the newest key, because it is often a spare for the next rotation and not the voting key.
+    // Label `consensusKey` as the newest key, because it is often a spare for the next rotation and not the voting key.
     const rows = Object.entries(part).map(
       ([name, value]) => [name === 'consensusKey' ? 'newest key' : name, value] as const,
     )

@@ -44,7 +44,7 @@ export const start = command('start')
     })
     for (const flag of V8_FLAGS) setFlagsFromString(flag)
     limitYoungGeneration()
-    // Use the umask, because LevelDB has no option for its files' mode.
+    // Set the umask, because LevelDB has no option for the permissions of its files.
     process.umask(OWNER_ONLY)
     const node = await RestartingNode.start(config, {
       logger,

@@ -161,7 +161,10 @@ function budgetLines(rows: readonly Row[]): readonly string[] {
   return [...new Set(limits), ...new Map(warnings.map(({ name, text }) => [name, `warning: ${text}`])).values()]
 }
 
-/** Returns the replicas' advice. If only one of several gives it, it may concern that replica, so its name is added. */
+/**
+ * Returns the replicas' advice. Advice that comes from only one of several replicas may be specific to it, so it is
+ * prefixed with that replica's organization.
+ */
 function adviceIn(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
   const texts = new Set(states.flatMap(({ advice }) => advice ?? []))
@@ -215,7 +218,7 @@ const HEADINGS = [
 /** Maximum number of candidate members that an unresponsive replica's row lists. More would make the table too wide. */
 const ALTERNATIVES_SHOWN = 3
 
-/** @param unanswered the members that may be behind the unresponsive addresses, if known */
+/** @param unanswered the members to which the unresponsive addresses may belong, if known */
 function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly string[] {
   if ('error' in row) {
     const named = unanswered.length > ALTERNATIVES_SHOWN ? [] : unanswered

@@ -24,7 +24,9 @@ export async function recordText(text: string, part?: string, hasSignature = fal
 
 /** An argument this long or longer cannot be a file name. */
 const PATH_LENGTH_MAX = 4_096
-/** Half the text limit, because a binary message doubles in size as hexadecimal. */
+/**
+ * Maximum size of a message file. It is half the text limit, because a binary message doubles in size as hexadecimal.
+ */
 const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)
 
 const isFileName = (text: string): boolean =>

@@ -7,7 +7,7 @@ import { usage } from '../output.js'
  * @throws EtalonError `cli/usage`
  */
 export function readTime(option: string, text: string): number {
-  // Exclude compact dates. As milliseconds, 20341231235959 would be in the year 2614.
+  // Do not read a compact date such as 20341231235959 as milliseconds, which would put it in the year 2614.
   const ms = /^[0-9]{1,15}$/.test(text) && expandedDate(text) === undefined ? Number(text) : parseTime(text)
   if (ms !== undefined && ms >= 0) return ms
   throw usage(`invalid ${option} "${text}"`, 'Use a time such as 2026-03-01T12:00:00Z, or milliseconds since 1970.')

@@ -96,7 +96,10 @@ function remember(intent: Intent, transaction: EncodedTransaction, progress: Pro
 /** Ids of the transactions that this process is waiting for. */
 const awaited = new Set<string>()
 
-/** Returns whether a live process is waiting for the transaction. Identical concurrent commands must not share one. */
+/**
+ * Returns whether a live process is waiting for the transaction. If so, an identical command must not resume it, but
+ * submit its own.
+ */
 function isAwaited({ pid, transaction }: Remembered): boolean {
   if (pid === undefined || pid === process.pid) return awaited.has(transaction.id)
   try {

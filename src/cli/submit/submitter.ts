@@ -97,7 +97,7 @@ export function contentReader(options: SubmitOptions): Partial<Submitter> {
   throw usage('no reader given', 'Use --key FILE or --token-file FILE.')
 }
 
-/** Returns whether the options override the context's submitter. Selecting a different network does that too. */
+/** Returns whether the options override the context's submitter, either directly or by selecting a network. */
 const hasOptions = ({ key, organization, client, tokenFile, url, up, genesis }: SubmitOptions): boolean =>
   [key, organization, client, tokenFile, url, up, genesis].some((option) => option !== undefined)
 

@@ -32,7 +32,7 @@ export function entryRows({ events, result }: ReceiptSummary): readonly Row[] | 
   const [event, ...others] = events
   if (event?.name !== EVENT || others.length > 0) return undefined
   const entry = { ...(result as object), ...(event.data as object | null) } as Entry
-  // A network may run a custom contract under this name.
+  // Check the entry's shape, because a network may run a custom contract that emits an event with the same name.
   if (!entry.inSubject || !entry.inCategory) return undefined
   const { organization, member, quantities = [], references = [] } = entry
   const rows: readonly (readonly [string, string | undefined])[] = [

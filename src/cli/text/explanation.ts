@@ -141,8 +141,8 @@ function verdict(
 
 function silence({ replica, organization, why, until }: AbstainingMember, { quorum }: ReplicaState): string {
   const [reason, end] = SILENCE[why] ?? [why, 'see its status']
-  // Promise no recovery: its earlier votes stop mattering only at a later height, which the network can no longer
-  // reach.
+  // Do not promise that the replica will vote again. Its lost votes stop mattering only at a later height, which the
+  // network cannot reach without a quorum.
   if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`
   const height = until === undefined ? '' : `, at the latest when height ${until + 1} is final`
   return `Replica ${replica} of ${organization} is not voting: ${reason}; ${end}${height}.`

@@ -15,7 +15,7 @@ import { findingRows } from './verdict-text.js'
 /** Returns a separate row for an anchored record's reading, which would otherwise be hard to spot in the result. */
 function quantityRows(result: unknown): readonly (readonly [string, string])[] {
   const { quantity } = (result ?? {}) as { readonly quantity?: QuantityText | null }
-  // Another contract may mean something else by this field.
+  // Check the types, because another contract's result may have a `quantity` field with a different shape.
   const texts = [quantity?.value, quantity?.unit, quantity?.uncertainty ?? '']
   return quantity && texts.every((text) => typeof text === 'string') ? [['quantity', quantityText(quantity)]] : []
 }

@@ -3,7 +3,9 @@ import { columns, escaped, indent } from '../table.js'
 
 type Row = readonly [string, string]
 
-/** Matches the names of fields that hold milliseconds since 1970, unless the number is too small to be such a time. */
+/**
+ * Matches the names of fields that may hold milliseconds since 1970. Values below `TIME_MIN` are not shown as times.
+ */
 const IS_TIME = /(Ms|since|until)$/
 /** Smallest number that is shown as a time in ms: September 2001. */
 const TIME_MIN = 1e12

@@ -14,7 +14,7 @@ export const timeOf = (block: ProvenBlockDocument): TimeMs => Date.parse(block.t
 /** The search for one expired transaction. */
 export interface Search {
   readonly transaction: EncodedTransaction
-  /** A block before this time cannot contain it. */
+  /** The start of the transaction's validity period. No earlier block can contain it. */
   readonly validFromMs: TimeMs
   /** A verified block after its expiry. Block time never decreases, so no block from this one on contains it. */
   readonly later: ProvenBlockDocument
@@ -54,10 +54,10 @@ async function wordOf(search: Search, url: string, signal: AbortSignal): Promise
   const answer = await requests.askOne(url, path, { signal }, readReceipt)
   if ('value' in answer) return answer.value
   if (answer.observer) throw answer.error
-  // Only a replica that has pruned nothing gives this answer.
+  // A replica returns `transaction/unknown` only if it has not pruned any blocks.
   if (answer.error.code === 'transaction/unknown') return undefined
   if (answer.error.code !== 'transaction/not-held') throw answer.error
-  // Ask for the oldest block after the lookup, because the replica keeps pruning.
+  // Fetch the oldest block after the lookup and not before, because the replica may prune more blocks in between.
   const oldest = await blocks.edgeOf(url, 'oldest', signal)
   if (oldest === undefined || timeOf(oldest) >= validFromMs) throw answer.error
   return undefined
@@ -80,7 +80,10 @@ async function heightInBlocks(search: Search): Promise<Height | undefined> {
   return undefined
 }
 
-/** Finds the first block after the expiry by bisection. A missing block can only make the result higher. */
+/**
+ * Finds the first block after the expiry by binary search. If a block is unavailable, the result may be too high, but
+ * never too low.
+ */
 async function firstLater({ blocks, later, transaction }: Search): Promise<Height> {
   let low = 0
   let high = later.height

@@ -32,7 +32,8 @@ export interface CallOptions extends CallerOptions, WaitOptions {
   readonly idempotencyKey?: string | undefined
   /**
    * The deadline for executing the call, in Unix milliseconds. It can be at most `dedupWindowMs` ahead (60 s on most
-   * networks). Defaults to 45 s from now, but is required with `idempotencyKey`.
+   * networks). Defaults to 45 s from now, or three quarters of `dedupWindowMs`, if that is shorter. Required with
+   * `idempotencyKey`.
    */
   readonly validUntil?: TimeMs | undefined
 }
@@ -80,7 +81,7 @@ export function checkCallOptions(options: CallOptions): void {
 
 type Options = CallOptions & QueryOptions
 
-/** Overrides a handle's defaults with the options of one call or query. An undefined option changes nothing. */
+/** Overrides a handle's defaults with the options of one call or query. Undefined options are ignored, except `key`. */
 export function mergeOptions(defaults: Options, options: Options | undefined): Options {
   if (typeof options !== 'object' || options === null) return defaults
   // An undefined `key` is kept, so that it is reported as an error.

@@ -164,7 +164,10 @@ export class Sender {
     }
   }
 
-  /** Fails over if a replica makes no progress, because it stays silent or always claims to be busy. */
+  /**
+   * Switches to the next replica if this one makes no progress, because it does not respond or always reports that it
+   * is busy.
+   */
   #watch(channel: Promise<OpenChannel | undefined>): void {
     const { clock = machineClock, replicas } = this.#modules
     if (replicas.length === 1 || channel !== this.#channel || this.#cancelWatch !== undefined) return

@@ -72,7 +72,7 @@ export class Submissions {
         const validForMs = transaction.validUntilMs - (await networkClock.nowMs())
         if (await waitToRetry(askedMs, { clock, signal, endMs: clock.monotonicMs() + validForMs })) continue
       }
-      // A confirmed refusal has refreshed the view already.
+      // Refresh the view so that f + 1 is up to date. If a refusal was confirmed, that has already been done.
       if (all.some(wasAnswered) && confirmedRefusal(attempts, requests.witnesses) === undefined)
         await requests.views.refresh()
       const mayHaveExecuted = wasSent && !isInvalid(requests.errorOf(attempts))
@@ -97,7 +97,8 @@ export class Submissions {
     attempts: readonly FailedAttempt[],
     mayBeKept: boolean,
   ): Promise<VerifiedReceipt> {
-    // A replica reports expiry by its clock, even if it lacks the block that executed the transaction.
+    // A replica reports expiry by its own clock, even if it lacks the block that executed the transaction. So look for
+    // evidence before concluding that it did not execute.
     if (attempts.some(({ error }) => error.code === EXPIRED)) return this.#receiptOfExpired(transaction)
     const error = this.#requests.errorOf(attempts)
     if (!mayBeKept) throw error

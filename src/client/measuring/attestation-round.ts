@@ -57,7 +57,7 @@ export class AttestationRound {
   readonly #open = new Set<OpenRequest>()
   readonly #hangUp = new AbortController()
   readonly #startMs: number
-  /** In order of preference. */
+  /** The URLs that have not been asked yet, in order of preference. */
   #unasked: readonly string[]
   /** Voters that were busy and have not been asked again, by address. */
   readonly #busy = new Map<string, Voter>()
@@ -181,7 +181,7 @@ export class AttestationRound {
       if (isBusy(answer.error)) this.#busy.set(voter.url, voter)
       this.#answers.fail(answer)
     })
-    // A failure of the member's signer surfaces in the next wait.
+    // Avoid an unhandled rejection. If the member's signer fails, the error is thrown when the request is next awaited.
     ended.catch(() => undefined)
     const request = { ...voter, sentMs, ended }
     this.#open.add(request)

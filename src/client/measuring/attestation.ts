@@ -63,9 +63,9 @@ export class Attesters {
   readonly #requests: Requests
   readonly #light: LightClient
   readonly #suite: CryptoSuite
-  /** By address. */
+  /** Cached replica statuses, keyed by URL. */
   readonly #statuses = new Map<string, { readonly status: Promise<Answer<Status>>; readonly untilMs: number }>()
-  /** By system. */
+  /** Cached operators and manufacturers, keyed by system. */
   readonly #parties = new Map<string, Promise<readonly string[]>>()
   /** The number of `collect` calls in progress. */
   #rounds = 0
@@ -177,7 +177,8 @@ export class Attesters {
     const answer = await this.#requests.askOne(url, path, request, (text) => this.#verify(text, voter, question))
     if ('value' in answer) return answer
     this.#statuses.delete(url)
-    // Another machine may have more time or memory. A refused signature may only mean that this one is behind.
+    // These errors may be specific to this replica, so try another. It may have more time or memory for the program,
+    // and a rejected request signature may only mean that this replica is behind.
     const isLocal = ['measure/program-failed', 'api/unauthorized'].includes(answer.error.code)
     return isLocal ? { ...answer, elsewhere: true } : answer
   }

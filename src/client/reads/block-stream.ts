@@ -150,7 +150,8 @@ export class BlockStream {
       if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
         throw this.#requests.errorOf(attempts)
       limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0
-      // Of f + 1 replicas that have pruned the block, one is correct, so the block is not a future one.
+      // The block may be a future one, unless at least as many replicas report it as pruned as report being behind, or
+      // f + 1 report it as pruned. Among f + 1 replicas, at least one is correct.
       const isFuture = pruned < Math.min(behind, witnesses)
       // A replica that is behind or cut off cannot tell whether the network is idle.
       const isIdle = attempts.some(({ error, stale }) => error.code === 'read/behind' && stale === undefined)

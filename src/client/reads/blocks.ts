@@ -137,7 +137,8 @@ export class Blocks {
       if (reason !== undefined)
         return { block, stale: staleError(url, reason), isAlone: isLoneVoter(status), counts: false }
       if (status.observer || (block !== undefined && suffices(block))) return { block, counts: false }
-      // With no more addresses than a quorum, the client waits for all of them anyway.
+      // Refresh the view to learn the current quorum size. Skip this if the client has no more URLs than a quorum,
+      // because it then waits for all of them anyway.
       if (urls.length > votes()) refreshed ??= views.refresh()
       await refreshed
       return { block, counts: true }
@@ -153,7 +154,8 @@ export class Blocks {
     if (tips.length === 0 && ofSigner !== undefined) throw ofSigner.error
     if (tips.length === 0) return { attempts: failed }
     const best = tips.reduce((best, tip) => ((tip.block?.height ?? 0) > (best.block?.height ?? 0) ? tip : best))
-    // One current replica is enough. Otherwise a faulty one could stop every reader by calling itself stale.
+    // Treat the result as current if any replica is not stale. Otherwise one faulty replica could stop every reader by
+    // reporting itself as stale.
     if (tips.some(({ stale }) => stale === undefined)) return { value: { block: best.block } }
     return { value: { block: best.block, stale: best.stale, isAlone: tips.some(({ isAlone }) => isAlone) } }
   }

@@ -23,7 +23,7 @@ interface Shortfall {
   readonly shortfall: string
 }
 
-/** A fresh read asks for this key to get a certified header. Its value is of no interest. */
+/** The state key that a fresh read requests, only to obtain a certified header. Its value is ignored. */
 export const HEIGHT_KEY = 'etalon/height'
 
 /**
@@ -68,14 +68,15 @@ export class QuorumReads {
     let isViewOver = false
     const read = (text: string): StateAnswer => {
       const document = readJson(text)
-      // Height 0 claims nothing, so it needs no proof unless its value is used.
+      // An answer at height 0 asserts nothing about later blocks, so it needs no proof if only the height is wanted.
       if (key === HEIGHT_KEY && viewStart === 1 && document.certificate === null)
         return { height: 0, value: undefined, replica: document.replica as ReplicaId }
       const answer = atLeast(viewStart - 1, readStateAnswer(light, this.#sha256, key, document))
       if (answer.height < light.viewStart || answer.nextView === toHex(viewHash(this.#sha256, light.view)))
         return answer
       isViewOver = true
-      // Makes the client fetch the link from this replica. Without it, the answer does not count.
+      // Throwing this makes the client fetch the link to the next view from this replica. Without that link, the answer
+      // does not count.
       throw new UnknownView()
     }
     const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
@@ -95,7 +96,8 @@ export class QuorumReads {
     const newest = newestOf(view, answers)
     if (newest.replicas.length >= votes) return { value: newest }
     const shortfall = `${newest.replicas.length} replicas answered with a proof, ${votes} are needed`
-    // A replica writes the last block of a view a moment before it serves the link.
+    // If the view has ended, the failure may be temporary: a replica writes a view's last block shortly before it
+    // serves the link to the next view.
     return { attempts: answers.flatMap((answer) => ('value' in answer ? [] : answer)), mayPass: isViewOver, shortfall }
   }
 }

@@ -76,7 +76,7 @@ export function blockTimeOf(sha256: CryptoSuite['sha256'], text: string): TimeMs
   return sealed.header.timeMs
 }
 
-/** Reports a file that contains more than its proof covers, or too few links. */
+/** Returns a problem if a file has fields that its proof does not cover, or lacks some of the links to its view. */
 function openProblem(file: Partial<StateFile>, links: readonly ViewLink[]): string | undefined {
   const { view = 0 } = (file.answer?.certificate ?? {}) as { readonly view?: number }
   if (links.length < view) return 'the links to its view are missing'

@@ -120,7 +120,10 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   }
 }
 
-/** OCPP carries the readings of a charge in whole Wh, truncated or rounded, and a backend bills their difference. */
+/**
+ * Returns whether the amount for a single charge equals the difference of its readings in whole Wh. OCPP transmits
+ * readings truncated or rounded to whole Wh, and a backend bills their difference.
+ */
 function isInWholeWh(amount: Decimal, [energy, ...others]: readonly (SeriesEnergy | null)[]): boolean {
   if (others.length > 0 || energy?.basis !== 'transactions' || energy.steps.length !== 1) return false
   return READING_ROUNDINGS.some((it) => compareDecimals(amount, betweenReadings(energy, 3, it)) === 0)
@@ -152,7 +155,7 @@ function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number, 
   const round = (value: Decimal): Decimal => roundDecimal(value, places, ROUNDING[figure])
   const parts = charges.map((it) => exactDecimal(it[figure] ?? '0'))
   const rest = subtractDecimals(figureOf(energy, figure) as Decimal, sumOf(parts))
-  // Each lost record may be a charge, which the bill has rounded up.
+  // Each lost record may be a separate charge that the bill has rounded up, so allow for that in the upper bound.
   const lost = basis === 'transactions' && figure === 'mostKWh' ? lostRecordsMax(energy) : 0
   const unknown = lost > 0 ? lost - 1 + charges.filter(({ whole }) => !whole).length : 0
   return round(sumOf([...parts.map(round), rest, decimalOf(unknown, places)]))

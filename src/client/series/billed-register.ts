@@ -32,7 +32,8 @@ export function billedEnergy(
   let energy =
     line.register === undefined ? bestFitting(billed, usualRegisters(energies)) : named(energies, line.register)
   const own = registers.find(({ register }) => register === energy?.register)
-  // A station may sign further registers outside its sessions.
+  // For a single session, report only the billed register's findings, because a station may sign other registers
+  // outside its sessions.
   const reported = line.session === undefined || own === undefined ? registers : [own]
   const findings = [...before, ...reported.flatMap((it) => it.findings)]
   if (own !== undefined && line.register === undefined) {
@@ -67,7 +68,7 @@ function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnerg
   if (energies.length === 1) return energies
   const matching = (form: RegExp): readonly SeriesEnergy[] => energies.filter(({ register }) => form.test(register))
   const imported = matching(IMPORTED_TOTAL)
-  // Several channels are several outlets, and a bill may cover any of them.
+  // Import totals on several channels belong to different outlets. The bill could cover any of them, so choose none.
   if (imported.length > 1) return []
   const totals = [...imported, ...matching(CHARGED_TOTAL)]
   if (totals.length > 0) return totals

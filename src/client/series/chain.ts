@@ -15,7 +15,7 @@ type Sha256 = CryptoSuite['sha256']
 const ENTRY_TAG = utf8('etalon/chain-entry/1\0')
 const LINK_TAG = utf8('etalon/chain-link/1\0')
 
-/** Returns the time of a record in its chain: the signed one, or 0 if it has none. */
+/** Returns the time stored in a record's chain entry: its signed time, or 0 if it has no usable one. */
 export const chainTimeOf = (signed: SignedRecord): TimeMs => Math.max(0, judgedTime(signed) ?? 0)
 
 /** @param leaf the result of `fleetLeaf` */
@@ -26,8 +26,8 @@ export const nextLink = (sha256: Sha256, link: Uint8Array, entry: Uint8Array): U
   hashParts(sha256, LINK_TAG, link, entry)
 
 /**
- * Returns the value of a chain in the tree of a closing. It changes with every closing, so the proof of one instrument
- * does not show whether its neighbours have sent anything.
+ * Returns the value that represents a chain in a closing's Merkle tree. It changes with every closing, so one
+ * instrument's proof does not reveal whether its neighbours in the tree have sent any records.
  */
 export const chainValue = (closing: number, link: Uint8Array): Uint8Array => concatBytes(u64(closing), link)
 

@@ -104,7 +104,7 @@ export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'cha
   readonly steps: readonly Step[]
   /** The last value of each of its charges. */
   readonly ends: readonly Value[]
-  /** Why a boundary has no value. */
+  /** The reason why no value was found for one of the period's boundaries. */
   readonly lack?: SeriesFindingCode
   readonly findings: readonly SeriesFinding[]
   boundsOf(hasGaps: boolean): Bounds | undefined
@@ -176,7 +176,7 @@ function ofCharges(
     const isBetweenCharges = all.some(({ first }, at) => first.breaks !== (all[at - 1]?.last ?? first).breaks)
     const mayLackCharges = hasGaps && (scope === 'series' || (scope === 'file' && isBetweenCharges))
     const bounds = [mayLackCharges ? mostAcrossGaps(all, question) : sumOfAll(charges.map(({ most }) => most))]
-    // A household's meter may sign a transaction too, and its bill is still for the whole rise of the register.
+    // A household meter may also sign transactions, but its bill still covers the register's whole increase.
     if (plain !== undefined && scope === 'series' && session === undefined) {
       bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
     }

@@ -5,7 +5,7 @@ import { enclosing, lastUntil } from './counters.js'
 import type { Period, SeriesFindingCode } from './findings.js'
 import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 
-/** The energy of a register without transactions: how much it rose in a period. */
+/** Computes the energy of a register that has no transactions, as its increase over a period. */
 
 /** How late a reading may be and still count for a period boundary. Meters sign a few seconds after the full hour. */
 const LATE_MS = 60_000
@@ -48,7 +48,8 @@ export function increase(
   const high = end === 'end-unproven' && inPlace.toMs !== asked.toMs ? values.length - 1 : end
   if (typeof low === 'string') return low
   if (typeof high === 'string') return high
-  // A clock that jumped beyond the end and came back would cut off the rest of the period.
+  // Reject a clock that jumped past the period's end and then back into it, because the later readings in the period
+  // would be left out.
   if (values.slice(high + 1).some(({ timeMs }) => isWithin(timeMs, inPlace))) return 'counter-restarted'
   const first = values[low] as Value
   const last = values[high] as Value

@@ -19,7 +19,10 @@ const plain = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toU
 export const fitsName = (name: string, billed: string): boolean =>
   plain(billed).length >= NAME_END_LENGTH_MIN ? plain(name).endsWith(plain(billed)) : plain(name) === plain(billed)
 
-/** A backend often names an outlet by its number at the station, which is the last part of its id. */
+/**
+ * Returns whether an outlet id matches the one on the bill. A backend often gives only the outlet's number at the
+ * station, which is the last part of the id.
+ */
 export const fitsOutlet = (name: string, billed: string): boolean =>
   fitsName(name, billed) || name.split(/[* ]/).at(-1) === billed
 
@@ -44,11 +47,14 @@ export function ofParty(charges: readonly Charge[], { serial, outlet, user }: En
 const earliestMs = ({ low }: Charge): TimeMs => low?.timeMs ?? 0
 const latestMs = ({ high }: Charge): TimeMs => high?.timeMs ?? SERIES_TIME_MS_MAX - 1
 
-/** A charge that ends exactly when the meter is removed counts, because the meter has no later period. */
+/**
+ * Returns whether a charge that ends at this time belongs to the period. One that ends exactly when the meter is
+ * removed does, because the meter has no later period.
+ */
 export const isDue = (timeMs: TimeMs, { asked, inPlace }: EnergyQuestion): boolean =>
   isWithin(timeMs, inPlace) && timeMs < asked.toMs
 
-/** Returns the charges that a line may cover. */
+/** Returns the charges whose times match a bill's line item. */
 export function ofTime(charges: readonly Charge[], question: EnergyQuestion): readonly Charge[] {
   const { inPlace, session } = question
   const endsInPeriod = ({ ends }: Charge): boolean => ends.some(({ timeMs }) => isDue(timeMs, question))

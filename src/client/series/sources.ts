@@ -201,7 +201,7 @@ function meterNumbers(): (serials: readonly string[]) => number {
     const compared = meters.slice(0, COMPARED_METERS_MAX)
     const same = compared.findIndex((it) => includesAll(it, serials) || includesAll(serials, it))
     const number = same === -1 ? meters.length : same
-    // The longer list is kept, because it tells this meter from others more exactly.
+    // Keep the longer list of serial numbers, because it identifies the meter more precisely.
     if (serials.length >= (meters[number]?.length ?? 0)) meters[number] = serials
     numbers.set(key, number)
     return number

@@ -48,7 +48,8 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
   const estimateMs = localMs - offsetAt(localMs)
   const timeMs = localMs - offsetAt(estimateMs)
   const shiftMs = timeMs - it.timeMs
-  // The operator may bill by the unsigned zone in the record, and a meter may ignore summer time.
+  // The uncertainty covers both the shift, because the operator may bill by the record's unsigned zone, and an extra
+  // hour, because a meter may ignore daylight saving time.
   return { ...it, timeMs, shiftMs, uncertaintyMs: Math.abs(shiftMs) + HOUR_MS }
 }
 

@@ -118,7 +118,8 @@ export async function readSeries(
   const registers = registersOf(counters.streams, { ...options, asked, inPlace, scope: 'series' })
   const used = recordsUsed(counters.streams, registers)
   const span = session === undefined ? inPlace : spanOf(registers)
-  // A record that was signed under a broken seal or a suspension is `not-entitled`, which needs no second finding.
+  // A record signed during a broken seal or a suspension already has the finding `not-entitled`, so do not report the
+  // same problem twice.
   const life = ofRecords.some(({ code }) => code === 'not-entitled')
     ? []
     : legalStatusFindings(keys, counted, used, span)

@@ -44,7 +44,7 @@ const NEVER_SENT = new Set([
   'UND_ERR_CONNECT_TIMEOUT',
 ])
 
-/** Errors with which a replica may answer although it has already forwarded the transaction. */
+/** Errors that a replica may return even though it has already forwarded the transaction. */
 const AFTER_INTAKE = new Set([
   'api/internal',
   'client/unproven',
@@ -55,8 +55,8 @@ const AFTER_INTAKE = new Set([
 
 /** Returns whether a replica may have taken the transaction of a failed attempt, so that it may still be executed. */
 export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {
-  // An unexpected response with `elsewhere` comes from a proxy whose replica did not respond, and may have got through.
-  // Otherwise the server is not a replica at all.
+  // With `elsewhere`, an unexpected response comes from a proxy that got no response from its replica, so the
+  // transaction may have reached the replica. Without it, the server is not a replica at all.
   if (error.code === 'client/unexpected-answer') return elsewhere
   if (error.code !== 'client/unreachable') return AFTER_INTAKE.has(error.code)
   const { cause } = (error.cause ?? {}) as { readonly cause?: { readonly code?: string } }

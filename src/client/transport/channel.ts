@@ -49,7 +49,9 @@ export interface WebSocketLike {
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
 }
 
-/** Bytes per message that the client sends, well below the limit of a replica. */
+/**
+ * Size at which the client splits queued transactions across messages, in bytes. It is well below a replica's limit.
+ */
 const MESSAGE_BYTES_MAX = 1024 * 1024
 
 /** Calls back after this turn of the event loop. In Node, a timer would add a millisecond to every transaction. */
@@ -79,7 +81,7 @@ interface Queued {
 
 /**
  * A connection to one replica that carries many transactions at a time. Transactions submitted in the same event loop
- * turn are sent as one message, and every receipt is verified before it is returned.
+ * turn share as few messages as the size limits allow, and every receipt is verified before it is returned.
  *
  * If the replica is silent for the client's timeout, the channel pings it. After a second timeout, the channel closes.
  * @example

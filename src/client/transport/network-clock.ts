@@ -10,7 +10,7 @@ export const CLOCK_AGE_MS_MAX = 300_000
 /** How soon to measure again if the replicas did not agree, in ms. */
 const RETRY_MS = 5_000
 
-/** How far this machine is ahead of one replica. */
+/** How far this machine's clock is ahead of one replica's. */
 interface Reading {
   readonly ms: number
   readonly observer: object | undefined
@@ -66,7 +66,7 @@ export class NetworkClock {
     const monotonicMs = this.#clock.monotonicMs()
     const localMs = this.#clock.nowMs() - monotonicMs
     if (this.#latest !== undefined && Math.abs(localMs - this.#latest.localMs) > TOLERANCE_MS) {
-      // The clock was set, or the machine slept.
+      // The wall clock has jumped, because it was set or because the machine was suspended.
       this.#aheadMs = Math.max(0, Math.round(this.#aheadMs + localMs - this.#latest.localMs))
       this.#isAgreed = false
       this.doubt()

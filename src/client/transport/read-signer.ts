@@ -5,7 +5,7 @@ import { signWith } from '../sign-with.js'
 
 /** How long a signed read request is valid, in ms. */
 const SIGNED_READ_MS = 45_000
-/** How long the all-blocks signature, or a signer failure, is cached, in ms. */
+/** How long to cache the signature that is shared by all block reads, or a signer failure, in ms. */
 const REUSED_MS = 30_000
 
 const isRecent = (sinceMs: TimeMs, nowMs: TimeMs): boolean => Math.abs(nowMs - sinceMs) < REUSED_MS

@@ -145,7 +145,7 @@ export class Requests {
     const long = 'attempts' in round ? plausiblyLong(round.attempts) : []
     if ('value' in round || long.length === 0) return round
     const again = await this.#askInTurn(long, path, { ...question, mayBeLong: true }, read)
-    // Only the first attempts count, so that no address counts twice.
+    // If the retry fails too, return only the first round's failures, so that no URL is counted twice.
     return 'value' in again ? again : round
   }
 
@@ -218,7 +218,8 @@ export class Requests {
     const isKnown = this.#restricted.has(base)
     const answer = await (isKnown ? this.#sendAsReader(base, path, send) : send({}))
     if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
-    // Another replica may know this reader.
+    // This replica rejected the reader, or there are no credentials to send. Another replica may still serve the
+    // request.
     if (isKnown || (this.#options.identity ?? this.#options.token) === undefined) return { ...answer, elsewhere: true }
     this.#restricted.add(base)
     return this.askOne(base, path, question, read)

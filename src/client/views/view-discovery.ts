@@ -7,11 +7,16 @@ import { gather } from '../transport/gather.js'
 import { sharedRounds } from '../transport/shared-rounds.js'
 import { fetchViewsPage } from './views-page.js'
 
-/** No view follows this one, so a replica responds with only the id of its current view. */
+/**
+ * A view id higher than any real one. When asked for the links after it, a replica returns only its current view's id.
+ */
 const LAST_VIEW_ID = 999_999_999
 /** How long one replica gets to deliver the links before the next one is asked too, in ms. */
 const HEAD_START_MS = 1_000
-/** A download's deadline is extended by one timeout for every this many links. A full page has more. */
+/**
+ * A download's deadline is extended by one timeout each time this many links have arrived. A full page holds more links
+ * than this.
+ */
 const LINKS_PER_TIMEOUT = 32
 /**
  * Time a client waits for the view of an address that timed out within the last minute.

@@ -5,7 +5,10 @@ import type { ViewId } from '../../protocol/types/index.js'
 import { type Environment, fetchText } from '../transport/environment.js'
 import { problemError } from '../transport/problem-error.js'
 
-/** Enough for a full page of the largest views, which releases before 0.7.0 did not cut short. */
+/**
+ * Maximum size of a page of view links. It fits a full page of the largest views, because releases before 0.7.0 did not
+ * limit a page's size.
+ */
 const PAGE_BYTES_MAX = 4 * MIB
 
 /** A response to `GET /v1/views`. Nothing in it is verified yet. */

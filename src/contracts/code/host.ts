@@ -73,7 +73,8 @@ function factOf(ctx: Context, name: unknown, asker: unknown): unknown {
   if (name === 'network') return ctx.network
   if (name === 'parameters') return sortedMembers(ctx.parameters)
   if (name === 'caller') return sortedMembers(ofMethod(ctx).caller)
-  // Queries in files built before 0.7.0 do not pass `asker`. They must keep failing when they read these values.
+  // Queries in code files built before 0.7.0 do not pass `asker`. Reading `height` or `timeMs` must still fail for
+  // them, as it did in those releases.
   if (asker === 'query' && !('caller' in ctx) && (name === 'height' || name === 'timeMs'))
     return (ctx as BlockQueryContext)[name]
   if (name === 'height' || name === 'timeMs' || name === 'transaction') return ofMethod(ctx)[name]

@@ -41,7 +41,10 @@ export const loadFuelOf = (code: Code): number => programs.get(code).fuel
 export const loadLogsOf = (code: Code): readonly string[] =>
   debugRun(code, { host: () => () => '', drive: (machine) => machine.send('') }).logs
 
-/** @param exhaustedFuel the fuel of the original run if it ran out, so that this run stops at about the same place */
+/**
+ * @param exhaustedFuel the fuel that the original run used, if it ran out, so that this run stops at about the same
+ * place
+ */
 export function debugRun(code: Code, replay: Replay, exhaustedFuel?: number): DebugOutput {
   const machine = machineOfCalls()
   const answer = replay.host(machine)

@@ -28,7 +28,7 @@ interface ContractSet {
   readonly hash: Digest
 }
 
-/** Cached between consecutive blocks. */
+/** The state that is carried over from one block to the next, so that callers stay cached. */
 interface Executing {
   readonly reader: StateReader
   readonly callers: Callers
@@ -77,7 +77,7 @@ export class BlockExecutor {
   readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
   /** Shared by all blocks, because a small block fills only a fraction of a chunk. */
   readonly #sink = new TextSink()
-  /** Callers as of the last executed block. */
+  /** The caller cache, as of the last executed block. */
   #executing: Executing | undefined
   /** The most recently used contract set. */
   #set: ContractSet

@@ -1,8 +1,9 @@
 import { type Format, formatGroup, formatRest, type Parts, tryFormat } from './id-format.js'
 
 /**
- * Interprets the options of `Table.list` for a table with a `format`. Releases up to 0.7.0 used `within` as it was and
- * passed `after` alone to the format. Contracts rely on that, so it takes precedence wherever it makes sense.
+ * Interprets the options of `Table.list` for a table with a `format`. Releases up to 0.7.0 used `within` unformatted,
+ * and formatted `after` on its own, without the parts in `within`. Existing contracts rely on that interpretation, so
+ * it is tried first wherever it can apply.
  */
 
 type Id = string | number | Parts
@@ -17,7 +18,9 @@ export const prefixOf = (parts: Parts): string => parts.map((part) => `${part}/`
 
 const withNumbers = (parts: Parts): Parts => parts.map((part) => (/^(0|[1-9]\d*)$/.test(`${part}`) ? +part : part))
 
-/** Returns the prefix of the formatted ids to list, and the rest of the id to start after. */
+/**
+ * Returns the prefix that the formatted ids to list share, and the remainder of the id after which the listing starts.
+ */
 export async function listRange(
   format: Format,
   firstId: FirstId,
@@ -43,7 +46,8 @@ export async function listRange(
     groups.reduce<string | undefined>((found, it) => found ?? formatRest(format, it, rest), undefined)
 
   let rests = [restOf(partsOf(after))]
-  // A slash separates parts only if the stored ids have several after the group, and the format keeps them all.
+  // Treat a slash in `after` as a separator only if the stored ids have several parts after the group, and the format
+  // keeps all of them.
   const pieces = typeof after === 'string' ? after.split('/') : []
   if (pieces.length > 1 && (await firstId(prefix))?.includes('/', prefix.length)) {
     const split = [withNumbers(pieces), pieces].map(restOf)

@@ -32,7 +32,7 @@ export interface Page {
 export interface ListOptions extends Pick<Page, 'limit'> {
   /** Id of the last record on the previous page, without the parts in `within`. */
   readonly after?: RecordId | undefined
-  /** The leading parts of the ids to list. A string that matches stored keys as it is does not get formatted. */
+  /** The leading parts of the ids to list. A string that already matches stored keys is used unformatted. */
   readonly within?: RecordId | undefined
 }
 
@@ -102,7 +102,7 @@ export class Table<T extends Json, Id extends RecordId = string> {
   }
 
   /**
-   * Returns a record that must exist, because another record implies it.
+   * Returns a record that must exist, for example because another record refers to it.
    * @throws AssertionFailed if it does not exist, which is a bug in the contract
    */
   expect(state: StateView, id: Id): T {

@@ -3,7 +3,8 @@ import { Type } from '../engine/type.js'
 /** Ids of regions, stations, dispensers and vehicles. */
 export const Id = Type.String({ minLength: 1, maxLength: 64, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 /**
- * A volume in microlitres, up to 100,000 L, which is larger than any tank. Zero passes, because it has its own refusal.
+ * A volume in microlitres, up to 100,000 L, which is larger than any tank. The schema accepts zero, so that the methods
+ * can refuse it with a specific code.
  */
 export const Volume = Type.Integer({ minimum: 0, maximum: 100_000_000_000 })
 export const Sequence = Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })

@@ -137,7 +137,8 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
     }
     case 'replace-admin':
     case 'keep-admins': {
-      // An organization that the same proposal admits has no record yet, and needs no other admin.
+      // Treat an organization that this same proposal admits as unknown. It has no record yet, and needs no replacement
+      // admin.
       if (!isOrganization(ctx, change.organization, soFar) || soFar.organizations.has(change.organization))
         return unknownOrganization(change.organization)
       const detail = takeoverProblem(ctx, change, soFar.takenOver)

@@ -34,7 +34,10 @@ export class DeploymentHistory {
   }
 }
 
-/** A state reader cannot list keys, so the names come from the proposals, which are numbered and never deleted. */
+/**
+ * Returns all deployment decisions. A state reader cannot list keys, so the contract names are taken from the
+ * proposals, which are numbered and never deleted.
+ */
 function decisionsIn(state: StateView): readonly Deployment[] {
   const names = new Set<string>()
   const count = register.get(state).proposals

@@ -150,8 +150,8 @@ export function admitKey(
   }
   keyOwners.needFree(ctx, [parsed.curve, parsed.compressed], 'pki/key-in-use')
   if (isProblem(shown)) return ctx.refuse('pki/bad-possession', shown.problem)
-  // Anyone can submit one of an instrument's records, so only a proof that names the caller reserves the key before it
-  // is active.
+  // Reserve an inactive key only if it comes with a proof of possession, which names the caller. A signed record is not
+  // enough, because anyone can submit one.
   if (shown.possession === 'proof') reserveKey(ctx, instrument, parsed)
   return { parsed, possession: shown.possession }
 }

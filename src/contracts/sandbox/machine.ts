@@ -93,7 +93,8 @@ export class Machine {
     const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)
     this.#entry = this.#apply(prelude, host)
     this.#memory.keepAsBase()
-    // Test both extremes: the interpreter uses a few large frames, and `flat` has the largest of the small frames.
+    // Test both worst cases for the host's stack. The interpreter uses a few large frames, and among the functions that
+    // recurse with many small frames, `Array.prototype.flat` has the largest.
     this.#testStack('P')
     this.#testStack('Lconst cycle = []; cycle.push(cycle); cycle.flat(Infinity)')
   }

@@ -3,7 +3,10 @@
  * escaping. A leading apostrophe marks a cell as text.
  */
 
-/** A spreadsheet that expects a different separator ignores the quotes, so it may start a cell after any of these. */
+/**
+ * Matches the positions at which a cell may start. A spreadsheet that expects a different separator ignores the quotes,
+ * so that includes the position after any common separator.
+ */
 const START = String.raw`(^|[,;\t\r\n])`
 const FORMULA = String.raw`(?=(?:[^\S\t\r\n]|["'])*[=+\-@＝＋－＠])`
 /** Matches text that would lose leading zeros or digits, or be converted to a date. */

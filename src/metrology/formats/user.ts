@@ -97,7 +97,8 @@ function ocmfMember(message: string, name: 'ID' | 'CI'): string | undefined {
 
 function edl40User(format: MeterFormatName, message: string): string | undefined {
   const bytes = signedBytes(format, message)
-  // ISA-EDL40P has its list name where EDL40 has zeros, and stores the customer at a different offset.
+  // Detect ISA-EDL40P by its list name, at an offset where EDL40 has zeros. The two layouts store the customer id at
+  // different offsets.
   const start = toHex(bytes.subarray(268, 272)) === '81808162' ? 99 : 41
   return fieldOf(bytes.subarray(start, start + CUSTOMER_LENGTH))
 }

@@ -8,7 +8,7 @@ import type { Running } from '../machine.js'
 
 export interface SimRequest {
   readonly method: string
-  /** With the query string. */
+  /** The request path, including the query string. */
   readonly path: string
   readonly body: unknown
 }

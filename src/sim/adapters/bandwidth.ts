@@ -11,7 +11,7 @@ export interface LineSpeed {
 
 export const BYTES_PER_MS_PER_MBIT = 125
 
-/** One direction of a line. */
+/** The capacity of one direction of a machine's network link. */
 class Capacity {
   bytesPerMs = Infinity
   /**
@@ -36,7 +36,10 @@ class Capacity {
     this.#refilledMs = nowMs
   }
 
-  /** Rounded up to whole bytes, so that the slowest line still serves every connection. */
+  /**
+   * Each connection's share of the budget. It is rounded up to whole bytes, so that even the slowest link serves every
+   * connection.
+   */
   get shareBytes(): number {
     return Math.ceil(this.budgetBytes / this.users)
   }
@@ -146,7 +149,10 @@ export class Bandwidth {
   }
 }
 
-/** Gives each connection the smaller of its two shares. Every round empties a queue or exhausts a budget. */
+/**
+ * Divides the budgets among the connections. Each gets the smaller of its shares of the sender's uplink and the
+ * receiver's downlink. This terminates, because every round empties a queue or exhausts a budget.
+ */
 function share(connections: readonly Connection[]): void {
   for (const { up, down } of connections) {
     up.users += 1

@@ -7,7 +7,7 @@ import type { Signer } from '../../protocol/ports.js'
 
 const { sha256 } = nativeSuite
 
-/** A simulated key pair. Its secret leaves this file only as a signer. */
+/** A simulated key pair. Code outside this file can sign with it, but cannot read its secret. */
 export interface SimKey extends Signer {
   /** Hexadecimal, with the length of a real key. */
   readonly publicKey: string
@@ -30,12 +30,12 @@ export class SimCrypto {
     verifyEcdsa: (_, key, message, signature) => this.#verify(key, message, signature),
   }
 
-  /** Returns the Ed25519 key of a name. Equal names have equal keys. */
+  /** Derives an Ed25519 key from a name. The same name always yields the same key. */
   ed25519(name: string): SimKey {
     return this.#keys.get(name) ?? this.#make(name, () => toHex(sha256(utf8(`sim public ${name}`))))
   }
 
-  /** Returns the P-256 key of a name: a real uncompressed point, because contracts check its form. */
+  /** Derives a P-256 key from a name. The public key is a real uncompressed point, because contracts validate it. */
   p256(name: string): SimKey {
     return this.#keys.get(name) ?? this.#make(name, pointOf)
   }

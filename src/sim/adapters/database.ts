@@ -81,7 +81,7 @@ export class SimDatabase {
     return this.#rows.size
   }
 
-  /** The database as one process uses it: the part of abstract-level that the ledger needs. */
+  /** Returns one process's handle to the database. It implements the part of abstract-level that the ledger needs. */
   mount(process: SimProcess): Database {
     const database = {
       open: async () => undefined,
@@ -228,7 +228,8 @@ export class SimDatabase {
     const kept = this.#survivors()
     for (const { before } of [...written].reverse()) this.#apply(before)
     for (const { rows } of kept) this.#apply(rows)
-    // A write in progress is the last of its file, so it survives only if all others do.
+    // A write in progress is the last one in its log file, so it can survive only if all earlier writes in that file
+    // do.
     if (written.some((write) => write.file === this.#file && !kept.includes(write))) this.#underWay = undefined
     this.#written = []
     this.processDied()
@@ -245,7 +246,7 @@ export class SimDatabase {
     return kept
   }
 
-  /** The content that a reader sees now. */
+  /** Returns a copy of the content that is currently visible to readers. */
   copy(): DatabaseCopy {
     return new Map(this.#rows)
   }
@@ -269,7 +270,7 @@ export class SimDatabase {
     return name.slice(0, 1)
   }
 
-  /** An operator empties the folder. */
+  /** Deletes all content, as if an operator had emptied the folder. */
   clear(): void {
     this.#rows.clear()
     this.#written = []

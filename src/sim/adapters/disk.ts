@@ -123,9 +123,9 @@ export type DiskCopy = ReadonlyMap<string, Inode>
 /** The folder of one replica's write-ahead log. It outlives the replica's processes. */
 export class SimDisk {
   readonly health: DiskHealth = { ...GOOD_DISK }
-  /** A write has failed since the last start of a process. */
+  /** Whether a write has failed since the process last started. */
   failed = false
-  /** Called at every step of a writing process. A fault may end the process within it. */
+  /** Called at each `DiskStep`. A fault may kill the writing process from within this callback. */
   onStep: (step: DiskStep) => void = () => undefined
   readonly #random: Random
   #entries = new Map<string, Inode>()
@@ -135,7 +135,7 @@ export class SimDisk {
     this.#random = random
   }
 
-  /** The disk as one process sees it. */
+  /** Returns the file system through which one process accesses the disk. */
   mount(process: SimProcess): LogFileSystem {
     return {
       read: async (path) => {
@@ -215,7 +215,7 @@ export class SimDisk {
     this.take(growth)
   }
 
-  /** Allocates space for the given bytes, or what is left. @throws Error `ENOSPC` */
+  /** Uses up free space for a write. If too little is left, it uses up the rest and throws. @throws Error `ENOSPC` */
   take(bytes: number): void {
     const { roomBytes } = this.health
     this.health.roomBytes = Math.max(0, roomBytes - bytes)
@@ -247,7 +247,7 @@ export class SimDisk {
     this.#entries.get(path)?.flipBit(this.#random, at)
   }
 
-  /** The content that a reader sees now. */
+  /** Returns a copy of the content that is currently visible to readers. */
   copy(): DiskCopy {
     return new Map([...this.#entries].map(([path, inode]) => [path, inode.copy()]))
   }

@@ -8,7 +8,7 @@ export class SimKeyRing implements KeyRing {
   #keys: readonly SimKey[]
   #made = 1
   #named: readonly string[] = []
-  /** Keys for a recovery that no view has used. */
+  /** Keys that were created for a recovery, and that no view has used yet. */
   readonly #unused = new Set<string>()
 
   constructor(crypto: SimCrypto, name: string) {

@@ -4,7 +4,9 @@ import { runJob } from '../../contracts/engine/task.js'
 import type { TaskWorkers } from '../../protocol/ports.js'
 import type { SimProcess } from '../process.js'
 
-/** Delays of an answer, ms. Execution does not wait for the longest ones. */
+/**
+ * Possible response delays of a worker, in ms. The longest ones exceed the time that execution waits for a response.
+ */
 const DELAYS_MS = [0, 1, 1, 5, 40, 200, 400, 5_000]
 
 /** Simulates workers that respond late or out of order, omit outputs, or fail. */

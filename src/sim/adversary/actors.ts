@@ -29,7 +29,7 @@ export const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coaliti
   'drip-snapshot': dripSnapshot,
   replay,
   'paced-leader': pacedLeader,
-  // The strategy acts on the machine itself (corrupt.ts).
+  // This strategy changes no messages. It erases the machine's log instead (see corrupt.ts).
   amnesia: () => ({}),
   'lane-to-leader-alone': laneToLeaderAlone,
   flood,

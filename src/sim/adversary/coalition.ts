@@ -16,7 +16,7 @@ import type {
 } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
-/** Above the start counter of any machine, so that the STOPs of the coalition are the ones that count (rule R2). */
+/** Higher than any machine's start counter, so that the coalition's STOPs supersede its members' own (rule R2). */
 const START = 1_000_000
 /** Time for which a leader waits for more STOPDATA to choose from, ms. */
 const CHOOSE_MS = 100
@@ -24,7 +24,7 @@ const CHOOSE_MS = 100
 /** What the coalition has agreed on for a regency that one of its members leads. */
 interface Plot {
   readonly leader: Tools
-  /** Just enough correct replicas for a quorum with the coalition. The others receive other values. */
+  /** Just enough correct replicas to form a quorum together with the coalition. The others receive different values. */
   readonly favoured: readonly ReplicaId[]
   /** The replicas that receive the coalition's ACCEPTs: none, one, or all of `favoured`. */
   readonly told: readonly ReplicaId[]

@@ -9,11 +9,11 @@ import { ACTORS } from './actors.js'
 import type { Coalition } from './coalition.js'
 import type { Strategy } from './strategies.js'
 
-/** Time between two losses of memory, ms. */
+/** Minimum time between two erasures of a machine's log, in ms. */
 const AMNESIA_MS_MIN = 5_000
 const AMNESIA_MS_SPREAD = 40_000
 
-/** Makes a stopped machine Byzantine. It is one of the f that may fail. */
+/** Makes a stopped machine Byzantine. It then counts as one of the f replicas that may fail. */
 export function corrupt(world: World, target: Address, strategy: Strategy, seed: number, coalition: Coalition): void {
   const { crypto, genesis } = world
   const machine = world.machine(target)

@@ -8,7 +8,7 @@ import { randomDigest } from './mutate.js'
 
 const NO_DIGEST = '00'.repeat(32)
 
-/** Forged votes sent with each message, and fetches sent with each status. */
+/** Number of forged votes sent with each message. `FETCHES` is the number of fetch requests sent with each status. */
 const FORGED = 4
 const FETCHES = 4
 const SIGNATURE_BYTES = 64
@@ -40,9 +40,12 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
 /** Bytes left after the padding: enough for the rest of one STOPDATA without locks, but not for a second. */
 const UNPADDED_BYTES = 256
 
-/** Sends the STOPDATA ahead of its STOP, so that it is the first one to reach the next leader. */
+/**
+ * Pads its STOPDATA to almost the maximum message size, so that a SYNC that included it would be too large. It sends
+ * the STOPDATA ahead of its STOP, so that it is the first one to reach the next leader.
+ */
 export const padStopData: MakeActor = ({ acted, codec, members, self, signWith }): Actor => {
-  // A field with a number that STOPDATA does not have.
+  // The padding is a protobuf field whose number STOPDATA does not use, so decoders skip it.
   const padding = encodeWire(wire.Frame, { recovery: new Uint8Array(LIMITS.envelopeBytesMax - UNPADDED_BYTES) })
   const base = { height: 0, regency: 0, digest: NO_DIGEST, header: NO_DIGEST }
   let padded = 0

@@ -8,7 +8,7 @@ const SLOW_MS = 0.9 * DEFAULT_TIMINGS.turnMs
 /** Just below the time after which a chunk is requested from another peer, ms. */
 const DRIP_MS = 4_700
 const REPLAY_CHANCE = 0.2
-/** Envelopes that a replaying adversary remembers. */
+/** Maximum number of envelopes that the `replay` adversary keeps for resending. */
 const REMEMBERED_MAX = 200
 
 export const slow: MakeActor = ({ acted }) => ({

@@ -19,7 +19,10 @@ import { randomDigest } from './mutate.js'
 
 /** The number of heights for which a different value is proposed after a forged SYNC. */
 const FORGED_INSTANCES = 3
-/** Number of remembered frames, and the share of frames with which an old one is sent. */
+/**
+ * Maximum number of old frames kept for resending. `STALE_CHANCE` is the probability that one of them accompanies a new
+ * frame.
+ */
 const REMEMBERED_MAX = 200
 const STALE_CHANCE = 0.3
 
@@ -28,7 +31,10 @@ interface Lie {
   readonly proofs: readonly Certificate[]
 }
 
-/** Omits locks and claims what it cannot prove, in varying ways. */
+/**
+ * Falsifies its STOPDATA in a randomly chosen way: it omits locks or proofs, or claims a base or lock that it cannot
+ * prove.
+ */
 export const lieInStopData: MakeActor = (tools) => ({
   own: ({ message, view, proofs = [] }, _, bytes) => {
     if (message.kind !== 'stop-data') return [bytes]
@@ -113,7 +119,8 @@ class Usurper {
     const forged = this.#forge(message)
     if (forged === undefined) return [bytes]
     acted()
-    // The heights that are really open, even if the forged SYNC has an older base.
+    // Take the base from the real SYNC, to target the heights that are really open. The forged one may have an older
+    // base.
     const { regency, stopData } = message
     const value = this.#values.get(regency) ?? makeValue(codec.sha256, nowMs, [])
     this.#values.set(regency, value)
@@ -128,7 +135,7 @@ class Usurper {
     return [forged, ...said.flat()].map((instead) => sign(instead, view))
   }
 
-  /** ACCEPTs its own value as soon as another replica does and thereby reveals the header. */
+  /** Sends an ACCEPT for its own value as soon as another replica's ACCEPT reveals the header. */
   heard(frame: Frame): readonly Uint8Array[] {
     if (this.#values.size === 0 || frame.kind !== 'envelope') return []
     const signed = decodeEnvelope(this.#tools.codec, frame.bytes)?.signed

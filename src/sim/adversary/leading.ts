@@ -4,7 +4,7 @@ import { OtherValues } from '../../adversary/other-values.js'
 import { proposingTwo } from '../../adversary/strategies.js'
 import { type Digest, LIMITS, type Propose } from '../../protocol/types/index.js'
 
-/** Share of oversized proposals that name more batches than a message may. */
+/** Probability that an oversized proposal may even exceed the number of batches that the message format allows. */
 const MALFORMED_CHANCE = 0.1
 
 export const equivocateToOne = proposingTwo((to, { victim }) => to === victim)
@@ -17,7 +17,10 @@ export const emptyLeader: MakeActor = (tools) => {
   }
 }
 
-/** Names all batches that it has ever seen, and sometimes more than a message may contain. */
+/**
+ * Fills its proposals with the newest batches that it has seen, up to the most that a message may contain, and
+ * sometimes one more.
+ */
 export const oversizeProposal: MakeActor = (tools) => {
   const values = new OtherValues(tools)
   const known = new KnownBatches(tools)

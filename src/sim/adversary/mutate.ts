@@ -15,13 +15,13 @@ import type {
   Value,
 } from '../../protocol/types/index.js'
 
-/** A modified message with the certificates beside it. */
+/** A modified message, with the certificates that accompany it. */
 export interface Mutation {
   readonly message: Message
   readonly proofs: readonly Certificate[]
 }
 
-/** Fields of the body that a mutation may change, by kind of message, and the certificates beside it. */
+/** The body fields that a mutation may change, by message kind. `proofs` stands for the accompanying certificates. */
 export const BODY_FIELDS = {
   propose: ['height', 'regency', 'timestamp', 'batches'],
   write: ['height', 'regency', 'digest'],
@@ -31,7 +31,7 @@ export const BODY_FIELDS = {
   sync: ['regency', 'stopData', 'proofs'],
 } as const satisfies Readonly<Record<MessageKind, readonly string[]>>
 
-/** Fields of the envelope around any body. */
+/** The envelope fields that a mutation may change. They are the same for all message kinds. */
 export const ENVELOPE_FIELDS = ['kind', 'view', 'sender', 'signature'] as const
 export type EnvelopeField = (typeof ENVELOPE_FIELDS)[number]
 
@@ -40,7 +40,7 @@ const REASONS: readonly StopReason[] = ['unserved', 'barred', 'resign']
 export const randomDigest = (random: Random): Digest =>
   Array.from({ length: 8 }, () => random.uint32().toString(16).padStart(8, '0')).join('')
 
-/** Changes one field of a message, as the holder of the sender's key can. */
+/** Changes one field of a message, as an attacker who holds the sender's key could. */
 export class Mutator {
   readonly #random: Random
   readonly #sha256: Sha256
@@ -66,7 +66,7 @@ export class Mutator {
     return { message: this.#change(message, field), proofs }
   }
 
-  /** A number close to another, or far from it. */
+  /** Returns a random replacement for a number, which is either close to it or far from it. */
   #near(value: number): number {
     return Math.max(0, value + this.#random.pick([-8, -1, 1, 2, 17, 1_000_000]))
   }

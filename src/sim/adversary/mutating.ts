@@ -10,7 +10,7 @@ const MUTATE_RARE_CHANCE = 0.8
 const GARBAGE_CHANCE = 0.03
 const GARBAGE_BYTES_MAX = 300
 
-/** Kinds of messages that can be sent under the name of another kind. */
+/** The message kinds that a mutated envelope may claim to have. */
 const KINDS = Object.keys(BODY_FIELDS) as MessageKind[]
 
 /** Mutates its messages at random. */

@@ -5,7 +5,10 @@ import { encodeFrame } from '../../protocol/codec/frame.js'
 import type { Message, ScheduledView, TimeMs } from '../../protocol/types/index.js'
 import { randomDigest } from './mutate.js'
 
-/** Attacks the border between two views from both sides (rules V1 and V3). */
+/**
+ * Attacks a view change by sending messages that are signed for the wrong view, both earlier and later (rules V1 and
+ * V3).
+ */
 export const straddleViews: MakeActor = (tools) => {
   const { acted, codec, self, sign, victim, views } = tools
   const attacked = new Set<string>()

@@ -1,11 +1,11 @@
 /**
- * The behaviours of Byzantine replicas. Each action is counted. Seeds draw from this list, so a new entry changes all
- * plans.
+ * The behaviours of Byzantine replicas. Each action that they take is counted. Seeds pick strategies from this list at
+ * random, so adding an entry changes which strategies existing seeds get.
  */
 export const DRAWN_STRATEGIES = [
   /** Changes fields of its messages and signs them again, as in ByzzFuzz (Winter et al., OOPSLA 2023); also sends garbage. */
   'mutate',
-  /** As leader, proposes one value to one half and another to the other half, and votes accordingly. */
+  /** As leader, proposes one value to half of the replicas and another value to the rest, and votes accordingly. */
   'equivocate',
   /** Like `equivocate`, but only one replica receives the second value. */
   'equivocate-to-one',
@@ -13,7 +13,7 @@ export const DRAWN_STRATEGIES = [
   'vote-twice',
   /** Sends no consensus messages. */
   'silent',
-  /** Sends everything just before its peers would replace it. */
+  /** Delays every message until just before the timeout at which its peers would replace it as leader. */
   'slow',
   /** As leader, sends each proposal just before the turn clock expires. */
   'slow-leader',
@@ -26,7 +26,7 @@ export const DRAWN_STRATEGIES = [
   /** Omits its locks from STOPDATA, and claims heights and locks that it cannot prove. */
   'lie-in-stop-data',
   /**
-   * Never ACCEPTs by itself. As leader of a new regency, removes locks or proofs from its SYNC and proposes other
+   * Withholds its regular ACCEPTs. As leader of a new regency, removes locks or proofs from its SYNC and proposes other
    * values.
    */
   'forge-sync',
@@ -42,18 +42,20 @@ export const DRAWN_STRATEGIES = [
   'amnesia',
 ] as const
 
-/** All strategies. The last ones run only when named. */
+/** All strategies. Those listed here, after `DRAWN_STRATEGIES`, are used only when they are selected by name. */
 export const STRATEGIES = [
   ...DRAWN_STRATEGIES,
-  /** Acts together with all others of this strategy, to replace a value that is decided (rules R4 to R7). */
+  /** Colludes with all other replicas that use this strategy to overturn a decided value (rules R4 to R7). */
   'collude',
   /** Proposes and votes in views that have ended or not begun, and never erases a key (rules V1 and V3). */
   'straddle-views',
-  /** As leader, sends each proposal just before its lateness would count (rule L4). */
+  /** As leader, delays each proposal until just before it would count as late (rule L4). */
   'paced-leader',
   /** Sends its batches only to the leader, and answers no fetch for them (rule L5). */
   'lane-to-leader-alone',
-  /** Sends forged votes of another replica and dozens of fetches with each of its messages (rule P1). */
+  /**
+   * Adds forged votes in another replica's name to each of its messages, and fetch requests to each status (rule P1).
+   */
   'flood',
   /** Pads its STOPDATA to the largest size, so that a SYNC with it would be too large. Never leads (rule R6). */
   'pad-stop-data',

@@ -30,8 +30,8 @@ import { ProposalBoundsCheck } from './bounds-check.js'
 export type Problem = string | undefined
 
 /**
- * Agreement: the first block observed at a height is the one that all replicas must have. The same holds for a block
- * named by a certificate, observed or not.
+ * Checks agreement: all replicas must have the block that was first observed at a height. A block that a certificate
+ * names is binding in the same way, even if it was never observed.
  */
 export class Agreement {
   readonly #hashes = new Map<Height, Digest>()
@@ -60,7 +60,9 @@ export class Agreement {
   }
 }
 
-/** Exactly once: an id occurs at one position of the chain. The same block may be checked many times. */
+/**
+ * Checks that each transaction id occurs at only one position in the chain. The same block may be checked many times.
+ */
 export class ExactlyOnce {
   readonly #places = new Map<Digest, string>()
 
@@ -84,7 +86,7 @@ export class ExactlyOnce {
   }
 }
 
-/** A receipt given to a client must be in a ledger, byte for byte. */
+/** Checks that a receipt given to a client is in a ledger, byte for byte. */
 export function acknowledgedProblem({ id, height, index, receipt }: Acknowledged, ledger: Ledger): Problem {
   const location = ledger.locate(id)
   if (location === undefined) return `transaction ${id} was acknowledged in block ${height} and is not there`
@@ -214,7 +216,7 @@ export class ChainCheck {
   }
 }
 
-/** The transactions of the receipts, in the same order. */
+/** Returns the transactions that the receipts belong to, in the same order. */
 function executedOf(batches: readonly CarriedBatch[], receipts: readonly Uint8Array[]): readonly Transaction[] {
   const byId = new Map<Digest, Transaction>()
   for (const { batch } of batches)
@@ -230,12 +232,12 @@ export interface Bounds {
   readonly waiting: number
 }
 
-/** Bounds that follow from the window, the lanes and the number of replicas. */
+/** Computes a replica's resource bounds from the window, the lane limits and the number of replicas. */
 export function boundsOf(n: number, window: number, laneBatchesMax: number, waitingMax: number): Bounds {
-  // A batch beyond its lane's bound is kept only while an open instance names it.
+  // A batch that exceeds its lane's limit is kept only while an open instance refers to it.
   const named = 3 * window * VALUE_BATCHES_MAX
-  // Blocks that were executed but not written, including those of the last fetch, and two windows above the final and
-  // executed height.
+  // Instances stay open for blocks that were executed but not yet written, including those of the last fetch, and for
+  // two windows above the height that is both final and executed.
   const openInstances = 3 * window + UNWRITTEN_MAX + LIMITS.fetchBlocksMax
   const pendingBatches = n * laneBatchesMax + named
   return { openInstances, pendingBatches, heldBatches: pendingBatches, waiting: waitingMax }

@@ -55,14 +55,17 @@ export class LedgerCheck {
     for (const receipt of receipts) this.#checkReceipt(ledger, receipt, tip, report)
   }
 
-  /** Every block has a certificate, or a nearby one above it. The tip has its own. */
+  /**
+   * Checks that a block is covered by its own certificate, or by one at most a window above it. The tip must have its
+   * own.
+   */
   #coverProblem(ledger: Ledger, { sealed, certificate }: BlockRecord, uncovered: number, isTip: boolean): Problem {
     const { height } = sealed.header
     if (isTip && certificate === undefined) return `block ${height} is the tip and has no certificate`
     if (uncovered > this.#window) return `block ${height} and ${uncovered - 1} below it have no certificate`
     const finality = ledger.finality(height)
     if (finality === undefined) return `block ${height} is not proven final`
-    // A certificate of the block itself was checked with the block.
+    // If the block has its own certificate, that was already checked together with the block.
     return certificate === undefined ? this.#chain.finalityProblem(sealed, finality) : undefined
   }
 

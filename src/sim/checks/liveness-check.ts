@@ -25,7 +25,7 @@ const SLACK_MS = 4_000
 /** The time within which every replica receives a transaction's batch in a stable network, in ms. */
 const HANDED_OVER_MS = 2_000
 
-/** Inputs from which the service bounds follow. */
+/** The inputs from which the limits on a transaction's latency are computed. */
 export interface ServiceTerms {
   /** The number of replicas, which is also the number of lanes and of possible leaders. */
   readonly n: number
@@ -42,9 +42,9 @@ export interface ServiceTerms {
 export const dutyProposals = ({ n, window }: Pick<ServiceTerms, 'n' | 'window'>): number => n + window
 
 /**
- * Maximum time from the submission to a correct replica until finality, in a stable network, ms.
- * Each faulty leader costs at most K turns, or a third of the dedup window, and one
- * regency change. Timeouts double from one to the next. A correct leader then finishes two heights.
+ * Returns the maximum time in ms from submitting a transaction to a correct replica until it is final, in a stable
+ * network. Each faulty leader costs at most K turns (see `dutyProposals`) or a third of the dedup window, whichever is
+ * less, plus one regency change. Timeouts double with each failed leader. A correct leader then finishes two heights.
  */
 export function serviceMsMax(terms: ServiceTerms): SimMs {
   const { faulty, dedupWindowMs, roundTripMs, proposalMs } = terms
@@ -66,7 +66,8 @@ export const servedBlocksMax = (terms: ServiceTerms): number =>
   (terms.faulty + 1) * (dutyProposals(terms) + terms.window)
 
 /**
- * Checks that hold while no fault begins or ends: clients are served in time, and no leader is replaced without need.
+ * Checks liveness during a period in which no fault begins or ends: clients must be served in time, and no leader may
+ * be replaced needlessly.
  */
 export class LivenessCheck {
   readonly #world: World

@@ -6,7 +6,7 @@ import type { Address } from '../network.js'
 
 export type MessageListener = (from: Address, signed: Signed) => void
 
-/** Reports every consensus message that a machine sends once, however many peers receive it. */
+/** Reports each consensus message that a machine sends. A message to several peers is reported only once. */
 export class MessageTap {
   readonly codec: CodecContext
   readonly #listeners: MessageListener[] = []

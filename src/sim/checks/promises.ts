@@ -14,7 +14,7 @@ import type {
 import type { Address } from '../network.js'
 import type { Problem } from './checkers.js'
 
-/** Instances remembered per replica: several windows. */
+/** Maximum number of instances remembered per replica. This covers several windows. */
 const INSTANCES_MAX = 256
 
 /** What one replica has sent in one view. */
@@ -93,7 +93,10 @@ export function viewProblem({ view, message }: Signed, orders: (height: Height) 
   return right === view ? undefined : `propose ${message.height} in view ${view}, where view ${right} orders it`
 }
 
-/** Allows one message per key, and none below a promised regency. */
+/**
+ * Checks that a slot gets only one distinct message, and that no new message is for a regency below the replica's
+ * latest STOPDATA.
+ */
 function wordProblem(said: Said, place: string, word: string, regency: Regency): Problem {
   const before = said.words.get(place)
   // The same message, resent.
@@ -110,7 +113,7 @@ function acceptProblem(said: Said, { height, regency, digest, header }: Accept):
   return problem
 }
 
-/** Each number may be used for one STOP only. */
+/** Checks that a replica does not use the same start counter and STOP number for two different STOPs. */
 function stopProblem(said: Said, { regency, reason, start, number }: Stop): Problem {
   return wordProblem(said, `stop ${start}.${number}`, `${regency} ${reason}`, Number.POSITIVE_INFINITY)
 }

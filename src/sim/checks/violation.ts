@@ -8,7 +8,7 @@ import type { SimMs } from '../scheduler.js'
 export type ViolationKind =
   /** Two correct replicas have different blocks at one height. */
   | 'agreement'
-  /** A block does not follow from the one below, from its body, or from its certificates. */
+  /** A block is inconsistent with its parent, its body or its certificates. */
   | 'chain'
   /** A transaction was executed twice. */
   | 'executed-twice'
@@ -16,13 +16,13 @@ export type ViolationKind =
   | 'acknowledged-lost'
   /** A replica that does not prune no longer has a block that it had written. */
   | 'history-lost'
-  /** The SDK told its program something wrong, or failed without a reason. */
+  /** The SDK gave the calling program a wrong result, or failed without a valid reason. */
   | 'client'
-  /** One caller's calls on one replica executed in another order than they were made. */
+  /** One caller's calls on one replica were executed in a different order from the one in which they were made. */
   | 'reordered'
   /** A fresh read missed a block that was decided before it began. */
   | 'stale-read'
-  /** A query of deployed code has a wrong answer. */
+  /** A query to deployed code returned a wrong answer. */
   | 'code'
   /** Progress did not resume after a heal. */
   | 'stuck'

@@ -25,7 +25,7 @@ export class Deployer {
   readonly #random: Random
   readonly #workload: Workload
   readonly #procedure = this.#deployments()
-  /** The last call of `governance`. */
+  /** The most recent call to `governance`. */
   #pending: Submission | undefined
   #calls: Submission[] = []
 
@@ -45,7 +45,10 @@ export class Deployer {
     scheduler.after(1 + this.#random.below(PAUSE_MS_SPREAD), () => this.run(untilMs))
   }
 
-  /** Yields the calls of `governance`, and gets their results. If one is lost, the next change is tried. */
+  /**
+   * Yields successive calls to `governance`, and receives their results. If a call is lost, it moves on to the next
+   * change.
+   */
   *#deployments(): Generator<Call, never, unknown> {
     const running = new Set<string>()
     for (let version = 1; ; version++) {

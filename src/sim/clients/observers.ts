@@ -20,7 +20,10 @@ export function addObservers(world: World, count: number): void {
   }
 }
 
-/** The founders admit the observers by ordinary votes. An observer that is left out cannot catch up, which is reported. */
+/**
+ * Has the founders admit the observers by ordinary votes. If an observer is not admitted, it cannot catch up, and that
+ * is reported as a violation.
+ */
 export async function admitObservers(world: World, workload: Workload, failed: () => boolean): Promise<void> {
   const { scheduler, genesis } = world
   const untilMs = scheduler.nowMs + ADMISSION_MS_MAX

@@ -21,16 +21,16 @@ const BLOCK_POSITIONS = 2 ** 20
 
 interface MadeCall {
   readonly machine: Machine
-  /** All calls of its caller, in the order in which they were made. */
+  /** All calls by the same caller, in the order in which they were made. */
   readonly siblings: readonly MadeCall[]
   readonly number: number
-  /** The program was told that it will never execute. */
+  /** Whether the program was told that this call will never execute. */
   isWithdrawn: boolean
   /** Its position in the chain, once a correct replica has written it. */
   position: number | undefined
 }
 
-/** A call or read without an outcome. */
+/** A call or read that has no outcome yet. */
 interface Pending {
   readonly machine: Machine
   readonly running: Running
@@ -38,7 +38,10 @@ interface Pending {
   decided?: Height
 }
 
-/** Programs that embed the correct replicas. They check the order of their calls (rule L8), and their fresh reads (rule F2). */
+/**
+ * Simulates programs that embed the correct replicas. It checks that their calls execute in order (rule L8), and that
+ * their fresh reads are up to date (rule F2).
+ */
 export class Programs {
   readonly #world: World
   readonly #random: Random
@@ -145,7 +148,7 @@ export class Programs {
         if (call.isWithdrawn) this.#pending.delete(pending)
         this.#world.count(call.isWithdrawn ? 'programs.withdrawn' : 'programs.abandoned')
       }
-      // Signers finish in any order.
+      // Add a random signing delay, because real signers can finish in any order.
       this.#later(running, who === 'client' ? SIGNING_MS_SPREAD : 1, () => place.fill(made.bytes))
       if (this.#random.chance(WITHDRAW_CHANCE)) this.#later(running, 2 * SIGNING_MS_SPREAD, withdraw)
     })

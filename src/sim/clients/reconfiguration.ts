@@ -12,7 +12,7 @@ import type { Workload } from './workload.js'
 /** Time before the first change of the view and between two changes, ms. */
 const PAUSE_MS_MIN = 20_000
 const PAUSE_MS_SPREAD = 600_000
-/** Interval between checks for a vote, or for the start of the view, ms. */
+/** Interval at which to poll for a vote's outcome or for the start of the new view, in ms. */
 const LOOK_MS = 2_000
 /** Time after which an incomplete change is abandoned, ms. */
 const PATIENCE_MS_MAX = 600_000
@@ -39,8 +39,8 @@ interface Voted {
 }
 
 /**
- * Operators who let the network grow and shrink, and change the proposal bounds, by ordinary votes and during all other
- * faults.
+ * Simulates operators who add and remove replicas and change the proposal bounds. They use ordinary votes, and keep
+ * going during all faults.
  */
 export class Reconfiguration {
   readonly #world: World
@@ -190,14 +190,15 @@ export class Reconfiguration {
     const look = (): void => {
       if (submission.acknowledged !== undefined) onResult(resultOf(submission.acknowledged))
       else if (EPOCH_MS + scheduler.nowMs > submission.made.validUntilMs + LOOK_MS) {
-        // It may have been executed after all. A further proposal is harmless, and a further vote is refused.
+        // Retry, even though the expired call may have been executed. A duplicate proposal is harmless, and a duplicate
+        // vote is refused.
         this.#call(organization, method, args, untilMs, onResult)
       } else scheduler.after(LOOK_MS, look)
     }
     scheduler.after(LOOK_MS, look)
   }
 
-  /** A removed replica is switched off once all others work in a view without it. */
+  /** Switches off a removed replica once all other correct replicas have entered a view without it. */
   #retire(machine: Machine): void {
     const { scheduler } = this.#world
     const others = this.#world.correct().filter((other) => other !== machine)

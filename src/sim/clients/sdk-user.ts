@@ -21,7 +21,7 @@ export interface Written {
   readonly receipt: VerifiedReceipt
 }
 
-/** A program that uses one client of the SDK across a recovery, and checks what the client tells it. */
+/** A program that uses a single SDK client before and after a recovery, and checks the client's results. */
 export class SdkUser {
   /** Transactions that the client declared would never execute. */
   readonly denied: Digest[] = []
@@ -84,7 +84,7 @@ export class SdkUser {
       client.light.follow([published])
       await this.#readAfter(kept)
     }
-    // This receipt carries the statement.
+    // The receipt for this write includes the recovery statement, so the client learns of the recovery.
     let newest = await this.write()
     await this.#readAfter(newest)
     if ('problem' in client.light.readReceipt(kept.receipt.file)) this.#fail('rejects a receipt up to the base')

@@ -10,7 +10,7 @@ import { digestOf } from '../trace.js'
 import { type Call, type MadeTransaction, TransactionMaker } from '../transactions.js'
 import type { World } from '../world.js'
 
-/** A client received a receipt for this block from a machine. */
+/** Called when a client receives a receipt from a machine, with the block that contains the transaction. */
 export type OnAcknowledged = (acknowledged: Acknowledged, machine: Machine, block: FinalBlock) => void
 
 /** Time after which a client without an outcome tries another replica, ms. */
@@ -76,7 +76,7 @@ export class Workload {
     const next = (): void => {
       if (scheduler.nowMs >= untilMs) return
       for (let i = 1 + this.#random.below(burst); i > 0; i--) this.submit()
-      // Sometimes one follows another closely.
+      // Occasionally send the next burst almost immediately.
       const gapMs = this.#random.chance(0.1) ? this.#random.below(20) : this.#random.below(2 * pauseMs)
       scheduler.after(1 + gapMs, next)
     }
@@ -158,7 +158,7 @@ export class Workload {
       world.count(`refused.${outcome.code}`)
       return
     }
-    // The answer of a Byzantine replica is worthless, so the client asks another.
+    // Ignore a Byzantine replica's response, which proves nothing. The client then tries another replica.
     if (machine.byzantine) return
     const { block, index } = outcome
     const receipt = block.receipts[index] ?? new Uint8Array()

@@ -14,8 +14,9 @@ export interface ConformanceWorld {
 }
 
 /**
- * Checks every correct replica of a world against the specification. `spec.ACTION` counts the checked steps, and
- * `spec.exempt` the messages of Byzantine machines, which include twins and unnoticed old disks.
+ * Checks every correct replica of a world against the specification. The counters `spec.ACTION` count the checked
+ * steps. `spec.exempt` counts the messages of Byzantine machines, which include twins and machines whose old disk has
+ * not been detected.
  */
 export class Conformance {
   readonly #world: ConformanceWorld
@@ -48,7 +49,7 @@ export class Conformance {
     return monitor
   }
 
-  /** Takes a message that a machine has put on the network. */
+  /** Observes a message that a machine has sent over the network. */
   sent(machine: Machine, { sender, view, message }: Signed): void {
     if (sender !== machine.id) return
     if (isByzantine(machine)) this.#world.count('spec.exempt')

@@ -21,7 +21,10 @@ export function recordsIn(codec: CodecContext, encoded: Iterable<Uint8Array>): L
   })
 }
 
-/** What a prefix of the write-ahead log says about one view. It shares no code with the core's own reader. */
+/**
+ * The state of one view, reconstructed from a prefix of the write-ahead log. It shares no code with the core's own log
+ * reader.
+ */
 export class LogState {
   view: ViewId = 0
   regency: Regency = 0
@@ -60,7 +63,7 @@ export class LogState {
     this.accepts.clear()
   }
 
-  /** A compaction keeps only the batches that it writes again. */
+  /** Forgets all batches. A compaction calls this, because it keeps only the batches that it writes again. */
   dropBatches(): void {
     this.#batches.clear()
   }

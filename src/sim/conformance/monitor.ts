@@ -105,7 +105,8 @@ export class Monitor {
 
   /** A compaction is invisible to the specification, so it must keep whatever a guard reads (rule D5). */
   #rewrite(records: readonly LoggedRecord[]): void {
-    // A process that was killed in one compaction may still begin the next. That never reaches the disk.
+    // A process that was killed during one compaction may still begin the next. Ignore that one, because it never
+    // reaches the disk.
     if (this.#core !== undefined && this.#modules.running() === undefined) return
     const next = LogState.of(records)
     if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
@@ -177,7 +178,7 @@ export class Monitor {
     if (input.kind === 'status') this.#onStatus(node, input)
     if (input.kind !== 'message') return
     const { message, sender, view } = input.message
-    // A message to itself need not pass the network.
+    // Record a replica's message to itself as sent here, because it may never pass through the network.
     if (sender === this.#modules.self && this.#own.has(message)) this.sent(view, message)
     if (message.kind === 'propose' && view === node.view.id && message.regency === node.regency)
       this.#steps?.consider('write', message.height, message.value.digest)

@@ -1,6 +1,6 @@
 import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../protocol/types/index.js'
 
-/** The votes and requests that each replica has really sent. It decides which certificates can exist. */
+/** Records the votes and requests that each replica has actually sent. This determines which certificates can exist. */
 export class Sent {
   /** The specification lets a Byzantine replica count as having sent everything. */
   readonly #isByzantine: (replica: ReplicaId) => boolean

@@ -27,7 +27,9 @@ export interface StepModules extends NodeModules {
   readonly count: (name: string) => void
 }
 
-/** Turns what a replica does into actions of the specification, with witnesses for their parameters, and checks their guards. */
+/**
+ * Maps a replica's steps to actions of the specification, finds values for their parameters, and checks their guards.
+ */
 export class Steps {
   readonly node: SpecNode
   readonly #modules: StepModules
@@ -45,7 +47,7 @@ export class Steps {
     this.#modules = modules
   }
 
-  /** The core has decided to send a message. */
+  /** Called when the core has decided to send a message. */
   decide(message: Message): Problem {
     if (message.kind === 'write') return this.#write(message)
     if (message.kind === 'stop-data') return this.#promise(message)
@@ -70,7 +72,7 @@ export class Steps {
     this.#isHypothetical = false
   }
 
-  /** A message leaves the replica. */
+  /** Checks a message as it leaves the replica. */
   send(message: Message): Problem {
     const { self, sent } = this.#modules
     const { regency: r } = message
@@ -90,7 +92,7 @@ export class Steps {
     }
   }
 
-  /** The replica is about to append a record. */
+  /** Checks a record that the replica is about to append to its log. */
   append(record: LoggedRecord): Problem {
     const { node } = this
     if (record.kind === 'stop') {
@@ -116,7 +118,7 @@ export class Steps {
     return problem
   }
 
-  /** The replica sends a status that others may take as an answer. */
+  /** Checks an outgoing status, which other replicas may count as an answer to their request. */
   answer({ final: h, regency, requested }: PeerStatus): Problem {
     const g = Math.max(regency, requested)
     const { final, regency: installed } = this.node
@@ -199,7 +201,8 @@ export class Steps {
   #sendAccept(message: Accept): Problem {
     const { height: k, regency: r } = message
     const key = keyOf(message)
-    // It goes to every peer, and may be resent. The specification lets a sent message arrive any number of times.
+    // Check each ACCEPT only once, although it goes to every peer and may be resent. The specification lets a sent
+    // message arrive any number of times.
     if (this.#sentAccepts.has(key)) return undefined
     const [floor, finalHeader] = this.#floors.get(key) ?? []
     if (floor === undefined) return 'send ACCEPT: the core has not decided to'
@@ -211,7 +214,7 @@ export class Steps {
       values.set(height, record?.prepared.digest)
       header = record?.previous
     }
-    // The record of a view's first height names no header below it.
+    // Fall back to the final header, because the record for a view's first height has no previous header.
     values.set(floor, header ?? finalHeader)
     const valueAt = (c: string, height: Height): Element =>
       (c === 'head' ? finalHeader : values.get(height)) ?? 'unknown'

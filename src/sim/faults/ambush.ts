@@ -57,7 +57,7 @@ export class Ambush {
     const struck = { height, regency }
     this.#struck = struck
     this.#scheduler.after(fault.parameters.holdMs ?? 0, () => {
-      // Another ambush or a heal happened in the meantime.
+      // Do nothing if another ambush or a heal has happened in the meantime.
       if (this.#struck !== struck || this.#healed) return
       this.#network.heal()
       this.#network.cutOff([target])

@@ -9,7 +9,7 @@ export const FAULT_KINDS = [
   'far',
   'duplicate',
   'reorder',
-  /** Outboxes overflow. */
+  /** Outboxes are so small that they overflow. */
   'narrow',
   /** Links slow down while the replicas' clients upload in bulk. */
   'congestion',
@@ -37,7 +37,7 @@ export const FAULT_KINDS = [
   /** Ledger writes stall while the log keeps working, usually until a power cut (rule D1). */
   'stalled-ledger',
   'disk-error',
-  /** The replica must recover by itself afterwards (rule D5). */
+  /** The disk runs out of space. Once there is space again, the replica must recover by itself (rule D5). */
   'disk-full',
   /** `rot-log`, `rot-ledger` and `lost-disk` damage or lose synced data. */
   'rot-log',

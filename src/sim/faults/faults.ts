@@ -13,7 +13,7 @@ const RESTART_MS = 3_000
 /** The stages of a compaction at which a machine may go down, indexed by the fault's `step` parameter. */
 export const COMPACTION_STEPS: readonly DiskStep[] = ['created', 'written', 'new-synced', 'renamed', 'replaced']
 
-/** One turn of a slow event loop takes this long, in ms, plus a random extra of up to `TURN_MS_SPREAD`. */
+/** Minimum duration of one turn of a slow event loop, in ms. A random extra of up to `TURN_MS_SPREAD` is added. */
 const TURN_MS_MIN = 300
 const TURN_MS_SPREAD = 1_200
 

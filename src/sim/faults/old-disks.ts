@@ -3,8 +3,9 @@ import type { Signed } from '../../protocol/types/index.js'
 import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from '../machine.js'
 
 /**
- * Returns the state of a disk that was just restored from a backup. `mustBeTold` is set if any Q - 1 responses must
- * include an ACCEPT that is too high to be in the restored log.
+ * Returns the state of a disk that was just restored from a backup. `mustBeTold` is set if the other replicas are
+ * certain to reveal the restore: any Q - 1 of their responses include an ACCEPT that is too high to be in the restored
+ * log.
  */
 export function oldDiskOf(machine: Machine, { height }: Backup, machines: readonly Machine[], window: number): OldDisk {
   const holders = machines.filter(mayVote).filter((other) => {

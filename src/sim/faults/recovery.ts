@@ -13,10 +13,9 @@ const IDLE_MS_MAX = 90_000
 const LOST_MS = 5_000
 
 /**
- * Loses so many disks at once that no quorum can vote. The operators then start a new view with a recovery statement
- * (rule T3). One survivor stores the statement, and the others receive it from their peers.
- *
- * The disks are lost while all replicas are idle and caught up, so nothing final is lost and all checks still hold.
+ * Erases so many disks at once that no quorum can vote. The operators then start a new view with a recovery statement
+ * (rule T3). One survivor stores the statement, and the others receive it from their peers. The disks are erased while
+ * all replicas are idle and caught up, so nothing final is lost and all checks still hold.
  */
 export async function loseQuorum(world: World, lost: readonly Machine[]): Promise<void> {
   const { scheduler } = world

@@ -12,6 +12,6 @@ export interface Mutant extends Edit {
   readonly plans?: Pick<PlanOptions, 'grows' | 'strategy' | 'scenario'>
   /** First seed to try; 1 by default. */
   readonly firstSeed?: number
-  /** File under test/ that must fail. Without it, the simulator must find the bug. */
+  /** The test file under test/ that must fail. If omitted, the simulator must find the bug. */
   readonly test?: string
 }

@@ -50,8 +50,9 @@ export interface BatchResult {
 /** Returns whether a seed runs twice, by its position in the run: one in ten of the first hundred, then one in a hundred. */
 const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
- * Seeds are planned in generations of this size. `MUTATED_SHARE` of them mutate a plan that reached a new state in an
- * earlier generation. The same options therefore produce the same plans, in whatever order the workers finish.
+ * Number of seeds per generation. In each generation, a share of the seeds (`MUTATED_SHARE`) mutate a plan that reached
+ * a new state in an earlier generation. The same options therefore produce the same plans, in whatever order the
+ * workers finish.
  */
 const GENERATION_SEEDS = 32
 const MUTATED_SHARE = 0.25

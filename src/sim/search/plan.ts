@@ -56,7 +56,10 @@ const ROOM_BYTES = [0, 2_000, 20_000, 100_000] as const
 /** Share of histories in which execution takes CPU time, and the possible times per transaction, in ms. */
 const BUSY_CHANCE = 0.1
 const TRANSACTION_MS = [1, 2, 4, 6] as const
-/** Keeps full proposals short enough for the timeouts that depend on their cost. */
+/**
+ * Default limit on the transactions per proposal when execution takes CPU time. It keeps a full proposal short enough
+ * for the timeouts that depend on its cost.
+ */
 const BUSY_TRANSACTIONS_MAX = 16
 /** Share of histories in which the network loses so many disks that it needs a recovery. */
 const RECOVERY_CHANCE = 0.06
@@ -88,7 +91,7 @@ const CODE_SALT = 0x10825
 const LIMITED_LINKS_SALT = 0x11e5
 const OBSERVERS_SALT = 0x0b5e
 
-/** Kinds of history that need a specific network, and that leave no room for other lasting faults. */
+/** Kinds of history that need a specific network, and that cannot be combined with other lasting faults. */
 export const SCENARIOS = [
   /** Two of seven replicas are Byzantine and act together, usually as successive leaders (adversary/coalition.ts). */
   'collusion',
@@ -148,19 +151,19 @@ const VIEW_ENDS = 8
 const CHANGE_PAUSE_MS = 15_000
 
 export interface PlanOptions {
-  /** Every history has this scenario. */
+  /** Uses this scenario for every history. */
   readonly scenario?: Scenario
-  /** Almost no rest between faults. */
+  /** Leaves almost no quiet time between faults. */
   readonly dense?: boolean
-  /** Every network has limited links. */
+  /** Gives every network bandwidth-limited links. */
   readonly limitedLinks?: boolean
   /** Every network begins with this number of voters. */
   readonly voters?: number
   /** Every network has this number of observers. */
   readonly observers?: number
-  /** Every network of four, or with the given number of voters, grows and shrinks. */
+  /** Adds and removes replicas in every network that has four voters, or the number given in `voters`. */
   readonly grows?: boolean
-  /** Every network of at least four has a Byzantine replica of this kind. */
+  /** Gives every network of at least four replicas a Byzantine replica with this strategy. */
   readonly strategy?: Strategy
 }
 

@@ -43,9 +43,9 @@ export interface TwinsScenario {
 
 export interface TwinsOptions {
   readonly rounds: number
-  /** No machine reaches both halves. */
+  /** Runs only the scenarios in which no machine reaches both halves. */
   readonly disjoint: boolean
-  /** Number of scenarios, selected by `firstSeed`; all by default. */
+  /** Number of scenarios to sample at random, using `firstSeed` as the seed. By default, all scenarios run. */
   readonly sample?: number
   readonly firstSeed: number
   readonly onDone?: BatchOptions['onDone']
@@ -70,7 +70,7 @@ export interface TwinsResult {
   readonly failures: readonly TwinsFailure[]
 }
 
-/** New address of each machine under a renaming. */
+/** A permutation of the machines, given as each machine's new address. */
 type Renaming = readonly Address[]
 
 function partitions(): readonly (readonly Side[])[] {

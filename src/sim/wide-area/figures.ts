@@ -3,7 +3,7 @@ import type { SimMs } from '../scheduler.js'
 import type { Call } from './load.js'
 import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './settings.js'
 
-/** What the clients saw. */
+/** The service quality that the clients observed. */
 export interface Service {
   readonly tps: number
   /**
@@ -28,10 +28,13 @@ export interface Figures extends Service {
   readonly limitTps: number
   readonly shareOfLimit: number
   readonly transactionBytes: number
-  /** Includes the warm-up. */
+  /** Number of leader changes, including those during the warm-up. */
   readonly leaderChanges: number
   readonly blocksPerSecond: number
-  /** Bytes of batches and transfers, relative to sending each final transaction of correct clients once to each peer. */
+  /**
+   * Bytes of batches and transfers that were sent, divided by the minimum needed: one copy per peer of each final
+   * transaction from a correct client.
+   */
   readonly dataPerNeeded: number | undefined
   /** Average consensus traffic sent per live replica. */
   readonly voteMbit: number

@@ -6,18 +6,21 @@ import type { SimMs } from '../scheduler.js'
 import { type MadeTransaction, TransactionMaker } from '../transactions.js'
 import type { World } from '../world.js'
 
-/** One submission. A retry is a new one. */
+/** One attempt to submit a transaction. A retry counts as a separate call. */
 export interface Call {
   readonly sentMs: SimMs
   state: 'open' | 'final' | 'refused' | 'expired'
-  /** Infinite while it is open. */
+  /** When the call ended. Infinite while it is still open. */
   endMs: SimMs
 }
 
 const VALID_MS = 45_000
 /** How long a closed-loop client waits after a failure, in ms. */
 const RETRY_MS = 100
-/** The second code means that the transaction expired while the network was stalled. */
+/**
+ * Error codes that count as an expiry. `transaction/outcome-unknown` means that the transaction expired while the
+ * network was stalled.
+ */
 const EXPIRY_CODES = ['transaction/expired', 'transaction/outcome-unknown']
 
 function stateOf(outcome: Outcome): Call['state'] {

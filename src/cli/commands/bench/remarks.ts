@@ -38,7 +38,7 @@ export function remarksOn(run: Run): readonly string[] {
     [typeof catchUpMs === 'number', `caught up in ${round((catchUpMs ?? 0) / 1_000)} s`],
     [catchUpMs === null, 'a replica did not catch up'],
   ] as const
-  // Omit the mark for refusals, because the remarks above already count them.
+  // Leave out the refusal warning (mark `r`), because the remarks above already report the refusals.
   const marks = marksOf([figures]).filter(({ letter }) => letter !== 'r')
   return [...remarks.filter(([applies]) => applies).map(([, text]) => text), ...marks.map(({ text }) => text)]
 }

@@ -206,7 +206,7 @@ function sweepOf(options: Options, generators: number): Sweep {
   ]
   const forMs = durationOf('--for', options.for, 500, DURATION_MS_MAX)
   const closed = rate === undefined ? list('--clients', clients, 1, 50_000) : []
-  // Two readings from the same meter must not be in flight at once.
+  // Use enough meters that no meter ever has two readings in flight at once.
   const metersMin = 2 * Math.max(...closed, USUAL_CLIENTS * generators)
   return {
     replicas: list('--replicas', options.replicas, 1, LIMITS.replicasMax),
@@ -236,7 +236,7 @@ function sweepOf(options: Options, generators: number): Sweep {
     observers: options.observers === undefined ? undefined : list('--observers', options.observers, 0, OBSERVERS_MAX),
     bandwidthMbit: options.bandwidth === undefined ? undefined : list('--bandwidth', options.bandwidth, 1, 100_000),
     faults: options.fault === undefined ? undefined : [readFaults(options.fault, forMs)],
-    // This setting comes last, so that the runs that are compared with each other run consecutively.
+    // List this setting last, so that runs that differ only in their Byzantine behaviour are executed back to back.
     byzantine: options.byzantine === undefined ? undefined : readBehaviours(options.byzantine),
   }
 }

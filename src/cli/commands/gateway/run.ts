@@ -76,7 +76,7 @@ export const run = declared
     const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
     const network = { client, organization: submitter.identity.organization, urls: [...distinct], signerFailed }
     resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
-    // Use the umask, because LevelDB has no option for its files' mode.
+    // Set the umask, because LevelDB has no option for the permissions of its files.
     const mask = process.umask(OWNER_ONLY)
     const running = await startGateway(own, network, createLogger('info')).catch((error: unknown) => {
       process.umask(mask)

@@ -60,7 +60,7 @@ export async function measureWithProgram(
       say(`keep the raw data with its salt ${toHex(salt)}, or use --out to save both`)
     return submit('measuring', 'measureAttested', args, intent)
   }
-  // No voter would run a version that is not in force, so none should see the raw data.
+  // Do not send the raw data to the voters if the version is not in force, because none of them would run it.
   const isInForce = versionProblem(used, minHeight + 1, () => true) === undefined
   const attempt = isInForce ? undefined : await saveAndSubmit({ system, version, inputHash, ...defined({ signed }) })
   const measurement = { system, version, rawData, salt, ...defined({ signed }) }
@@ -98,7 +98,7 @@ async function programOf(
   minHeight: Height,
 ): Promise<DisputeFiles['program']> {
   const kind = programKind(record)
-  // A version without approval has no results, and its file may be gone.
+  // A version that was never approved has produced no results, and its file may have been deleted.
   if (kind === undefined || record.approved === null) return undefined
   const content = await provenFile(client, record.organization, record.codeHash)
   const approval = await client.stateFile(measuringKeys.software(record.software, record.version), { minHeight })

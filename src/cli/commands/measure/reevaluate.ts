@@ -64,7 +64,8 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const { sawNaN } = evaluated
     const about = { origin, signed, attestation, calibration, approval: approvalDocument(approval) }
     const isEntitled = verdicts === undefined || verdicts.legal.verdict === 'entitled'
-    // The replicas vouch only for the result in the receipt.
+    // If the recomputed result differs from the receipt's, label it as computed locally, because no replica vouches for
+    // it.
     const text =
       again === null
         ? 'the raw data produces no result'

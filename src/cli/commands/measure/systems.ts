@@ -52,7 +52,8 @@ export const run = withTableOptions(submitting('run'))
     const found = record && (await currentState(client, measuringKeys.software(record.software, version)))
     const used = found?.value as SoftwareRecord | undefined
     const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system }
-    // For an unknown system, get the contract's refusal through a call that does not put the raw data on the ledger.
+    // The system is unknown, so the call will be refused. Get that refusal from `measureAttested`, which does not put
+    // the raw data on the ledger.
     if (record === undefined && (await runsVersion(client, 'measuring', '1.2.0')))
       return submitCall('measuring', 'measureAttested', { system, version, inputHash: '0'.repeat(64) }, options)
     if (used === undefined ? record !== undefined && (await hasProgram(client, system)) : isProgram(used)) {

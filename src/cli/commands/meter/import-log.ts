@@ -18,7 +18,7 @@ import { printResult, say, usage } from '../../output.js'
 const LOG_HEAD_BYTES_MAX = 1_048_576
 
 async function isLog(path: string): Promise<boolean> {
-  // A pipe can be read only once.
+  // Inspect only regular files. A pipe can be read only once, so inspecting it would consume its data.
   if (!(await stat(path)).isFile()) return false
   const text = fileText(await buffer(createReadStream(path, { end: LOG_HEAD_BYTES_MAX - 1 })))
   // A list's record column may contain whole OCPP messages, so treat a file with a public key header as a list.

@@ -92,7 +92,7 @@ async function select(all: AsyncIterable<JudgedRecord>, period: ReturnType<typeo
   const hasPeriod = Object.keys(period).length > 0
   const records: JudgedRecord[] = []
   let undated = 0
-  // Signed times can be in any order, so an early one does not end the search.
+  // Signed times can be in any order, so a record from before the period does not end the search.
   for await (const record of all) {
     const time = signedTimeOfReceipt(record.receipt)
     if (!hasPeriod || isBatch(record) || (isDated(time) && canBeWithin(time, period))) records.push(record)

@@ -23,7 +23,7 @@ import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
 /** Commands that read an instrument's record with its proof, and evaluate it locally. */
 
-/** Adds the options that select a key, a time, and the height up to which events count. */
+/** Adds the options that select a key, a time, and the last block whose events are taken into account. */
 const withTime = <Options extends OptionValues>(command: Command<[], Options>) =>
   command
     .option('--at <time>', 'time of the signature', 'now')

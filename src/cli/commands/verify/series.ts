@@ -35,7 +35,7 @@ export async function printSeries(text: string, flags: VerifyOptions, check: Che
     say(`page written to ${page}`)
   }
   const { valid, bill } = verdict
-  // Skip the wording for JSON output, because detecting the machine's time zone is slow.
+  // Do not build the text report for JSON output, because detecting the machine's time zone is slow.
   if (json === true) printJson({ kind: 'series', ...seriesJson(verdict), ...more })
   else printResult(false, undefined, seriesText(verdict, wordingOf(flags), light))
   failUnless(valid && (bill === null || bill.verdict === 'matches'))

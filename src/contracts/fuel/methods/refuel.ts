@@ -90,7 +90,7 @@ export const declare = defineMethod({
     task: judgeDeclaration,
     input({ state, other }, { dispenser, signature }) {
       const instrument = signature === undefined ? null : (dispensers.get(state, dispenser)?.instrument ?? null)
-      // Any time will do here, because it affects only the key's status.
+      // Pass 0 as the time. It affects only the key's status, which is not needed here.
       const found = instrument === null ? undefined : measuringKey(other('pki'), instrument, 0)
       return found && signingKey(found.key)
     },

@@ -13,7 +13,10 @@ const ONE = 16_777_216
 /** `variance` divides values by this before squaring them, so that the squares stay safe integers. */
 const COARSE = 16
 const SQUARE_ONE = (ONE / COARSE) * (ONE / COARSE)
-/** Pivots below 1/64 of a reading carry no information. */
+/**
+ * Lower bound on a pivot: 1/64 of one reading's weight (`UNIT`). Smaller pivots carry no information, and are raised to
+ * this value.
+ */
 const PIVOT_FLOOR = 1_024
 /** Fixed-point scale of the solutions, which have 6 fractional bits. */
 const FRACTION = 64
@@ -26,7 +29,7 @@ export interface Factors {
 }
 
 /**
- * Factors a matrix in place. Each step rounds toward zero by less than 1/65536 reading.
+ * Factors a matrix in place. Each step rounds toward zero by less than 1/65536 of one reading's weight (`UNIT`).
  * @param rows lower triangle; |entries| at most 2^27, so that products with a factor of at most 2^24 are safe integers
  */
 export function factor(rows: number[][]): Factors {

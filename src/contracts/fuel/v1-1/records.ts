@@ -66,8 +66,8 @@ export type SurveyResult = Omit<ReportedResult, 'station'> & {
   /** When the result stops counting. */
   readonly untilMs: TimeMs
   /**
-   * Set if another organization reported the same figures. It then holds the evidence, and `evidenceMilli` is 0. Since
-   * 1.2.0.
+   * Set if another organization reported the same figures. This field then holds the result's evidence, and
+   * `evidenceMilli` is 0. Since 1.2.0.
    */
   readonly copyMilli?: number
 }

@@ -206,7 +206,8 @@ export class Dossier {
   #judgedAgain(): StationEvidence {
     const { results, earlier, former, inspection: last } = this.#evidence
     const finding = this.#accusation(this.#past.earlier, earlier?.finding)
-    // An accusation stays attached to the inspection that first cut off its period.
+    // An accusation stays attached to the first inspection that interrupted or followed its period, even after later
+    // inspections.
     const isSame = (it: TimeMs): boolean => finding?.to === undefined || startMsOf(finding.to) <= it
     const inspection = earlier !== null && isSame(earlier.inspection.at.timeMs) ? earlier.inspection : last
     return {

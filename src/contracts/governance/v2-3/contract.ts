@@ -10,5 +10,8 @@ export const changes = {
   methods: { propose: proposeWith(ProvenChangeArgument) },
 } satisfies ContractChanges<keyof typeof refusals>
 
-/** An admission may prove possession of its admin key, so that no member can void it by enrolling that key first. */
+/**
+ * Lets an admission prove possession of its admin key, so that no member can void the proposal by enrolling that key
+ * first.
+ */
 export const governance23 = nextVersion(governance, changes)

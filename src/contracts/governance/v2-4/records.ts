@@ -2,7 +2,7 @@ import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 import { cell, table } from '../../engine/table.js'
 import type { NewAdmin } from '../records.js'
 
-/** A decision to run code from the ledger under a name, or to stop running any. */
+/** A decision to deploy a code file under a contract name, or to retire the contract. */
 export type Deployment = {
   readonly contract: string
   readonly version: string

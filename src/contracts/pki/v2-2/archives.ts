@@ -10,8 +10,8 @@ import { table } from '../../engine/table.js'
 import { object, Type } from '../../engine/type.js'
 
 /**
- * Archives and their closings. The network sees only Merkle roots, and ensures that an organization has a single set of
- * books at any time.
+ * Archives and their closings. The network sees only Merkle roots, and ensures that each organization has only one
+ * current archive, so that it cannot keep two versions of its records.
  */
 
 /** The current archive of each organization. */

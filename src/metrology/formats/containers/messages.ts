@@ -65,7 +65,7 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
 const nameOf = (format: unknown): string => textOf(format).toLowerCase()
 
 const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
-/** Length of the shortest key, a compressed point of 25 bytes in base64. */
+/** Length in base64 of the shortest supported key, which is a compressed point of 25 bytes. */
 const KEY_LENGTH_MIN = 34
 
 function statedKey(members: Members): string | undefined {

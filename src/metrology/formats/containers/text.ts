@@ -133,7 +133,7 @@ function jsonAt(text: string, start: number): Piece {
   const { problem } = problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')
   const lineEnd = text.includes('\n', start) ? text.indexOf('\n', start) : text.length
   const line = text.slice(start, lineEnd)
-  // In a log, the next line starts a new message.
+  // Report only this line as damaged and continue after it, because in a log the next line starts a new message.
   return SIGNED.test(line)
     ? { end: lineEnd, found: [{ ...unnamed(line), damage: problem }] }
     : { end, found: [{ problem }] }

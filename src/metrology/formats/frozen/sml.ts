@@ -114,7 +114,7 @@ function readValue(reader: Reader, depth: number): SmlValue | typeof UNREADABLE 
     }
     return list
   }
-  // The length includes the type-length field. A length of 0 ends a message.
+  // The length includes the type-length field itself. A length of 0 marks the end of a message.
   const end = length === 0 ? reader.at : start + length
   if (end < reader.at || end > reader.bytes.length) return UNREADABLE
   const content = reader.bytes.subarray(reader.at, end)

@@ -105,7 +105,7 @@ function unit(
 }
 
 const ONE = tens(0)
-/** Measured, irrational or logarithmic: no exact factor exists. */
+/** Marks a unit that has no exact conversion factor, because it is measured, irrational or logarithmic. */
 const INEXACT = undefined
 
 export const UNITS: ReadonlyMap<string, UnitDefinition> = new Map<string, UnitDefinition>([

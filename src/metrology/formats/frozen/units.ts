@@ -175,7 +175,7 @@ function exponentOf(text: string): number | Problem {
   const parts = value.unscaled * BigInt(EXPONENT_PARTS)
   if (denominator === 0n || parts % denominator !== 0n) return problem
   const exponent = Number(parts / denominator)
-  // PTB's examples contain the exponent 0. Such a unit cancels.
+  // An exponent of 0 is allowed, because PTB's examples contain it. Such a factor cancels out.
   if (Math.abs(exponent) > EXPONENT_MAX * EXPONENT_PARTS) return problem
   return exponent
 }
@@ -208,7 +208,7 @@ function canonicalOf(above: readonly Part[], below: readonly Part[]): string {
   const write = ({ prefix, name, exponent }: Part, turned: number): string => {
     const power = exponent * turned
     const word = prefix === '' ? `\\${name}` : `\\${prefix}\\${name}`
-    // a unit that takes no exponent is repeated instead
+    // A unit that does not allow an exponent is repeated instead.
     if (isAlone(name)) return word.repeat(power / EXPONENT_PARTS)
     return power === EXPONENT_PARTS ? word : `${word}\\tothe{${fraction(power, '_')}}`
   }

@@ -40,7 +40,7 @@ export function judgeLocalTime(
   if (localMs === undefined) return legal
   const firstMs = localMs - ZONES.east
   const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs ?? Number.POSITIVE_INFINITY))
-  // The status changes only at these times.
+  // The key's status can change only at these times, so it is enough to check them.
   const changes = [...keys.history.map(({ sinceMs }) => sinceMs), key.validUntilMs ?? firstMs]
   const verdicts = [firstMs, ...changes.filter((timeMs) => timeMs > firstMs && timeMs <= lastMs)].map((timeMs) =>
     judgeKey(keys, key, { timeMs, anchoredMs, knownAtHeight: legal.knownAtHeight ?? undefined }),

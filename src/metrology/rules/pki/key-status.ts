@@ -180,8 +180,8 @@ export const isSealBroken = (history: readonly HistoryEntry[]): boolean =>
   lastOf(history, null, 'seal-broken', 'seal-renewed') === 'seal-broken'
 
 /**
- * Returns which of the given events was recorded last. So a resumption or a new seal cancels all earlier suspensions or
- * broken seals.
+ * Returns which of the given events was recorded last. Because only the last one counts, a resumption cancels all
+ * earlier suspensions, and a new seal cancels all earlier broken seals.
  */
 function lastOf(history: readonly HistoryEntry[], key: number | null, ...events: readonly PkiEvent[]) {
   return history.findLast((entry) => entry.key === key && events.includes(entry.event))?.event

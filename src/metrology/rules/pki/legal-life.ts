@@ -30,7 +30,7 @@ export function operatorsBetween({ history, operator }: InstrumentRecord, fromMs
   return [later[0]?.from ?? operator, ...successors]
 }
 
-/** Returns whether an organization operated an instrument in the block at a height, or later. */
+/** Returns whether an organization has operated an instrument at any point from block `since` onwards. */
 export const operatesSince = ({ history, operator }: InstrumentRecord, organization: string, since: Height): boolean =>
   organization === operator ||
   history.some(({ event, from, height }) => event === 'transferred' && from === organization && height >= since)

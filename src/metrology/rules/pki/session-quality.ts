@@ -27,7 +27,9 @@ export const NOTHING_BEFORE: SessionBefore = { registers: [], isOpen: false }
  */
 export const REGISTERS_MAX = 8
 
-/** Letters that end a transaction: regularly, locally, remotely, aborted, by power failure (OCMF, table 7). */
+/**
+ * Reason codes that end a transaction: normally, locally, remotely, by an abort or by a power failure (OCMF, table 7).
+ */
 const ENDS = /^[ELRAP]$/
 
 /** Powers of ten of energy units. Values in different units of energy are comparable. */

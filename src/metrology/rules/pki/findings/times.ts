@@ -49,7 +49,7 @@ export function judgeTime(
   const signed = readings.length === 0 ? [record.timeMs] : readings.map(signedMs)
   const timeMs = Math.max(...signed.filter((it) => it !== undefined))
   const isInFuture = timeMs - (isLocal(readings) ? ZONES.east : 0) > latestMs
-  // A wrong clock must not cast doubt on later records.
+  // Do not remember an unreliable time, because later records would be compared with it and flagged.
   if (!Number.isFinite(timeMs) || clock === 'unknown' || isInFuture) {
     return { isInFuture, isBeforeLast: false, times: { recordTimeMs, trustedTimeMs } }
   }

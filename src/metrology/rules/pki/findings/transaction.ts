@@ -4,7 +4,10 @@ import type { Reading } from '../../../formats/frozen/reading.js'
 
 export const isBegin = ({ reason }: Reading): boolean => reason === 'B'
 
-/** A transaction ends regularly, locally, remotely, aborted, or by power failure (OCMF, table 7). */
+/**
+ * Returns whether a reading ends a transaction: normally, locally, remotely, by an abort or by a power failure (OCMF,
+ * table 7).
+ */
 export const isEnd = ({ reason = '' }: Reading): boolean => reason.length === 1 && 'ELRAP'.includes(reason)
 
 /** Returns the time that the signature covers. It is a local time if the zone is not signed. */
