@@ -33,7 +33,7 @@ export interface ReportedStatus extends Record<string, unknown> {
       /** Median of the latest measurements, rounded up. */
       ms: number
     }[]
-    /** The members that it does not hear directly, as its last status claims. Absent up to release 0.7.0. */
+    /** The members from which it receives nothing directly, according to its last status. Absent up to release 0.7.0. */
     unheard?: number[]
     /** A replica's id, assigned when it is admitted and never reused. */
     replica: number
@@ -44,7 +44,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   votesNeeded: number
   /** Members that are absent or abstaining. */
   silentMembers: {
-    /** Why a replica abstains. `barred`: it restarted and may have voted in the current regency (rule D3). `lost`: the disk with its earlier votes is gone (rule T2). `following`: it is not in the view, or has no key. `asking`: it has just started and asks the others for its earlier votes (rule T1). `twin`: another process uses its key (rule T5). */
+    /** Why a replica abstains. - `barred`: it restarted, and may already have voted in the current regency (rule D3). - `lost`: the disk with its earlier votes is gone (rule T2). - `following`: it is not in the view, or has no key. - `asking`: it has just started, and is asking its peers for its earlier votes (rule T1). - `twin`: another process is using its key (rule T5). */
     why: string
     /** The member votes again once a height above this one is final. Absent if unknown. */
     until?: number
@@ -59,7 +59,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   reads: string
   /** The service that runs measuring programs. */
   attestation: {
-    /** Whether this replica attests results. */
+    /** Whether this replica runs measuring programs and signs their results. */
     enabled: boolean
     /** Number of queued requests. */
     waiting: number
@@ -115,9 +115,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   stale?: string
   /** Present if this replica is an observer. */
   observer?: {
-    /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while it hears from too few of them. */
+    /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have sent it a status. */
     lagMs?: number
-    /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
+    /** The height from which it has executed every block itself. Absent if an older release did not record that. */
     executedFrom?: number
     /** Present while it can reach none of the voters to which it forwards transactions. */
     forwardingProblem?: string
@@ -264,9 +264,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   diskFreeBytes?: number
   /** Set while a disk operation has been pending for several seconds. */
   diskHung?: boolean
-  /** The running voters that have not heard each other for a while. Absent if there are none. */
+  /** Running voters that have not received anything from each other for a while. Absent if there are none. */
   missingLinks?: {
-    /** The running voters that it claims not to hear. */
+    /** The running voters from which it reports receiving nothing. */
     unheard: {
       /** A replica's id, assigned when it is admitted and never reused. */
       replica: number
@@ -282,7 +282,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   viewChanging?: boolean
   /** The sequence number of a leader's term within a view, starting at 1. */
   regency: number
-  /** `syncing`: the regency is installed, and its SYNC is missing. */
+  /** The phase is `syncing` while the regency is installed but its SYNC has not arrived. */
   phase: string
   /** The leader of the current regency. */
   leader: number
@@ -308,7 +308,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     own?: string
     /** The accepted headers, sorted by the number of replicas, highest first. */
     accepted: {
-      /** SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. Bytes would save less than 3 % of a replica's main thread, and an accidental `===` on them would compile and be wrong. */
+      /** A SHA-256 hash as 64 lower-case hexadecimal characters. Unlike a byte array, it can be compared with `===`, used as a map key and read in logs. Byte arrays would save less than 3 % of the main thread's time, and comparing them with `===` would be a silent bug. */
       header: string
       /** In ascending order of id. */
       replicas: number[]
@@ -329,7 +329,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   }
   /** R: the agreed round-trip time to a quorum, in ms. */
   roundTripMs: number
-  /** Lanes that have lost their standing with this leader, because their authors send batches to too few replicas (rule L5). */
+  /** Lanes whose batches this replica, as leader, forwards itself, because their authors send them to too few replicas (rule L5). */
   withoutStanding: number[]
   /** A replica's id, assigned when it is admitted and never reused. */
   replica: number
@@ -352,9 +352,9 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** Set if a vote would add the contract without running its `genesis` function, so it would start with empty state. */
     withoutInitialState?: true
   }[]
-  /** A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`, and is missing at the members that cannot run the sandbox. */
+  /** A proposed or approved contract version, with the members that would halt when it takes effect. For deployed code, which has an `engine`, those are the members that cannot run the sandbox. */
   missingVersions: {
-    /** A member that lacks a version, or has not said that it has it. */
+    /** A member that lacks a contract version, or has not reported having it. */
     lacking: {
       /** Absent if no status of the member has arrived. */
       release?: string

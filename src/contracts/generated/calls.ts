@@ -881,12 +881,12 @@ export interface MeasuringMethods {
           readonly fromMinute: number
           readonly tariff: string
         }[]
-        /** Offset of the local time from UTC, from a time on. */
+        /** The offsets of local time from UTC, each with the time from which it applies. */
         readonly offsets: readonly {
           readonly fromMs: number
           readonly minutes: number
         }[]
-        /** Expanded (k = 2), relative to the energy. */
+        /** The relative expanded uncertainty (k = 2) of the energy. */
         readonly energyUncertaintyPpm: number
       }
     }
@@ -959,7 +959,7 @@ export interface MeasuringMethods {
           readonly firstNanosecond: number
           readonly secondNanosecond: number
         }[]
-        /** True speed, for tests of the system. */
+        /** The known true speed, given when the system is being tested. */
         readonly reference?: {
           readonly centiKilometrePerHour: number
         }
@@ -1006,7 +1006,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
+        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1015,7 +1015,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1053,7 +1053,7 @@ export interface MeasuringMethods {
           readonly firstNanosecond: number
           readonly secondNanosecond: number
         }[]
-        /** True speed, for tests of the system. */
+        /** The known true speed, given when the system is being tested. */
         readonly reference?: {
           readonly centiKilometrePerHour: number
         }
@@ -1106,7 +1106,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
+        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1115,7 +1115,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1154,7 +1154,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
+        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1163,7 +1163,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1260,7 +1260,7 @@ export interface MeasuringMethods {
         readonly attestation: Attestation | null
         readonly calibration: Calibration | null
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
+        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1269,7 +1269,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, with the codes of signed records. It is absent if nothing was signed, and before `measuring` 1.4.0. */
+        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1369,7 +1369,7 @@ export interface MeasuringQueries {
           readonly firstNanosecond: number
           readonly secondNanosecond: number
         }[]
-        /** True speed, for tests of the system. */
+        /** The known true speed, given when the system is being tested. */
         readonly reference?: {
           readonly centiKilometrePerHour: number
         }

@@ -208,7 +208,7 @@ describe('replicas', () => {
   })
 
   it('can be removed or given new keys by id', async () => {
-    expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'the replica id cannot be nmi')
+    expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
     expectRefused(await by('maker', 'propose', 'rotate-replica', '0', at('r.json')), 1, 'org/bad-public')

@@ -60,7 +60,7 @@ def signed_time_of(event: LedgerEvent) -> SignedTime | None:
 def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
     """Judges the key of an event `pki/anchored` by the state `pki/instruments/<instrument>`.
 
-    It also takes an event `measuring/measured` whose raw data is signed, which counts as a record without a signed time.
+    An event `measuring/measured` with signed raw data counts as a record without a signed time.
     The verdict in the event does not know later events, such as a revocation that dates back. Raises `proof/too-old` if
     the state is older than the event, and `proof/not-proven` if it is of another instrument.
     """

@@ -185,7 +185,7 @@ function readDelays(text: string): string {
     line
       .trim()
       .split(/[\s,]+/)
-      .map((cell) => readInteger('a delay of --delays', cell, 0, 1_000)),
+      .map((cell) => readInteger('--delays', cell, 0, 1_000)),
   )
   if (rows.length > 0 && rows.every(({ length }) => length === rows.length))
     return rows.map((row) => row.join(' ')).join('/')

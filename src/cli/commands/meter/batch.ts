@@ -66,7 +66,7 @@ export const extract = reading('extract')
   .requiredOption('--out <file>', 'output file')
   .action(async (path, indexText, options) => {
     const records = readRecords(path)
-    const index = readInteger('the position', indexText, 1, records.length) - 1
+    const index = readInteger('position', indexText, 1, records.length) - 1
     refuseExisting(options.out)
     const batch = batchOf(nativeSuite.sha256, options.instrument, records)
     const receipt = readTextFile(options.receipt)

@@ -8,7 +8,7 @@ export const advance = submittingAs('advance')
   .description('produce blocks up to a height, to reach an approved switch; signed by an admin')
   .argument('<height>', 'height to reach')
   .action(async (text, options) => {
-    const to = readInteger('the height', text, 1, Number.MAX_SAFE_INTEGER)
+    const to = readInteger('height', text, 1, Number.MAX_SAFE_INTEGER)
     const { client, urls } = submittingClient(options)
     const states = await reportedReleases(urls)
     refuseStop(states, to, client.light.genesis.parameters.window)

@@ -279,7 +279,7 @@ async function keyInFile(path: string, replica: number, options: NetworkOptions)
   throw badPublic(path, detail)
 }
 
-const readReplica = (text: string): number => readInteger('the replica id', text, 0, REPLICA_MAX)
+const readReplica = (text: string): number => readInteger('replica id', text, 0, REPLICA_MAX)
 
 export const propose = group('propose')
   .description('propose a change for the organizations to vote on')

@@ -16,7 +16,7 @@ import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { codeCard, codeDocument, codeRows } from '../../text/code-text.js'
 
-const readProposal = (text: string): number => readInteger('the proposal number', text, 0, PROPOSAL_MAX)
+const readProposal = (text: string): number => readInteger('proposal number', text, 0, PROPOSAL_MAX)
 
 export const vote = submitting('vote')
   .description('vote on a proposal; signed by an admin of an organization with a replica')

@@ -38,7 +38,7 @@ export const contribute = submitting('contribute')
   .requiredOption('--meter-key <file>', 'private key of the meter (PEM, P-256)')
   .action(async (name, meter, valueText, options) => {
     const { cohort, key } = await readCohort(readerOf(options), name)
-    const value = readInteger('the reading', valueText, 0, cohort.valueMax)
+    const value = readInteger('reading', valueText, 0, cohort.valueMax)
     const ciphertext = encryptReading(key.n, value)
     const text = contributionStatement(name, meter, ciphertext)
     const signature = signDer(options.meterKey, text, 'meter')

@@ -97,7 +97,7 @@ describe('a schedule of faults', () => {
     'kill:2@10s',
     'partition:0@4s-11s',
   ])('refuses %s', (text) => {
-    expect(() => readFaults([text], 10_000)).toThrow(/^--fault /)
+    expect(() => readFaults([text], 10_000)).toThrow(/^(invalid )?--fault /)
   })
 
   it.each([
