@@ -62,6 +62,7 @@ export function simApi(running: Running, runtime: Runtime): (request: SimRequest
       query: Object.fromEntries(searchParams),
       headers: {},
       body: typeof body === 'string' ? JSON.parse(body) : body,
+      socket: { destroyed: false },
     }
     const reply = { header: () => reply, type: () => reply, send: (text: string) => text }
     try {

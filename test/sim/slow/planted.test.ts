@@ -78,7 +78,7 @@ describe('the anchor of a planted bug', () => {
     const code = 'class Votes { count(q) { return this.all.length >= q } }'
     const programOf = (...codes: string[]) => new Map(codes.map((one, i) => [`${i}.js`, one]))
     expect(placeOf(programOf('', code), bug).path).toBe('1.js')
-    expect(() => placeOf(programOf(code.replace('count', 'tally')), bug)).toThrow('fits 0 places in Votes.count')
-    expect(() => placeOf(programOf(code, code), bug)).toThrow('fits 2 places')
+    expect(() => placeOf(programOf(code.replace('count', 'tally')), bug)).toThrow('matches 0 places in Votes.count')
+    expect(() => placeOf(programOf(code, code), bug)).toThrow('matches 2 places')
   })
 })
