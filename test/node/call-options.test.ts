@@ -107,7 +107,8 @@ describe.each([
     ['an empty key', { idempotencyKey: '', validUntil: 1 }, 'client/bad-arguments'],
     ['a long key', { idempotencyKey: 'a'.repeat(256), validUntil: 1 }, 'client/bad-arguments'],
     ['a fractional deadline', { validUntil: 1.5 }, 'client/bad-arguments'],
-    ['a distant deadline', keyed('a', 86_400_000), 'transaction/valid-too-long'],
+    ['a distant deadline', { validUntil: Date.now() + 86_400_000 }, 'transaction/valid-too-long'],
+    ['a key and a distant deadline', keyed('a', 86_400_000), 'transaction/outcome-unknown'],
     ['a negative timeout', { timeoutMs: -1 }, 'client/bad-arguments'],
     ['an undefined signing key', { key: undefined }, 'client/no-identity'],
     ['an aborted signal', { signal: AbortSignal.abort() }, 'client/cancelled'],
@@ -161,6 +162,7 @@ it('node.outcome returns a stored receipt without submitting the transaction aga
   onTestFinished(() => submit.mockRestore())
   const call = await encode(network.adminKey('nmi'), nextInvoice(), Date.now() + 55_000)
   const { height } = await node.outcome(call)
+  await node.contract(till).count({ invoice: 'any' }, { minHeight: height, timeoutMs: 200_000 })
   expect(await node.outcome(call)).toMatchObject({ transaction: call.id, height })
   expect(submit).toHaveBeenCalledTimes(1)
 })

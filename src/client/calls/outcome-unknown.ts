@@ -33,6 +33,7 @@ export class OutcomeUnknownError extends EtalonError {
 
 /**
  * Returns whether a refusal shows a mistake in the transaction itself, so that no earlier attempt can have executed.
+ * `transaction/valid-too-long` does not, because a replica whose clock is behind also reports it for an executed call.
  */
 export const isInvalid = ({ code }: { readonly code: string }): boolean =>
-  /^transaction\/(malformed|too-large|wrong-network|valid-too-long)$/.test(code)
+  /^transaction\/(malformed|too-large|wrong-network)$/.test(code)

@@ -26,7 +26,7 @@ VALID_MS_DEFAULT = 45_000
 # With these, a replica says that it has not taken the transaction.
 _DECLINED = {"replica/busy", "api/too-many-requests", "replica/disk-full", "replica/following"}
 # These show a mistake in the transaction itself, so no earlier attempt can have executed either.
-_INVALID = {"transaction/malformed", "transaction/too-large", "transaction/wrong-network", "transaction/valid-too-long"}
+_INVALID = {"transaction/malformed", "transaction/too-large", "transaction/wrong-network"}
 
 
 class Submissions:

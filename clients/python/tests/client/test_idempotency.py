@@ -105,7 +105,7 @@ def test_only_evidence_shows_that_a_call_never_executed(network, identity):
 
 
 def test_a_distant_deadline_is_refused(network, identity):
-    with raises("transaction/valid-too-long"):
+    with raises("transaction/outcome-unknown"):
         network.client(identity=identity).logbook.append(**note(), **keyed(valid_for=3_600))
 
 

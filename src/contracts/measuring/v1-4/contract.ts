@@ -32,6 +32,7 @@ export const changes = {
       "Device values were set: the old and new values, the instrument's first counter that they apply to, who set them and why, and log counter.",
   },
   methods: { proposeProgram, approve, calibrate, measure, measureSigned, measureCode, measureAttested },
+  queries: {},
 } satisfies ContractChanges
 
 /**
