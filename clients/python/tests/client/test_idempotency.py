@@ -104,7 +104,7 @@ def test_only_evidence_shows_that_a_call_never_executed(network, identity):
         network.client(identity=identity).logbook.append(**args, **options)
 
 
-def test_a_distant_deadline_is_refused(network, identity):
+def test_a_distant_deadline_leaves_the_outcome_of_a_keyed_call_unknown(network, identity):
     with raises("transaction/outcome-unknown"):
         network.client(identity=identity).logbook.append(**note(), **keyed(valid_for=3_600))
 
