@@ -34,7 +34,7 @@ export interface SeriesOptions extends BillLine {
   readonly offsetAt?: ((timeMs: TimeMs) => number) | undefined
   /** Contents of an additional state file for the instrument. The newer state is used. */
   readonly proof?: string | undefined
-  /** Verifies the signatures instead of the suite, so that a web page can use WebCrypto and show progress. */
+  /** Replaces the crypto suite's signature checks, so that a web page can use WebCrypto and show progress. */
   readonly checkSignatures?: (checks: readonly SignatureCheck[]) => Promise<readonly CryptographicVerdict[]>
 }
 

@@ -13,8 +13,8 @@ export interface IndexModules {
   readonly reader: () => RowReader
   readonly blocks: Pick<BlockStore, 'receipts'>
   /**
-   * Returns the heights that this index covers. A run's range may also include heights that are pruned, missing or
-   * backfilled.
+   * Returns the heights that this index covers. The range of an `IndexRun` may also span pruned, missing or backfilled
+   * heights, which are not covered.
    */
   readonly paged: () => HeightRanges
 }

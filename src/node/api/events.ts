@@ -13,12 +13,12 @@ import { StreamPlaces } from './stream-places.js'
 
 /**
  * Event streams per address. The total across addresses is twice this.
- * @limit streams: The oldest stream is closed, or `replica/busy` if all are new.
+ * @limit streams: The oldest stream is closed. If all are too recent to evict, the request gets `replica/busy`.
  */
 export const EVENT_STREAMS_MAX = 256
 /**
  * Unread events per stream.
- * @limit bytes: A stream that then reads nothing is closed. It can resume with `Last-Event-ID`.
+ * @limit bytes: The stream pauses, and is closed if its client stays stalled. It can resume with `Last-Event-ID`.
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**

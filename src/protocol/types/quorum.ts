@@ -9,7 +9,7 @@ export interface Quorum {
    * correct replica.
    */
   readonly votes: number
-  /** STOPs that make a replica join: f + 1, so at least one sender is correct. */
+  /** Number of STOPs that make a replica join a regency change: f + 1, so at least one sender is correct. */
   readonly join: number
   /** STOPDATA in a SYNC: n - f, the number that is sure to arrive. */
   readonly stopData: number

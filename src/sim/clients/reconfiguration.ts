@@ -9,7 +9,7 @@ import type { SimMs } from '../scheduler.js'
 import type { World } from '../world.js'
 import type { Workload } from './workload.js'
 
-/** Time before the first change of the view and between two changes, ms. */
+/** Minimum pause before each view change, in ms. A random extra of up to `PAUSE_MS_SPREAD` is added. */
 const PAUSE_MS_MIN = 20_000
 const PAUSE_MS_SPREAD = 600_000
 /** Interval at which to poll for a vote's outcome or for the start of the new view, in ms. */

@@ -88,7 +88,7 @@ export class Planner {
     return this.mixedFaults(lastsMs)
   }
 
-  /** Draws a few faults of any kinds that need no round of their own. */
+  /** Draws one to six random faults, excluding the kinds that need a dedicated round. */
   mixedFaults(lastsMs: SimMs): readonly Fault[] {
     const faults = Array.from({ length: 1 + this.#random.below(6) }, () => this.#fault(lastsMs))
     return faults.sort((a, b) => a.at - b.at)

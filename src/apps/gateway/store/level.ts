@@ -21,7 +21,7 @@ export class LevelEngine implements Engine, Transaction {
   constructor(level: Level) {
     this.#level = level
     const stored = level.getSync(KEYS.counts)
-    // Counts in the `etalon-gateway-1` format have no `migrated` field, so it defaults to the first key.
+    // Counts in the `etalon-gateway-1` format have no `migrated` field. The default `''` migrates from the start.
     this.counts = stored === undefined ? initialCounts() : { ...initialCounts(), migrated: '', ...JSON.parse(stored) }
     this.failed = new Promise((resolve) => {
       this.#fail = resolve

@@ -8,7 +8,7 @@ import { files, type ProgramRecord } from '../v1-2/records.js'
 /** Keeps the files of pending proposals, which 1.2.0 deletes like any other old draft. */
 
 /**
- * A manufacturer's files that only pending proposals keep, on top of its ten newest uploads.
+ * Files per manufacturer that are kept only because pending proposals need them, besides its ten newest uploads.
  * @limit files: `measuring/too-much-code`
  */
 const HELD_FILES_MAX = 10
