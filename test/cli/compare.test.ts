@@ -59,7 +59,7 @@ describe('compare', () => {
     expect(await settled(replica(3, { 3: 'a' }), replica(3, { 3: 'a' }, 2_200))).toMatchObject({ divergent: 0 })
   })
 
-  it('finds the genesis at height 0', async () => {
+  it('reports height 0 and no divergence if the replicas have no blocks yet', async () => {
     expect(await settled(replica(0, {}), replica(0, {}))).toEqual({ finalizedHeight: 0, divergent: 0 })
   })
 })

@@ -131,7 +131,7 @@ describe('etalon tx submit', () => {
     expect([replica.exit, replica.stderr]).toEqual([1, expect.stringContaining("is a replica's key file")])
   })
 
-  it('rejects a wrong token, an incomplete client, and a client with a key', async () => {
+  it('rejects a wrong token, --client without a token, and --client combined with --key', async () => {
     await inProcess('keys', 'token', '--out', at('wrong.token'))
     const client = ['--organization', 'nmi', '--client', 'client']
     const wrong = await submit('logbook', 'append', ENTRY, '--up', up, ...client, '--token-file', at('wrong.token'))

@@ -63,7 +63,7 @@ describe('a record whose time zone is not signed', () => {
     }
   })
 
-  it('is not valid if the key was entitled in no zone', () => {
+  it('is not valid if there is no time zone in which the key was entitled', () => {
     const suspended = instrumentWith([
       ['suspended', '02-28T20:30'],
       ['resumed', '04-01T00:00'],

@@ -86,7 +86,7 @@ it('view discovery keeps the known view if every address fails', async () => {
   expect(await discoveryAt([refusing, silent]).refresh()).toEqual({ view: 0, ms: TIMEOUT_MS })
 })
 
-it('view discovery downloads the links once, and sends one request for all concurrent callers', async () => {
+it('view discovery downloads the links once, and concurrent callers share one request per replica', async () => {
   const { refresh, asked } = discoveryAt(Array(28).fill({ ms: 100 }))
   expect(await refresh(50)).toEqual({ view: 1, ms: 200 })
   expect(asked).toEqual({ views: 28, links: 1 })

@@ -40,7 +40,7 @@ describe('a recalibration', () => {
     expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
   })
 
-  it('does not start below the previous one by default, even if a first value was added in between', () => {
+  it('by default starts no earlier than the previous one, even if a new parameter was calibrated in between', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })

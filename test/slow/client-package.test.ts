@@ -74,7 +74,7 @@ describe('the package etalon-client', () => {
     expect(stdout).toBe('true false final\n')
   })
 
-  it('depends on nothing but a WebSocket for Node', () => {
+  it('depends only on ws, the WebSocket library for Node', () => {
     const lock = JSON.parse(readFileSync(join(project, 'package-lock.json'), 'utf8')) as { packages: object }
     expect(Object.keys(lock.packages)).toEqual([
       '',

@@ -184,7 +184,7 @@ describe('the crypto suites, on forged edge cases,', () => {
     }
   })
 
-  it('return false, and do not throw, for keys and signatures of any other length', () => {
+  it('return false, and do not throw, for keys and signatures of the wrong length', () => {
     const it = signed()
     for (const length of [0, 1, 31, 33, 63, 65, 96, 128]) {
       if (length !== 32) expect(verdict({ ...it, key: random.bytes(length) })).toBe(false)

@@ -246,7 +246,7 @@ describe('a profile', () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('is reported as missing if a result differs, because a NaN could be the cause', async () => {
+  it('is mentioned in a warning if a program without one produces a NaN and a different result', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)

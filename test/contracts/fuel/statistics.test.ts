@@ -249,7 +249,7 @@ describe('the sequential test', () => {
     expect(cusumMilli(700, score, { ...score, score: 5_000_000 }, MPE)).toBe(700)
   })
 
-  it('has ratios that add up over independent readings', () => {
+  it('has log-likelihood ratios that are additive over independent readings', () => {
     const one = scoreOf(estimate(-40_000, 50_000), MPE)
     const two = { score: 2 * one.score, information: 2 * one.information }
     expect(Math.abs(logRatioMilli(two, 47_000) - 2 * logRatioMilli(one, 47_000))).toBeLessThan(5)

@@ -403,7 +403,7 @@ describe('the HTTP server', () => {
 })
 
 describe('the data folder', () => {
-  it('belongs to one network and one process, and is not replaced if files are lost', async () => {
+  it('belongs to one network and one process, and fails to open if files are missing', async () => {
     const folder = world.newFolder()
     const { store, id } = await openStore(folder, 'aa')
     await expect(openStore(folder, 'aa')).rejects.toThrow('another process is using')

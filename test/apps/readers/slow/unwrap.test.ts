@@ -175,7 +175,7 @@ describe('a ZIP archive', () => {
     expect(await tableTextOf(bytes, { part })).toBe('1')
   })
 
-  it('may be larger than a table', async () => {
+  it('may exceed the size limit for tables', async () => {
     writeFileSync(at('large.zip'), zip({ a: '1', 'scan.jpg': new Uint8Array(TABLE_BYTES_MAX) }, 0))
     expect(await readTableText(at('large.zip'))).toBe('1')
   })

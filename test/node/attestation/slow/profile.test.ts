@@ -199,7 +199,7 @@ describe('poll_oneoff', () => {
 })
 
 describe('the standard streams', () => {
-  it('stay closed after a program closes them only if it has a profile', () => {
+  it('can be closed only by a program that has a profile', () => {
     const file = commandPrinting([], '', '(drop (call $close (i32.const 1)))')
     expect(withoutProfile(file)).toHaveProperty('result')
     expect(withProfile(file)).toHaveProperty('failed')
@@ -251,7 +251,7 @@ describe('a failure', () => {
       ),
     )
 
-  it.each(['panic: ', 'fatal error: '])('includes Go\'s "%s" message, even after a long log', (text) => {
+  it.each(['panic: ', 'fatal error: '])('is reported as a panic if Go prints "%s", even after a long log', (text) => {
     expect(withProfile(exiting(2, text))).toMatchObject({ failed: expect.stringContaining('it panicked') })
     for (const it of [withProfile(exiting(1, text)), withProfile(exiting(2, 'cold')), withoutProfile(exiting(2, text))])
       expect(it).toHaveProperty('rejected')
