@@ -44,7 +44,7 @@ it.each([
     'the block time 1797987717888, got block 7 of 1797987717888',
     'the block time 2026-12-23T…, got block 7 of 2026-12-23T',
   ],
-])('formats the timestamps in the refusal %j as dates', (detail, text) => {
+])('formats the timestamps in the refusal message %j as dates', (detail, text) => {
   expect(refusalText(detail).replaceAll(/(?<=-23T)[\d:.]+Z/g, '…')).toBe(`${text}…`)
 })
 

@@ -22,7 +22,7 @@ describe('the shaped-link benchmark', () => {
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
   })
 
-  it('passes a slow run with busy replicas', () => {
+  it('passes a slow run if the replicas are busy', () => {
     expect(failuresOf(figuresOf())).toEqual([])
   })
 

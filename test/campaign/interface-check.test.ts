@@ -334,25 +334,28 @@ describe('the interface compatibility check', () => {
 
   afterAll(() => rmSync(build, { recursive: true }))
 
-  it.each(Object.entries(CHANGES))('finds %s', (_, [, , , finding]) => {
+  it.each(Object.entries(CHANGES))('detects %s', (_, [, , , finding]) => {
     expect(findings).toContain(`1e5742b ${finding}`)
   })
 
-  it.each(Object.entries(LATER_CHANGES))('finds %s', (_, [, , , finding]) => {
+  it.each(Object.entries(LATER_CHANGES))('detects %s', (_, [, , , finding]) => {
     expect(findings).toContain(`33160e8 ${finding}`)
   })
 
-  it.each(Object.entries(CHANGES_OF_0_4))('finds %s', (_, [, , , finding]) => {
+  it.each(Object.entries(CHANGES_OF_0_4))('detects %s', (_, [, , , finding]) => {
     expect(findings).toContain(`26fc2e1 ${finding}`)
   })
 
-  it.each(Object.entries(CHANGES_OF_0_5))('finds %s', (_, [, , , finding]) => {
+  it.each(Object.entries(CHANGES_OF_0_5))('detects %s', (_, [, , , finding]) => {
     expect(findings).toContain(`7129efe ${finding}`)
   })
 
-  it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))('finds %s in the Python client', (_, [, , , finding]) => {
-    expect(findings).toContain(`33160e8 python ${finding}`)
-  })
+  it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))(
+    'detects %s in the Python client',
+    (_, [, , , finding]) => {
+      expect(findings).toContain(`33160e8 python ${finding}`)
+    },
+  )
 
   it('accepts additions', () => {
     expect(findings.filter((finding) => finding.includes('planted'))).toEqual([])

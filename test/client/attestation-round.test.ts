@@ -58,7 +58,7 @@ describe('an independent voter', () => {
     expect(await collect([1, DOWN, DOWN], [1, 2])).toMatchObject({ signed: [0], failed: [1, 2] })
   })
 
-  it('is waited for while it is busy, but not forever', async () => {
+  it('is retried while it is busy, but only for a limited time', async () => {
     expect(await collect([1, 1, [BUSY, BUSY, 1]], [2])).toMatchObject({ signed: [2], saw: [2], failed: [] })
     expect(await collect([1, 1, BUSY], [2])).toMatchObject({ signed: [0], seconds: 30 })
   })
@@ -77,7 +77,7 @@ describe('waiting for attestations', () => {
     expect(await collect([500], [0])).toMatchObject({ signed: [0], seconds: 500 })
   })
 
-  it('involves one more voter to distinguish a slow program from an unresponsive voter when f is 0', async () => {
+  it('asks one extra voter when f is 0, to distinguish a slow program from an unresponsive voter', async () => {
     expect(await collect([200, 200, 200], [2])).toMatchObject({ signed: [2], saw: [0, 2], seconds: 200 })
   })
 

@@ -49,7 +49,7 @@ describe('a record whose time zone is not signed', () => {
     expect(legal).toMatchObject({ verdict: 'entitled', timeMs: null, possibleMs: [first, last] })
   })
 
-  it('cannot escape a suspension by assuming a different time zone', () => {
+  it('cannot evade a suspension by being interpreted in a different time zone', () => {
     const suspended = instrumentWith([
       ['suspended', '03-01T08:45'],
       ['resumed', '04-01T00:00'],
@@ -78,7 +78,7 @@ describe('a record whose time zone is not signed', () => {
     expect(early).toMatchObject({ verdict: 'entitled', possibleMs: [first, utc('03-01T11:59')] })
   })
 
-  it('is undecided if the key expired in between', () => {
+  it('is undecided if the key had expired in some time zones but not in others', () => {
     const { keys, ...instrument } = instrumentWith()
     const expiring = { ...instrument, keys: keys.map((it) => ({ ...it, validUntilMs: last })) }
     expect(judge(expiring, record).legal).toMatchObject({ verdict: 'undecided', status: 'expired' })

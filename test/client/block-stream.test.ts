@@ -79,7 +79,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(pruned).blocks({ from: 1, wait: true }))).toEqual(['block/pruned'])
   })
 
-  it('begins with the next block, and waits for it', async () => {
+  it('starts at the next block by default, and waits for that block', async () => {
     const quiet = atFirst(6, (url) => recordedAnswer(url, 1, 7))
     expect(await read(clientOf(quiet, away).blocks({}), 2)).toEqual([8, 9])
   })
@@ -104,7 +104,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(whole).blocks(options))).toEqual(['client/bad-arguments'])
   })
 
-  it('waits when called with positional arguments, unless all but one address report pruning', async () => {
+  it('keeps waiting when called with positional arguments, unless all but one of the addresses report that the block is pruned', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

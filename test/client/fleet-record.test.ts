@@ -116,7 +116,7 @@ describe('the tree of a fleet batch', () => {
 })
 
 describe('anchorRecords', () => {
-  it('anchors a root once per organization, and names the first transaction', async () => {
+  it('anchors a root once per organization, and refuses a repeat with the id of the first transaction', async () => {
     const { statement } = treeOf([entryOf(one, 7)])
     const asked = { organization: 'org0', root: statement.root }
     expect((await stranger.submit('pki', 'anchorRecords', statement)).status).toBe('done')
@@ -138,7 +138,7 @@ describe('anchorRecords', () => {
 })
 
 describe('the proof for a record in a fleet batch', () => {
-  it('shows its signature and its key, and states that the counter was not checked', () => {
+  it("shows the record's signature and key, and states that the counter was not checked", () => {
     for (const [index, entry] of entries.slice(0, 4).entries()) {
       expect(read(files[index])).toMatchObject({
         ...entry,
@@ -152,7 +152,7 @@ describe('the proof for a record in a fleet batch', () => {
     }
   })
 
-  it('reveals that an anchored record has a bad signature or a nonexistent key', async () => {
+  it('reveals if the anchored record has a bad signature or names a nonexistent key', async () => {
     expect(read(files[4]).cryptographic.verdict).toBe('bad')
     const [file] = await anchored([{ ...entryOf(one, 8), key: 2 }])
     expect(read(file).cryptographic).toEqual({ verdict: 'malformed', problem: 'm-1 has no key 2' })
@@ -218,7 +218,7 @@ describe('the proof for a record in a fleet batch', () => {
     expect(read(late)).toMatchObject({ cryptographic: { verdict: 'good' }, legal: revoked })
   })
 
-  it('verifies with the library and the command', async () => {
+  it('can be verified with both the library and the CLI', async () => {
     const { genesis } = network
     expect(await verifyEvidence(files[0] ?? '', { genesis })).toMatchObject({ kind: 'fleet-record', valid: true })
     expect(await verifyEvidence(files[4] ?? '', { genesis })).toMatchObject({ kind: 'fleet-record', valid: false })

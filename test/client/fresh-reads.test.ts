@@ -69,7 +69,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     expect(await seen(true)).toContain('"name":"late"')
   })
 
-  it('ask for a receipt at the certified height', async () => {
+  it('request a receipt with the certified height as minHeight', async () => {
     const catchingUp: Address = (url, init) =>
       (Number(url.searchParams.get('minHeight')) >= receipt.height ? live(2) : liar(before, 2))(url, init)
     const proving: Address = (url, init) => (url.pathname.startsWith('/v1/state/') ? live(3) : down)(url, init)
@@ -98,7 +98,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     expect(await read).toMatchObject({ height: receipt.height })
   })
 
-  it('accept a refusal only if f + 1 replicas word it identically', async () => {
+  it('accept a refusal only if f + 1 replicas return identical refusals', async () => {
     const forging = answering(0, () => problem('identity/unknown-member', 403, { detail: 'forged' }))
     await expect(member(clientOf(forging, live(1), live(2)), 'nobody')).rejects.toMatchObject({
       code: 'identity/unknown-member',
@@ -106,7 +106,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     })
   })
 
-  it("do not let an observer confirm a liar's result or refusal", async () => {
+  it("do not count an observer as confirming a lying replica's result or refusal", async () => {
     const results = (more: object) => () => Response.json({ height: receipt.height, value: 'wrong', ...more })
     for (const lie of [results, (more: object) => () => problem('identity/unknown-member', 403, more)]) {
       const client = clientOf(answering(0, lie({})), answering(3, lie({ observer: true })), live(1), live(2))
@@ -114,7 +114,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     }
   })
 
-  it('also wait for a higher minHeight', async () => {
+  it('still honour a minHeight above the certified height', async () => {
     const now = await stand.record(urls[0] ?? '', 'late')
     const client = clientOf(...[0, 1, 2].map((id) => lagging(now, id)))
     const read = (minHeight: number) => client.query('identity', 'member', memberArgs('late'), { ...FRESH, minHeight })

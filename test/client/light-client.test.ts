@@ -124,12 +124,12 @@ describe('the proof of a header', () => {
   })
 })
 
-describe('documents with headers in their proof', () => {
+describe('a proof with intermediate headers', () => {
   const proven: ProvenReceipt = {
     ...{ receipt: RECEIPT, receiptBytes: RECEIPT_BYTES, index: 0, path: [], sealed: SEALED, finality: FINALITY },
   }
 
-  it('include receipt files', () => {
+  it('is verified in a receipt file', () => {
     const file = formatProvenReceipt(networkId, proven)
     expect(light().readReceipt(file)).toHaveProperty('proven')
     const { proof } = JSON.parse(file) as { proof: { headers: string[] } }
@@ -139,7 +139,7 @@ describe('documents with headers in their proof', () => {
     expect(light().readReceipt(file.replace('"regency": 4', '"regency": 5'))).toHaveProperty('problem')
   })
 
-  it('include responses to state reads', () => {
+  it('is verified in the response to a state read', () => {
     const answer = {
       ...{ replica: 2, value: null, proof: { siblings: [] }, header: toBase64(SEALED.bytes) },
       ...finalityDocument(FINALITY),

@@ -35,11 +35,11 @@ describe('entitlement from a proven record', () => {
     })
   })
 
-  it('claims no knowledge beyond the height of the proof', () => {
+  it('caps knownAtHeight at the height of the proof', () => {
     expect(entitlementOf(state, { timeMs: at, knownAtHeight: 10_000 }).knownAtHeight).toBe(chain.height)
   })
 
-  it('is unknown for a missing instrument, and is an error for another kind of record', () => {
+  it('is unknown if the instrument does not exist, and throws if the record is not an instrument', () => {
     const absent = entitlementOf({ ...state, value: undefined }, { timeMs: at })
     expect(absent).toMatchObject({ instrument: 'meter', key: 0, status: 'unknown', entitled: false })
     expect(() => entitlementOf({ ...state, key: 'identity/organizations/maker' }, { timeMs: at })).toThrow(
@@ -57,7 +57,7 @@ describe('batches', () => {
     signature: 'AA==',
   })
 
-  it('prove each of their records at its position, and nothing else', () => {
+  it('give each record an inclusion proof that fails for a changed record or a different position', () => {
     fc.assert(
       fc.property(
         fc.uniqueArray(fc.nat(10_000), { minLength: 1, maxLength: 40 }),
@@ -101,7 +101,7 @@ describe('batches', () => {
     expect(judge('pcdf', message)).toBe('replicas do not read the format pcdf')
   })
 
-  it('need increasing counters', () => {
+  it('require increasing counters', () => {
     expect(() => batchOf(sha256, 'meter', [])).toThrow('there is none')
     expect(() => batchOf(sha256, 'meter', [record(2), record(2)])).toThrow('not above 2')
     const { counter: _, ...without } = record(1)

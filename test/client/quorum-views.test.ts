@@ -74,7 +74,7 @@ describe('a quorum read after replica 4 has replaced replica 3', () => {
   const oldQuorum = () => [liar(endOfFirst, 1), lagging(endOfFirst, 2, live(2)), lagging(endOfFirst, 3, live(3))]
 
   describe.each(Object.entries(READS))('%s', (_, read) => {
-    it("does not accept the old view's last block from a liar and two lagging replicas", async () => {
+    it("does not accept the old view's last block from one lying and two lagging replicas", async () => {
       await expect(read(clientOf(...oldQuorum(), down, down), 'second')).rejects.toMatchObject(NO_QUORUM)
       expect(await read(clientOf(...oldQuorum(), live(0), live(4)), 'second')).toMatchObject({ name: 'second' })
     })
@@ -115,7 +115,7 @@ describe('a quorum read after the view has grown to five replicas', () => {
       expect(await read(clientOf(...[0, 1, 2, 4].map(live)), 'third')).toMatchObject({ name: 'third' })
     })
 
-    it('ignores responses from before the newest known view', async () => {
+    it('ignores responses from views older than the newest known view', async () => {
       const old = [0, 1, 2, 4].map((id) => lagging(endOfFirst, id, live(id)))
       await expect(read(clientOf(...old), 'second')).rejects.toMatchObject(NO_QUORUM)
       const informed = clientOf(...[0, 1, 2, 4].map((id) => liar(endOfFirst, id)))

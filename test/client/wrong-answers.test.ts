@@ -52,7 +52,7 @@ const validFrom = (timeMs: number, id = 'a'.repeat(64)) => ({
 describe('a proven receipt', () => {
   const client = clientOf({ answer: () => new Response(recorded('receipts/logbook.json')) })
 
-  it('counts only for its own transaction', async () => {
+  it('is accepted only for the requested transaction', async () => {
     expect(await client.receipt(idAt(2))).toMatchObject({ height: 2 })
     await expect(client.receipt(idAt(3))).rejects.toMatchObject(UNPROVEN)
   })
@@ -62,15 +62,15 @@ describe('a proven receipt', () => {
   })
 })
 
-describe('the absence of an expired transaction', () => {
-  it('is not accepted from replicas that have pruned the start of its validity period', async () => {
+describe('a claim that an expired transaction was never executed', () => {
+  it("is not accepted from replicas that have pruned the start of the transaction's validity period", async () => {
     const client = clientOf({ count: 4, oldest: 20, answer: () => refusal('transaction/not-held', 410) })
     expect(await client.outcome(validFrom(timeAt(20) + 1))).toBeUndefined()
     // The pruned block 19 has the same time.
     await expect(client.outcome(validFrom(timeAt(20)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('is not accepted from one replica if the first block of its validity period contains it', async () => {
+  it('is not accepted from a single replica if the transaction is in the first block of its validity period', async () => {
     const client = clientOf({})
     expect(await client.outcome(validFrom(timeAt(2)))).toBeUndefined()
     await expect(client.outcome(validFrom(timeAt(2), idAt(2)))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -84,7 +84,7 @@ it('the client does not treat the refusal of a resent transaction as its outcome
 })
 
 describe('a proven block', () => {
-  it('counts only for its own height', async () => {
+  it('is accepted only for the requested height', async () => {
     const client = clientOf({ block: () => blockAt(3) })
     expect(await client.block(3)).toEqual(blockAt(3))
     for (const height of [2, 4]) await expect(client.block(height)).rejects.toMatchObject(UNPROVEN)

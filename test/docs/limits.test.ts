@@ -63,7 +63,7 @@ describe('docs/reference/limits.md', () => {
     ])
   })
 
-  it('is not generated if a tag would be lost', () => {
+  it('fails to generate if a @limit tag is malformed or misplaced', () => {
     expect(() => limitsOf('a.ts', '/** Size. @limit It is cut. */\nconst PAGE = 3')).toThrow('malformed')
     expect(() => limitsOf('a.ts', '/** Size. @limit bytes: It is cut. */\nfunction page() {}')).toThrow('misplaced')
   })

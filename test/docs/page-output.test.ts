@@ -76,6 +76,6 @@ it.each<[readonly string[], string, readonly string[]]>([
   [['…', 'the sum is 4', '…'], 'a\nthe total is 5\nb\n', ['…', 'the total is 5', '…']],
   [['a', 'b', '…', 'z'], 'a\nnew\nb\nc\nz\n', ['a', 'new', 'b', '…', 'z']],
   [['a'], 'waiting: nmi is not voting\na\n', ['a']],
-])('refreshing the lines %j from the output %j gives %j', (expected, output, lines) => {
+])("refreshing a page's lines %j from the actual output %j gives %j", (expected, output, lines) => {
   expect(refreshed(expected, output)).toEqual(lines)
 })

@@ -22,7 +22,7 @@ const failOnce = (database, message) =>
 
 describe('H5: a damage mark', () => {
   it.each(['content', 'header'])(
-    'is set by a failed read of a %s, survives a crash, and hides nothing else',
+    'is set when a %s row cannot be read, survives a crash, and does not affect other blocks',
     async (space) => {
       const { database, ledger } = await written()
       const block = ledger.whole(3)
@@ -68,7 +68,7 @@ describe('H5: a damage mark', () => {
     ])
   })
 
-  it('stays until a certificate covers the block again', async () => {
+  it("is kept until a repair restores the block's certificate", async () => {
     const { database, ledger } = await written(2)
     const block = ledger.whole(2)
     await database.put(heightKey('certificate', 2), Buffer.from('rot'))
@@ -89,7 +89,7 @@ describe('H5: a damage mark', () => {
   })
 
   it.each([{ blocks: [null] }, { blocks: 'all', tables: 3 }, { blocks: [{ from: 9, to: 2 }] }])(
-    'is not read from the damaged note %j',
+    'is not loaded from the malformed DAMAGE note %j',
     async (note) => {
       const notes = notesOf(memoryDatabase())
       await notes.write('DAMAGE', note)

@@ -43,7 +43,7 @@ describe('a run of blocks', () => {
     expect(ledger.tip().header.height).toBe(20)
   })
 
-  it('is absent after a failed write, both immediately and after the next start', async () => {
+  it('leaves no trace after a failed write, either immediately or after a restart', async () => {
     const database = memoryDatabase()
     let fails = false
     const ledger = await openWith({
@@ -141,7 +141,7 @@ describe('every write', () => {
 })
 
 describe('the proof of a height', () => {
-  it('is the certificate of a later block, at most one window above', async () => {
+  it('can be the certificate of a block up to one window later', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(LIMITS.windowMax + 1)))
@@ -166,7 +166,7 @@ describe('the proof of a height', () => {
     expect(damage.map(({ height }) => height)).toEqual([1, 2])
   })
 
-  it('is reported as missing when the certificate is invalid, and at the end of a view', async () => {
+  it("is reported as faulty if its certificate is invalid, or if a view's last block has no certificate", async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     const view = digestOf('the next view')

@@ -211,7 +211,7 @@ test('makes all previously appended records durable on a sync, in every interlea
   ))
 
 for (const failing of ['write', 'datasync'] as const) {
-  test(`remains broken after a failed ${failing}`, async () => {
+  test(`keeps rejecting syncs and rewrites after a failed ${failing}`, async () => {
     const disk = await diskWith('one')
     const log = await open(disk)
     log.append(utf8('two'))

@@ -45,7 +45,7 @@ it('follows DNS changes, and keeps the last addresses for a while if lookups fai
   expect(await later()).toEqual([])
 })
 
-it('notices that an avoided name resolves again', async () => {
+it('notices when a name that failed to resolve starts resolving again', async () => {
   const records = new Map<string, readonly string[]>([['a', []]])
   const { names, time } = setup(records)
   expect(await names.hasAddresses('a')).toBe(false)

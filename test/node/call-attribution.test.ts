@@ -52,7 +52,7 @@ it('names a vouched client', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('names a signer who has since retired, but not for a height before enrolment or for another organization', async () => {
+it('names a signer who has since retired, but not at a height before its enrolment or under a different organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

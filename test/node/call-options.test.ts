@@ -57,7 +57,7 @@ describe.each([
 ])('%s', (_name, caller) => {
   const handle = (defaults = {}) => caller().contract(till, { key: network.adminKey('nmi'), ...defaults })
 
-  it('executes a keyed call once, whatever the order of its JSON keys', async () => {
+  it('executes a call with an idempotency key only once, regardless of the order of its JSON properties', async () => {
     const invoice = nextInvoice()
     const options = keyed(invoice)
     const receipts = await Promise.all([
@@ -69,7 +69,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('treats a call with a different key or no key as new, and keeps the JSON key order of unkeyed calls', async () => {
+  it('treats a call as new if its idempotency key differs or is absent, and keeps the JSON property order if it is absent', async () => {
     const invoice = nextInvoice()
     const options = keyed('a')
     await handle().pay({ invoice }, options)
@@ -92,7 +92,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(0)
   })
 
-  it('reports an unknown outcome for a keyed call if the replica refuses the current attempt', async () => {
+  it('reports an unknown outcome for a call with an idempotency key if the replica refuses the current attempt', async () => {
     const { pay } = caller().contract({ ...till, name: 'missing' }, { key: network.adminKey('nmi') })
     await expect(pay({ invoice: 'a' })).rejects.toMatchObject({ code: 'runtime/unknown-contract' })
     await expect(pay({ invoice: 'a' }, keyed('a'))).rejects.toMatchObject({

@@ -67,7 +67,7 @@ describe.each(FAILURES)('a callback that %s', (_, fail) => {
     expect(node.counters.get('callback-errors')).toBe(heights.length + 1)
   })
 
-  it('does no harm when it is used as the logger or as `onHalt`', async () => {
+  it('does not disrupt the node when it is used as the logger or as `onHalt`', async () => {
     vi.spyOn(sinkOf('stderr'), 'write').mockReturnValue()
     const onHalt = vi.fn(fail)
     const logger = { debug: fail, info: fail, warn: fail, error: fail }

@@ -33,7 +33,7 @@ it('deploys a built file alongside a module, and makes it available on every rep
   expect((await nodes[0].contract(module).call()).result).toBe('trusted')
 })
 
-it('deploys only new files in a reused folder, and never runs code other than what it was given', async () => {
+it('deploys only new versions when a folder is reused, and rejects different code under an existing version', async () => {
   const start = (...contracts: readonly string[]) =>
     startNetwork({ replicas: 1, folder: at('kept'), contracts, logger: silent })
   await expect(start(fileOf('1.0.0', 0.5))).rejects.toThrow('the genesis of probe 1.0.0 fails on this network')

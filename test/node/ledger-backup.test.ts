@@ -9,7 +9,7 @@ import { readConfig } from '../../src/node/config/config.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { RealNode } from '../support/real-node.js'
 
-it('retries if the oldest block was pruned between copying the two databases, and rejects a ledger that lacks it', async () => {
+it('a backup retries if the oldest block was pruned between the copies of the two databases, and fails if the source ledger lacks that block', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ sync: false })

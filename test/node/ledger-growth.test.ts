@@ -40,7 +40,7 @@ it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('starts over if i
   expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })
 })
 
-it('only warns if it cannot save', async () => {
+it('logs a warning instead of failing if it cannot save its totals', async () => {
   const warn = vi.fn()
   const growth = started('gone', { ...silent, warn })
   rmSync(at('gone'), { recursive: true })

@@ -27,9 +27,12 @@ describe('a secret file', () => {
     ['root and a group that may write', 0o460, 0, 7, 5, false],
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],
-  ])('that belongs to %s (mode %i, owner %i:%i, user %i) is private: %s', (_, mode, uid, gid, user, expected) => {
-    expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
-  })
+  ])(
+    'that belongs to %s (mode %i, owner %i:%i, user %i) counts as private: %s',
+    (_, mode, uid, gid, user, expected) => {
+      expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
+    },
+  )
 })
 
 describe('a key file that never changes', () => {
@@ -50,7 +53,7 @@ describe('a key file that never changes', () => {
   })
 
   it.each(['tomorrow', '2026-07-01', '2026-07-01T12:00:00'])(
-    'is not protected by the firstStartBefore value %s',
+    'cannot be configured with the invalid firstStartBefore value %s',
     async (time) => {
       const files = await create({ firstStartBefore: time })
       expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with a time zone')
@@ -78,7 +81,7 @@ it('starts only as many threads as the memory limit allows', () => {
   expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
 })
 
-it('leaves half of the memory to the replica, unless the config gives programs more', () => {
+it('reserves half of the memory for the replica, unless the config gives more to attestation programs', () => {
   const limitOf = (memoryMiB: number, given = {}) => attestationOptions(given, memoryMiB * MIB).memoryBytesMax / MIB
   expect([256, 1_024, 2_048, 8_192].map((memoryMiB) => limitOf(memoryMiB))).toEqual([128, 256, 512, 512])
   expect([limitOf(2_048, { processes: 4 }), limitOf(1_024, { memoryBytesMax: 600 * MIB })]).toEqual([256, 600])

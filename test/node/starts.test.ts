@@ -18,7 +18,7 @@ afterEach(() => node.close())
 const check = () => areVotesLost(readConfig(node.path('config.json')), readReplicaKeys(node.path('keys.json')))
 
 describe("a key's latest votes", () => {
-  it('are in the data folder after a graceful shutdown, even without the start counter beside the key file', async () => {
+  it('count as present in the data folder after a graceful shutdown, even if the start counter beside the key file is deleted', async () => {
     await node.stop()
     expect(check()).toBe(false)
     rmSync(node.path('keys.json.used'))
@@ -43,7 +43,7 @@ describe("a key's latest votes", () => {
     expect(countStart(readConfig(node.path('config.json')), keys)).toBeGreaterThan(1_000_000)
   })
 
-  it('V5: may be lost without blocking the start, in a network that has grown from one replica', async () => {
+  it('V5: may be lost without preventing startup if the network has grown beyond one replica', async () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     node.configure({ peers: { 0: node.config().listen } })
@@ -54,7 +54,7 @@ describe("a key's latest votes", () => {
     expect(check()).toBe(true)
   })
 
-  it('do not exist before the first start', async () => {
+  it('are not reported as lost on the first start', async () => {
     await node.stop()
     const { started: _, ...keys } = readReplicaKeys(node.path('keys.json'))
     for (const name of ['data', 'keys.json', 'keys.json.used']) rmSync(node.path(name), { recursive: true })

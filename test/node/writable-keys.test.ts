@@ -23,7 +23,7 @@ it("does not modify the key file's folder if a separate state folder is set", as
   expect(readdirSync(dirname(config.keys)).sort()).toEqual([...new Set([...before, 'data', 'state'])].sort())
 })
 
-it('starts with a key file that cannot be written, and adds later keys to the copy', async () => {
+it('starts with a read-only key file, and adds new keys to the copy in the state folder', async () => {
   const secret = files.path('secret')
   mkdirSync(secret, { mode: 0o700 })
   renameSync(files.path('keys.json'), files.path('secret/keys.json'))

@@ -28,7 +28,7 @@ describe('a transport key', () => {
     }
   })
 
-  it('has a peer id that is distinguished from other strings', async () => {
+  it('has a peer id that isTransportPeerId accepts, unlike other strings', async () => {
     expect(isTransportPeerId(peerIdOf(await generateTransportKey()))).toBe(true)
     for (const text of ['', 'peer', '12D3KooW', 'QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n']) {
       expect(isTransportPeerId(text)).toBe(false)
@@ -37,7 +37,7 @@ describe('a transport key', () => {
 })
 
 describe('protocol ids', () => {
-  it('differ between networks and classes, and are short plain text', () => {
+  it('differ between networks and between traffic classes, and are short plain text', () => {
     const [a, b] = [protocolIds('network-1'), protocolIds('network-2')]
     expect(new Set([...Object.values(a), ...Object.values(b)]).size).toBe(10)
     expect(a.consensus).toMatch(/^\/etalon\/1\/[0-9a-f]{16}\/consensus$/)

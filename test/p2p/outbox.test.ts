@@ -58,7 +58,7 @@ describe('Outbox', () => {
     expect(counters.snapshot()['framesOut.batch']).toBe(1_000)
   })
 
-  it('writes all frames in order, whatever the stream accepts and whenever they arrive', () => {
+  it('writes all frames in order, regardless of when they are queued and how many writes the stream accepts', () => {
     const sizes = fc.array(fc.oneof(fc.nat(300), fc.integer({ min: WRITE_BYTES_MAX - 6, max: 3 * WRITE_BYTES_MAX })), {
       maxLength: 12,
     })

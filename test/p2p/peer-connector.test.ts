@@ -37,7 +37,7 @@ it('warns that a peer is unreachable only after the peer has had time to start',
 it.each([
   ['an observer', observerId('key'), 1],
   ['a voter', 1, 19],
-])('limits the frames that wait for %s', (_, id, mebibytes) => {
+])('limits the size of the send queue for %s', (_, id, mebibytes) => {
   const modules = { limits: DEFAULT_LIMITS, counters: new TransportCounters(), clock: { soon: () => undefined } }
   const { link } = new PeerConnector({ id, peerId: 'key', addresses: [] } as never, modules as never)
   link.open(perClass(() => ({ onDrain: () => undefined })) as never)

@@ -22,11 +22,11 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     release === '1e5742b' ? undefined : Object.fromEntries([...newest].map(([name, it]) => [name, it.version]))
   const tally = new Tally()
 
-  it('are different code', () => {
+  it('load separate copies of the runtime', () => {
     expect(released.createRuntime).not.toBe(THIS_BUILD.createRuntime)
   })
 
-  it.each(SEEDS)('agree on the calls of seed %i', async (seed) => {
+  it.each(SEEDS)('agree on the calls generated from seed %i', async (seed) => {
     await compareSeed(released, THIS_BUILD, seed, tally, versions)
   })
 

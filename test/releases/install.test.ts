@@ -168,7 +168,7 @@ describe.each(WAYS)('the package %s', (way) => {
   describe("with the README's counter", () => {
     const counter = programIn('README.md', 'mjs')
 
-    it('runs it in at most 15 lines', async () => {
+    it('runs the counter, whose source has at most 15 lines', async () => {
       expect(counter.trimEnd().split('\n').length).toBeLessThanOrEqual(15)
       writeFileSync(join(here.app, 'counter.mjs'), counter)
       expect(await run(here.app, node, 'counter.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
@@ -176,7 +176,7 @@ describe.each(WAYS)('the package %s', (way) => {
 
     // One run of the compiler checks both files, because each run takes seconds.
     it.each(['false', 'true'])(
-      'compiles it, and rejects a wrong argument at compile time (noUncheckedIndexedAccess: %s)',
+      'compiles the counter, and rejects a wrong argument at compile time (noUncheckedIndexedAccess: %s)',
       async (isChecked) => {
         writeFileSync(join(here.app, 'counter.ts'), counter)
         writeFileSync(join(here.app, 'wrong.ts'), counter.replace('{ by: 2 }', "{ by: '2' }"))

@@ -28,7 +28,7 @@ it('charges a caller for its own transactions, and charges a replica for duplica
   expect(Object.fromEntries(ownBytes(executed))).toEqual({ victim: 100 + 20 + 300 + (7 + 2) })
 })
 
-it('gets the exact state growth from the runtime, and none for an unidentified caller', () => {
+it("the runtime reports each transaction's exact state growth, and no growth for an unidentified caller", () => {
   const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS }))
   const size = () =>
     [...chain.state.entries].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + value.length, 0)

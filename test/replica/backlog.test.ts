@@ -120,7 +120,7 @@ describe('an overloaded replica', () => {
     expect(replica.status()).not.toHaveProperty('queued')
   })
 
-  it('refuses a new transaction when the queue is full, but answers a repeated one', async () => {
+  it('refuses a new transaction when the queue is full, but still responds to a resubmitted transaction', async () => {
     const { encode, many, flood } = await overloaded(1_024)
     for (const length of [60_000, 0]) for (let i = 0; i < 400; i++) void flood({ bytes: new Uint8Array(length) })
     const outcomes = [flood(await encode('flood')), flood(many[0])]

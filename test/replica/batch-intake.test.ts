@@ -91,7 +91,7 @@ function intake() {
 /** Returns whether the reader of the batch must wait. */
 const waits = (pending: void | Promise<void>): boolean => pending !== undefined
 
-it('P3: a batch costs a forwarder less than its author', () => {
+it('P3: a peer is charged less for forwarding a batch than for authoring it', () => {
   const { give, paid } = intake()
   void give(full(FLOOD, 1))
   void give(full(FLOOD, 2), VICTIM)
@@ -99,7 +99,7 @@ it('P3: a batch costs a forwarder less than its author', () => {
 })
 
 describe('P2: batches from peers', () => {
-  it('that proposals reference are queued up to 8 MiB per forwarding peer', () => {
+  it('are queued up to a limit of 8 MiB per forwarding peer if a proposal references them', () => {
     const { one, give, named } = intake()
     const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
     for (const { digest } of batches) named.add(digest)
@@ -206,13 +206,13 @@ describe('P2: batches with costly signatures', () => {
     return { ...batch, transactions: batch.transactions.map((it) => ({ ...it, authentication })) }
   }
 
-  it('are verified consecutively from the start of a lane, even before the core holds any, and despite a resend', () => {
+  it('are verified in sequence from the start of a lane, even if the core has no batch from that lane yet and a batch is resent', () => {
     const { begun, give } = intake()
     for (const number of [1, 2, 1, 3, 5, 6]) void give(signed(number))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3])
   })
 
-  it('are skipped behind a gap, unless a proposal names them, another peer forwards them, or they are cheap', () => {
+  it('are skipped after a gap in the lane, unless a proposal references them, another peer forwards them, or they are cheap', () => {
     const { begun, give, named } = intake()
     named.add(signed(3).digest)
     for (const number of [2, 3]) void give(signed(number))
@@ -221,7 +221,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
   })
 
-  it("resume being verified once the core's lane reaches the first skipped batch, even though the skipped batches are missing", () => {
+  it('are verified again once the core has every batch before the first skipped one, even though the skipped batches are still missing', () => {
     const { begun, give, held } = intake()
     for (const number of [5, 6]) void give(signed(number))
     Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })

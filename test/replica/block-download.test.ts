@@ -116,7 +116,7 @@ describe('T6: downloading blocks', () => {
     [100, 3],
     [1_000, 8],
     [100_000, 64],
-  ])('at %i bytes per ms settles on %i blocks per request', (bytesPerMs, count) => {
+  ])('settles, at %i bytes per ms, on %i blocks per request', (bytesPerMs, count) => {
     const test = new Downloading([{ bytesPerMs }], 200)
     test.run()
     const { from, to } = test.asked.at(-1) ?? expect.fail()
@@ -140,7 +140,7 @@ describe('T6: downloading blocks', () => {
     expect(test.asked).toHaveLength(1)
   })
 
-  it('keeps the overlap small if few blocks have a certificate', () => {
+  it('downloads few blocks twice, even if only some blocks have a certificate', () => {
     const sparse: Peer = { ...GOOD, certifiesEvery: 4 }
     const test = new Downloading([sparse, sparse, sparse], 400, 100_000)
     expect(test.run()).toBeLessThan(20_000)

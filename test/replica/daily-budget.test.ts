@@ -49,7 +49,7 @@ it('has no limit by default', () => {
   expect([accepts(call('logbook.append')), budget.status(NOON), warn.mock.calls]).toEqual([true, undefined, []])
 })
 
-it('counts neither a block that is executed again after a restart, nor a skipped transaction that is replayed', () => {
+it('does not double-count a block that is re-executed after a restart, or a skipped transaction that is replayed', () => {
   const count = new DayCount()
   budgetOf(500, { count })
   const { budget, add } = budgetOf(500, { count: new DayCount(count.saved()) })
@@ -71,7 +71,7 @@ it("exempts votes, key changes, revocations, expiry proofs and the replica's own
   expect(new Set(methods.filter((name) => isExempt(call(name)))).size).toBe(21)
 })
 
-it('limits an exempt method too, without blocking other methods or the admins, and resets the limit the next day', () => {
+it('gives an exempt method its own daily limit, which does not block other methods or admins', () => {
   const { accepts, add } = budgetOf(1_000)
   const flood = call('identity.retire', { length: 1024 * 1024 })
   expect(Array.from({ length: 5 }, () => accepts(flood))).toEqual([true, true, true, true, false])
@@ -80,7 +80,7 @@ it('limits an exempt method too, without blocking other methods or the admins, a
   expect(accepts(flood, MIDNIGHT)).toBe(true)
 })
 
-it('stops a burst at intake, does not charge others for copies and forgeries, and can be lifted by a vote', async () => {
+it('stops a burst at intake, does not charge other organizations for copied or forged transactions, and can be lifted by a vote', async () => {
   await avoidMidnight()
   const network = new InProcessNetwork(4, PATIENT)
   Object.assign(network.genesis, { contracts: foundingVersions() })

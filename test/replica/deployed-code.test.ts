@@ -25,7 +25,7 @@ async function start(): Promise<void> {
 const burn = async (replica: number, organization: number) =>
   network.submit(replica, await network.encode(network.identity(organization), 'probe', 'call', {}))
 
-it('N1: skips no call even if the pending calls to deployed code cost four blocks', async () => {
+it('N1: no call is skipped even if the pending calls to deployed code cost four times the block limit', async () => {
   await start()
   const ids = [0, 1, 2, 3]
   const entry = { category: 'c', subject: 's', payload: 'p' }
@@ -37,7 +37,7 @@ it('N1: skips no call even if the pending calls to deployed code cost four block
   expect(outcomes.map((outcome) => ('code' in outcome ? outcome.code : outcome.kind))).toEqual(Array(20).fill('final'))
 })
 
-it('a replica admits a quarter block of deployed-code calls per organization, and more once those are final', async () => {
+it("a replica admits each organization's deployed-code calls up to a quarter of the block cost limit, and admits more once those are final", async () => {
   await start()
   for (const other of [1, 2, 3]) network.network.disconnect(0, other)
   const [first, ofOther] = [burn(0, 1), burn(0, 2)]

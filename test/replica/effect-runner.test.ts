@@ -44,7 +44,7 @@ it('D2: a record logged just before a new core starts survives a power cut', asy
 it.each([
   [WAL_BYTES_MAX - 1, 0],
   [WAL_BYTES_MAX, 1],
-])('D5: a log of %i bytes at the start is compacted %i times after the first sync', async (start, expected) => {
+])('D5: a log that starts at %i bytes is compacted %i times after the first sync', async (start, expected) => {
   let [size, rewrites] = [start, 0]
   const failures: unknown[] = []
   const wal = {

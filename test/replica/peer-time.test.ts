@@ -4,7 +4,7 @@ import { PeerTime } from '../../src/replica/intake/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
 
-it('P3: tasks run early only while their author has budget, and the charge is refunded only once', () => {
+it("P3: a batch's tasks run early only while its author has budget left, and their charge is refunded only once", () => {
   const clock = { monotonicMs: () => 0, after: () => () => undefined }
   const time = new PeerTime({ clock, logger: silent, counters: { add: () => undefined } })
   const pay = (number: number, lane = 1): boolean => time.payTasks(testBatch(lane, number), 20_000)

@@ -69,7 +69,7 @@ describe('missing contract versions', () => {
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('include an approved version, but once it is active only for members that report lacking it', () => {
+  it('include an approved version, but after its activation list only the members that report not having it', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]

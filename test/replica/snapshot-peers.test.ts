@@ -29,7 +29,7 @@ describe('a replica falls back from blocks to a snapshot', () => {
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
     ['prunes, and is far behind', true, FAR],
-  ])('only if f + 1 peers confirm the need, when it %s', (_, prunes, claim) => {
+  ])('only if f + 1 peers confirm that a snapshot is needed, when the replica %s', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 

@@ -44,7 +44,7 @@ it("reports the height from which a replica's current key has been in the view",
   expect(since(40)).toEqual([1, 40, 20, 30, undefined])
 })
 
-it('V5: verifies a link even if it knows the view', () => {
+it('V5: verifies a view link even if the view is already known', () => {
   const views = new ViewSchedule(nativeSuite.sha256, genesis)
   views.put(record(1, 20))
   const { view, hash } = views.at(20)

@@ -192,7 +192,7 @@ describe('the crypto suites, on forged edge cases,', () => {
     }
   })
 
-  it('accept views into a larger buffer', () => {
+  it('accept inputs that are subarrays of a larger buffer', () => {
     const it = signed(20)
     const within = (part: Uint8Array) => {
       const memory = new Uint8Array(part.length + 9)

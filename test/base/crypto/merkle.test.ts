@@ -52,7 +52,7 @@ describe('MerkleTree', () => {
     }
   })
 
-  it('distinguishes leaves from nodes: a tree of two leaves is not a leaf of another tree', () => {
+  it('hashes leaves and inner nodes differently, so an inner node cannot pose as a leaf', () => {
     const [left, right] = [leafOf(0), leafOf(1)]
     const inner = Uint8Array.of(1, ...left, ...right)
     expect(toHex(MerkleTree.ofData(sha256, [inner.subarray(1)]).root)).not.toBe(toHex(treeOf(2).root))
@@ -158,7 +158,7 @@ describe('verifyInclusion', () => {
   })
 })
 
-it('gives the same results for a batch of paths as for each path alone', () => {
+it('verifying a batch of Merkle paths gives the same results as verifying each path separately', () => {
   const flipped = (bytes, at) => bytes.with(at % bytes.length, bytes[at % bytes.length] ^ 1)
   const changes = [
     (claim) => claim,

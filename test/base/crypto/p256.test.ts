@@ -98,7 +98,7 @@ describe('the crypto suites, for transactions (compressed key, r || s, low S),',
     expect(verdict('verifyP256', compressed, message, derOf(r, s))).toBe(false)
   })
 
-  it('return false, and do not throw, for every other length', () => {
+  it('return false, and do not throw, for keys and signatures of the wrong length', () => {
     const { message, compressed, r, s } = signed()
     for (let length = 0; length < 100; length++) {
       if (length !== 64) expect(verdict('verifyP256', compressed, message, random.bytes(length))).toBe(false)
@@ -106,7 +106,7 @@ describe('the crypto suites, for transactions (compressed key, r || s, low S),',
     }
   })
 
-  it('agree on flipped bits', () => {
+  it('give the same verdict after a bit is flipped', () => {
     for (let i = 0; i < shortOrLong(12, 60); i++) {
       const { message, compressed, r, s } = signed()
       const signature = compactOf(r, s)
@@ -193,7 +193,7 @@ describe('the crypto suites, for instruments (any key encoding, DER, low or high
     expect(verdict('verifyP256Der', uncompressed, message, der)).toBe(false)
   })
 
-  it('accept r and s of any size', () => {
+  it('accept both small and large values of r and s', () => {
     for (const size of [1n, 0x7fn, 0x80n, 0xffn, 0x100n, 1n << 200n, HIGH, ORDER - 1n]) {
       expect(signatureFromDer('p256', derOf(size, s))).toEqual(compactOf(size, s))
       expect(signatureFromDer('p256', derOf(r, size))).toEqual(compactOf(r, size))
@@ -209,7 +209,7 @@ describe('the crypto suites, for instruments (any key encoding, DER, low or high
     }
   })
 
-  it('agree on all inputs up to the length of a signature', () => {
+  it('reject random bytes of any length below 150 as a signature or key', () => {
     for (let length = 0; length < 150; length++) {
       expect(verdict('verifyP256Der', uncompressed, message, random.bytes(length))).toBe(false)
       if (length !== 33 && length !== 65)
@@ -261,7 +261,7 @@ describe('the crypto suites, when they decode points,', () => {
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })
 
-  it('return the same key for both encodings', () => {
+  it('decode the compressed and uncompressed encodings to the same key', () => {
     const point = { compressed: toHex(compressed), uncompressed: toHex(uncompressed) }
     expect(p256Point(compressed)).toEqual(point)
     expect(p256Point(uncompressed)).toEqual(point)

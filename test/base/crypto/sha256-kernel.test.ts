@@ -30,17 +30,20 @@ describe('the SHA-256 kernel agrees with OpenSSL', () => {
     for (const before of [[0], [1, 2], [16_000, 0]]) expectHashes(kernel, 53, [...before, LIMITS.transactionBytesMax])
   })
 
-  it('for any number of mixed lengths, some of which are left to OpenSSL', () => {
+  it('for batches of messages with mixed lengths, including messages that fall back to OpenSSL', () => {
     const lengths = fc.nat(700).chain((max) => fc.array(fc.nat(max), { maxLength: 300, size: 'max' }))
     fc.assert(fc.property(lengths, (all) => expectHashes(new Sha256Kernel(instance, sha256, 503), 1, all)))
   })
 
-  it.each([0, 1, 2, 3, 4, 5, 127, 128, 129, 300])('for %i tree nodes, and writes nothing else', (count) => {
-    const pairs = Array.from({ length: count }, () => randomBytes(64))
-    const target = Buffer.alloc(32 * count + 2, 0xff)
-    kernel.hashPairs(3, Buffer.concat(pairs), target, 1)
-    expect(target.toString('hex')).toBe(`ff${byOpenSsl(Buffer.of(3), pairs)}ff`)
-  })
+  it.each([0, 1, 2, 3, 4, 5, 127, 128, 129, 300])(
+    'for %i tree nodes, and writes nothing outside its output range',
+    (count) => {
+      const pairs = Array.from({ length: count }, () => randomBytes(64))
+      const target = Buffer.alloc(32 * count + 2, 0xff)
+      kernel.hashPairs(3, Buffer.concat(pairs), target, 1)
+      expect(target.toString('hex')).toBe(`ff${byOpenSsl(Buffer.of(3), pairs)}ff`)
+    },
+  )
 })
 
 it.each(['hashEach', 'hashPairs'])('the self-test detects a kernel whose %s is wrong', (method) => {

@@ -110,7 +110,7 @@ describe('`certificate`', () => {
     expect(submitted.kind === 'final' && submitted.proven.certificate?.signatures).toHaveLength(1)
   })
 
-  it('proves its own header to a light client, and no other', async () => {
+  it('lets a light client verify only the header that it certifies', async () => {
     const first = (await maker.submit('logbook', 'append', ENTRY)).proven
     const second = (await maker.submit('logbook', 'append', ENTRY)).proven
     const light = new etalon.LightClient(genesis)
@@ -202,7 +202,7 @@ describe('`etalon/contracts`', () => {
     expect(contracts.fuel.parameters.defaults).toBe(contracts.fuel.settings.defaults)
   })
 
-  it('rejects a certificate key without its organization, which would falsely prove absence', () => {
+  it("throws if a certificate's state key is built without an organization, because that key would falsely prove absence", () => {
     expect(() => Reflect.apply(contracts.logbookKeys.dcc, undefined, ['CLN-1'])).toThrow(
       'expected an organization and an identifier',
     )

@@ -87,7 +87,7 @@ it('the client reports a missing calibration, and then asks a voter independent 
   expect((await operatorOf([3, 2]).measure()).receipt.result.attestation.independent).toBe(false)
 })
 
-it("the client does not mistake the operator's voter for an independent one when that voter replays an old state", async () => {
+it("the client does not mistake the operator's voter for an independent voter when it replays an old state", async () => {
   for (const url of urls) await clientOf('nmi', { urls: [url] }).state('measuring/logs/flat', { minHeight })
   const client = clientOf('utility', {
     urls: urls.toReversed(),
@@ -113,7 +113,7 @@ it('the client records a result even if a recalibration happens during the compu
   expect([codes, receipt.result.calibration.values]).toEqual([['measuring/not-attested', ''], { gain: 3 }])
 })
 
-it('the client asks the same voters again, and reports no dissent, if a recalibration comes between their runs', async () => {
+it('the client retries with the same voters, and reports no dissent, if a recalibration happens between their runs', async () => {
   let recalibrated: () => void
   const between = new Promise<void>((resolve) => {
     recalibrated = resolve
@@ -136,7 +136,7 @@ it.each([
   ['its queue', { waiting: 3 }, 1_530_000],
   ['the highest limit if it is of 0.6.0', { timeMsMax: undefined }, 1_230_000],
   ['an hour at most', { waiting: 1e9 }, 3_600_000],
-])('the client waits for a replica according to %s', async (_, claim, expectedMs) => {
+])('the client bases its timeout for a replica on %s', async (_, claim, expectedMs) => {
   const timers: number[] = []
   const client = clientOf('utility', {
     clock: {

@@ -68,7 +68,7 @@ describe('the outcome of an expired transaction', () => {
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it("is not reported as unexecuted on one replica's word if a block contains the transaction", async () => {
+  it("is not reported as unexecuted based on one replica's claim if a block contains the transaction", async () => {
     const honest = clientOf()
     const transaction = await honest.encode('logbook', 'append', entry())
     const { height } = await honest.submitEncoded(transaction)
@@ -111,7 +111,7 @@ describe('a refusal', () => {
     expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
   })
 
-  it('is marked as unconfirmed unless f + 1 replicas gave it', async () => {
+  it('is marked as unconfirmed unless f + 1 replicas returned it', async () => {
     const errorAt = (some: readonly string[]) =>
       clientOf({ urls: some })
         .submitEncoded({ id: '', bytes: Uint8Array.of(1) })
@@ -181,12 +181,12 @@ describe('reads', () => {
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
   })
 
-  it('from a quorum report an unauthorized reader', async () => {
+  it('from a quorum fail with api/unauthorized if the reader is not authorized', async () => {
     const client = clientOf({ identity: undefined, fetch: async () => refusal('api/unauthorized', 401) })
     await expect(client.quorumState('a/b')).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it('send a token only to its own replica, no matter which replica asks for it', async () => {
+  it('send a token only to the replica that it belongs to, even if another replica asks for it', async () => {
     const receivers = async (options: Partial<ClientOptions>) => {
       const found = new Set<string>()
       const demanding: ClientOptions['fetch'] = async (url, { headers }) => {
@@ -212,7 +212,7 @@ describe('the network time', () => {
   })
 
   it.each([-60, 60])(
-    'is the earliest known time if too few replicas respond and one is off by %i min',
+    "is the earliest available time if too few replicas respond and one replica's clock is off by %i min",
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })

@@ -30,7 +30,7 @@ describe('the Prometheus rules and dashboard', () => {
     expect(unknown).toEqual([])
   })
 
-  it.skipIf(!hasPromtool)('are valid, and alerts are raised when they should be', () => {
+  it.skipIf(!hasPromtool)('are valid, and raise the expected alerts', () => {
     promtool('check', 'config', 'prometheus.yml')
     promtool('test', 'rules', 'alerts.test.yml')
     const folder = mkdtempSync(join(tmpdir(), 'etalon-rules-'))

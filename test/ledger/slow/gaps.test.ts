@@ -146,7 +146,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect([...tips]).toEqual([15, 26])
   })
 
-  it('finishes an interrupted adoption that release 0.6.0 had begun by deleting the old chain', async () => {
+  it('completes an adoption that release 0.6.0 left unfinished while deleting the old chain', async () => {
     const database = memoryDatabase()
     const manifest = await stageSnapshot(await ledgerOf(5, database), 12, 15)
     let writes = 0
@@ -171,7 +171,7 @@ describe('rule H2: filling a gap', () => {
     await expectHolds(reopened, database, span(1, 15))
   })
 
-  it('is atomic, whenever a crash occurs', async () => {
+  it('is atomic, even if the process crashes at any point', async () => {
     const before = memoryDatabase()
     await withGap(before)
     const oldest = new Set<number>()
@@ -231,7 +231,7 @@ describe('rule H2: filling a gap', () => {
 })
 
 describe('pruning', () => {
-  it('removes filled blocks with their index rows, which restores the released format', async () => {
+  it('removes backfilled blocks and their index rows, and reverts the ledger to the format that older releases can read', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await ledger.fill(descending(6, 11))

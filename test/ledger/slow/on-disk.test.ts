@@ -215,7 +215,7 @@ describe('block contents', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('do not prevent the ledger from opening if they are damaged after being pruned', () =>
+  it('do not prevent the ledger from opening if only pruned contents are damaged', () =>
     inFolder(async (path) => {
       const table = await withTable(path)
       const ledger = await openWith({ path })
@@ -236,7 +236,7 @@ describe('block contents', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('are not given their own folder in an older-format ledger, because the older release would fail on it', () =>
+  it('get no folder when an older-format ledger is refused, because that folder would break the older release', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))

@@ -247,7 +247,7 @@ describe('an adopted snapshot', () => {
   })
 })
 
-describe('a write that the disk refuses', () => {
+describe('a failed disk write', () => {
   const FAILED = { code: 'ledger/write-failed' }
   const failingOnce = (database: Database): Database => {
     let writes = 0
@@ -269,7 +269,7 @@ describe('a write that the disk refuses', () => {
     await expect(appendBlocks(ledger, 1)).rejects.toMatchObject(FAILED)
   })
 
-  it('is not reported as damage if it occurs on opening, while creating a ledger or finishing an adoption or pruning', async () => {
+  it('is not reported as damage if it occurs while the ledger is opening (during creation, or while resuming an adoption or pruning)', async () => {
     const database = memoryDatabase()
     const reopen = async (): Promise<LevelLedger> => {
       await expect(openWith({ database: failingOnce(database) })).rejects.toMatchObject(FAILED)
@@ -329,7 +329,7 @@ describe('pruning', () => {
     await expect(again.prune(10)).rejects.toThrow('would take the tip')
   })
 
-  it('is distinguished from a block that is missing above the oldest retained block', async () => {
+  it('does not hide a missing block above the oldest retained block', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)

@@ -116,7 +116,7 @@ describe('a table in the block contents database', () => {
     expect(await heal(path)).toEqual(lost)
   })
 
-  it('no longer makes writes fail once it has been repaired after a zeroed sector', async () => {
+  it('stops causing write failures once its zeroed sector has been repaired', async () => {
     const { path, table } = copy()
     zero((bytes) => pageBefore(heightKey('content', 90))(bytes), 512)(table)
     expect(isFailedCompaction(await compact(join(path, 'contents')).catch((error) => error))).toBe(true)
@@ -124,7 +124,7 @@ describe('a table in the block contents database', () => {
     expect([lost.includes(90), lost.length <= 4]).toEqual([true, true])
   })
 
-  it('keeps its intact rows and its marks if the replica crashes right after replacing it', async () => {
+  it('keeps its intact rows and damage marks if the replica crashes right after replacing the table', async () => {
     const { path, table } = copy()
     flip((bytes) => offsetOf(bytes, 10))(table)
     truncateSync(table, offsetOf(readFileSync(table), 149))

@@ -29,7 +29,7 @@ describe('a transaction index page', () => {
   const digest = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'))
   const location = fc.record({ height: fc.integer({ min: 1, max: 2 ** 40 - 1 }), index: fc.nat(2 ** 24 - 1) })
 
-  it('contains exactly the transactions with its bit prefix, however often it is split', () => {
+  it('contains exactly the transactions whose ids start with its bit prefix, after any number of splits', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(digest, location)), fc.integer({ min: 1, max: 5 }), (located, bits) => {
         const all = new Map(located)
@@ -344,7 +344,7 @@ describe('the transaction index', () => {
       expect(await problemsOf(database)).toEqual([])
     })
 
-    it('does not wait forever, and adds the transactions after a late repair', async () => {
+    it('stops waiting for the repair eventually, but still indexes the transactions if the repair comes later', async () => {
       const { block, database, ledger, pages } = await damaged()
       await appendBlocks(ledger, 60)
       expect(await pages()).toBe(2)

@@ -143,7 +143,7 @@ it.each([
   expect(printed).toBe('127.0.0.1')
 })
 
-it('a name that a working getent cannot find does not occupy a Node thread', async () => {
+it("a name that getent reports as unknown is not looked up again in Node's thread pool", async () => {
   expect(await lookUp('127.1')).toEqual({ printed: '', asked: ['127.1', 'localhost'] })
 })
 

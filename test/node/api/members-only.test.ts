@@ -51,7 +51,7 @@ async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promi
   })
 }
 
-it('a signature for reading all blocks authorizes no other route', async () => {
+it('a signature that grants access to all blocks authorizes no other route', async () => {
   const headers = await signed(signerOf(0), '/v1/blocks/*/receipts')
   expect((await get('/v1/blocks/1/receipts?minHeight=1', headers)).status).toBe(200)
   for (const path of ['/v1/blocks/1', `/v1/transactions/${transaction}/content`, '/v1/state/v1/blocks/1/receipts'])
@@ -75,7 +75,7 @@ describe('a client whose key is on a device', () => {
     for (let i = 0; i < 3; i++) await network.client(url).submit('logbook', 'append', ENTRY)
   })
 
-  it('signs once for all blocks', async () => {
+  it('signs only once to read all blocks', async () => {
     const { client, signer } = deviceClient(working)
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 1])
   })
@@ -171,7 +171,7 @@ it('a submitter gets a receipt that verifies offline, also through the channel',
   channel.close()
 })
 
-it('pages from listed sites may send credentials', async () => {
+it('web pages from allowed origins may send credentials', async () => {
   const headers = {
     origin: 'https://a.example',
     'access-control-request-method': 'GET',
@@ -250,7 +250,7 @@ it.each([
   [{ host: '127.0.0.2' }, false],
   [{ host: '::1' }, false],
   [{ host: 'localhost' }, false],
-] as const)('doctor checks whether reads are open with %j (warns: %s)', (api, isWarned) => {
+] as const)('doctor checks whether the API settings %j leave reads open to anyone (warns: %s)', (api, isWarned) => {
   const expected = isWarned ? [{ what: 'reads', isGood: true, isWarning: true }] : []
   expect(checkReads({ api: { port: 1, ...api } })).toMatchObject(expected)
 })

@@ -118,7 +118,7 @@ it.each([
   })
 })
 
-it('never advises resubmitting while the replica lacks a block from after the deadline', async () => {
+it("never advises resubmitting until the replica has a block from after the transaction's deadline", async () => {
   const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
   setLinks('disconnect', 0, [1, 2, 3])
   advanceClocks(WINDOW_MS)

@@ -363,7 +363,7 @@ describe('the routes that describe the network', () => {
     })
   })
 
-  it('GET /v1/status returns the round trips that the peers claim', async () => {
+  it('GET /v1/status returns the round-trip times that the peers report', async () => {
     const claims = async () => {
       const { peers } = (await (await get('/v1/status')).json()) as {
         readonly peers: readonly { readonly replica: number; readonly roundTrips?: readonly object[] }[]

@@ -37,7 +37,7 @@ describe.concurrent('the sandbox self-test', () => {
     expect(await linesUnder(14, body)).toEqual([problem, '65536'])
   })
 
-  it("passes with memory for calls and queries, unless the engine's fuel use differs", async () => {
+  it('passes if there is enough memory for calls and queries, but fails if the engine reports the wrong fuel usage', async () => {
     const body = `import { Machine } from './dist/src/contracts/sandbox/machine.js'
       const { end } = Machine.prototype
       Machine.prototype.end = () => undefined
@@ -125,7 +125,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect(() => refuseStop(states, 100, 8)).not.toThrow()
   })
 
-  it('fails `doctor` once a contract is deployed, whether it runs or not', async () => {
+  it('fails `doctor` once a contract is deployed, whether the replica is running or stopped', async () => {
     expect(await doctor()).toMatchObject([{ isGood: false }])
     await files.stop()
     expect(await doctor()).toEqual([])

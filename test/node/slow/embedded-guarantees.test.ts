@@ -44,7 +44,7 @@ describe('in a network of four with an observer', () => {
     }
   })
 
-  it('concurrent fresh queries share a round, write no block, and leave no listener', async () => {
+  it('concurrent fresh queries share a round, write no block, and leak no abort listener', async () => {
     const [node] = network.nodes
     const { signal } = new AbortController()
     const handle = node.contract(register, { fresh: true, signal, timeoutMs })
@@ -84,7 +84,7 @@ describe('in a network of four with an observer', () => {
     expect(values.toSorted()).toEqual([202, 203, 204, 205])
   })
 
-  it("a call uses its handle's caller unless it specifies a different one", async () => {
+  it('a call uses the identity of its contract handle unless its own options override that identity', async () => {
     const [node] = network.nodes
     const key = network.adminKey('nmi')
     const [signed, named] = [node.contract(register, { key }), node.contract(register, { client: 'app' })]

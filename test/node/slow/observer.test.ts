@@ -194,7 +194,7 @@ it.each([
     'transaction/outcome-unknown',
   ],
   ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
-])('an observer reports no more about the outcome than it can be sure of if %s', async (_, voters, status, code) => {
+])('an observer reports only the outcome that it can be sure of if %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )

@@ -161,7 +161,7 @@ describe('behind an observer that is cut off', () => {
     expect(warnings).toEqual([])
   })
 
-  it('a replica with the newest block cannot stop a client by calling itself stale', async () => {
+  it('a replica that has the newest block cannot make a client fail by falsely reporting itself as stale', async () => {
     const swapped = async (address: string, init: RequestInit) => {
       const response = await fetch(address, init)
       if (!address.endsWith('/v1/status')) return response
@@ -179,7 +179,7 @@ describe('behind an observer that is cut off', () => {
     await expect(clientOf([url], { fetch: asOld }).client.height()).rejects.toMatchObject(behind('too few voters'))
   })
 
-  it('a client is not told that the network is stalled', async () => {
+  it("a client's timeout error says that the observer may be behind, not that the network is stalled", async () => {
     const timingOut = (address: string, init: RequestInit) =>
       init.method === 'POST' ? Promise.reject(new Error('timeout')) : fetch(address, init)
     const { client } = clientOf([url], { fetch: timingOut })
@@ -209,7 +209,7 @@ describe('behind an observer that is cut off', () => {
   })
 
   it.each([[['state', KEY]], [['query', 'identity', 'organization', '{"id":"org0"}']], [['org', 'list']]])(
-    'etalon %j warns once',
+    'etalon %j warns once that the replica may be behind',
     async (args) => {
       const { exit, stderr } = await etalon(...args)
       expect([exit, stderr.split(`warning: ${url} may be behind the network`).length]).toEqual([0, 2])

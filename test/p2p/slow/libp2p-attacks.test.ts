@@ -146,7 +146,7 @@ describe('sockets without a handshake', () => {
     await until('it is counted', () => a.count('refused.handshake') === 1)
   })
 
-  it('achieve nothing by sending garbage', async () => {
+  it('are closed if they send garbage, without affecting honest replicas', async () => {
     const [a, b] = await honestPair(createFabric({ handshakeMsMax: 2_000 }))
     const before = { refused: a.count('refused.handshake'), opened: a.count('connectionsOpened') }
     for (let i = 0; i < 20; i++) {

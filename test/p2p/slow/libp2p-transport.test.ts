@@ -47,7 +47,7 @@ describe('libp2p transport', () => {
     return node
   }
 
-  it('connects replicas that speak TLS, Noise, and both', async () => {
+  it('connects a replica that supports both TLS and Noise to replicas that support only one of the two', async () => {
     const [tls, noise, both] = [await open(1, 'tls'), await open(2, 'noise'), await open(3, 'both')]
     const view = [tls, noise, both].map((node) => node.info())
     for (const node of [tls, noise, both]) node.transport.setPeers(view)
@@ -64,7 +64,7 @@ describe('libp2p transport', () => {
     expect(node.transport.addresses()[0]).toMatch(/^\/ip4\/127\.0\.0\.1\/tcp\/[1-9]\d*\/p2p\/12D3KooW/)
   })
 
-  it('names a port that is in use', async () => {
+  it('names the port in its error if the port is already in use', async () => {
     const first = await open(1)
     const address = first.transport.addresses()[0]?.replace(/\/p2p\/.*/, '') ?? ''
     const second = await create(2, address)
@@ -83,7 +83,7 @@ describe('libp2p transport', () => {
     await expect(malformed.start()).rejects.toMatchObject({ code: 'p2p/cannot-listen' })
   })
 
-  it('writes on the connection that a peer dialled if the peer cannot be dialled', async () => {
+  it("sends over a peer's inbound connection if it cannot dial that peer", async () => {
     const [a, b] = [await open(1), await open(2)]
     const unreachable = { ...b.info(), addresses: ['/ip4/127.0.0.1/tcp/1', 'nonsense'] }
     a.transport.setPeers([unreachable])
@@ -165,7 +165,7 @@ describe('libp2p transport', () => {
       return { a, b }
     }
 
-    it('keeps back-pressure when windows have grown with the delay', async () => {
+    it('still applies back-pressure after latency has made the flow-control windows grow', async () => {
       const { a, b } = await relayedPair(15, { pingMsMax: 3_600_000 })
       const flood = Array.from({ length: 150 }, () => frameOf(200_000))
       await sendAll(a, b.id, 'transfer', flood)

@@ -87,7 +87,7 @@ async function stranger(node, headers = {}) {
 }
 
 describe('a forward proxy', () => {
-  it('carries the link, and resolves the name', async () => {
+  it("tunnels the connection, and resolves the peer's host name", async () => {
     const lookups = [vi.spyOn(names, 'find').mockResolvedValue([]), vi.spyOn(names, 'current').mockResolvedValue([])]
     const listener = await open(0)
     await useProxy('user:a%2Fb')
@@ -105,7 +105,7 @@ describe('a forward proxy', () => {
       undefined,
     ]),
     ...['', 'ample.org', 'example.org:80', '::1'].map((it) => [{ NO_PROXY: it }, 'outer']),
-  ])('is selected from the environment %j as %s', (env, host) => {
+  ])('is chosen according to the environment variables %j (proxy host: %s)', (env, host) => {
     for (const [name, value] of Object.entries({ NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'http://outer:3128', ...env }))
       vi.stubEnv(name, value)
     expect(proxyFor(webSocketAddress('/dns4/ledger.example.org/tcp/443/wss'))?.host).toBe(host)

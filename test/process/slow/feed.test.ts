@@ -220,7 +220,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('quiet')).toEqual([[1, 12, 12]])
   })
 
-  it("leaves no backend waiting on an analyst's lock, and reports a failure until it commits", async () => {
+  it("leaves no abandoned backend waiting on an analyst's lock, and reports a failure until its commit succeeds", async () => {
     const { tip, log, progress } = await following('locked', 5)
     const analyst = new pg.Client(postgres.url())
     await analyst.connect()

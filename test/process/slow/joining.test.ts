@@ -74,7 +74,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
     expect(observer.log.join()).not.toContain('need a restart')
   })
 
-  it('lying and stale sources gain nothing', async () => {
+  it('an observer ignores forged, stale and malformed view links, and still joins', async () => {
     const { links } = await first.get<{ links: ViewLinkDocument[] }>('/v1/views')
     const { peerId } = await (await network.newObserver()).publicPart()
     const forged = links.map((link) => ({ ...link, replicas: link.replicas.map((it) => ({ ...it, peerId })) }))

@@ -233,7 +233,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await table().getByText('the record is dated before the revocation').waitFor()
   })
 
-  it('exports the released columns first, then the signed time and a note on omitted records', async () => {
+  it('exports the columns of earlier releases first, followed by the signed time and a note on omitted records', async () => {
     const rows = await csvOf('stolen?signedFrom=2026-02-11&signedTo=2026-02-28')
     expect(Object.keys(rows[0] ?? {}).join()).toBe(
       'Time,Counter,Last counter of the batch,Value,Unit,Expanded uncertainty,Key at that time,Findings,Transaction,' +

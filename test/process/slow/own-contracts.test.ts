@@ -50,7 +50,7 @@ beforeAll(async () => {
 afterAll(() => processes.close(false))
 
 describe('a running network with a module', () => {
-  it('describes the contract, from the config, the module or a replica', async () => {
+  it('gives the same contract description from the config, the module file and a replica', async () => {
     const sources = [
       ['--config', CONFIG],
       ['--module', MODULE],
@@ -116,7 +116,7 @@ describe('a stopped replica with a module', () => {
 })
 
 describe('a genesis that names the contract', () => {
-  it('stops a replica without the module before it creates a ledger', async () => {
+  it('makes a replica that lacks the module exit before it creates a ledger', async () => {
     await createDevelopmentNetwork({ folder: at('named'), replicas: 1, ports: [{ p2p: 0, api: 0 }], createdMs: 1 })
     const genesis = JSON.parse(readFileSync(at('named', 'genesis.json'), 'utf8'))
     writeFileSync(at('named', 'genesis.json'), JSON.stringify({ ...genesis, contracts: { weights: '1.0.0' } }))

@@ -153,7 +153,7 @@ describe('`etalon up` in the folder from an earlier run', () => {
     expect(genesis()).toBe(before)
   })
 
-  it('does not remove the module with the data', async () => {
+  it('refuses --fresh if that would delete the module file along with the data', async () => {
     const inside = at('up', 'tally.mjs')
     writeFileSync(inside, FIRST)
     const { exit, stderr } = await up(FIRST, '--module', inside, '--fresh')

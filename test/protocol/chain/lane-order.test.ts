@@ -11,7 +11,7 @@ describe('L1: the lane order', () => {
     expect(heads.get(1)).toEqual({ incarnation: 4, number: 1 })
   })
 
-  it('tracks lanes separately, and looks up the head of a lane that the value has not yet advanced', () => {
+  it("tracks lanes separately, and looks up a lane's previous head if the value has no batch from that lane yet", () => {
     const heads = new Map<number, { incarnation: number; number: number }>()
     const below = (lane: number) => (lane === 1 ? { incarnation: 1, number: 7 } : NO_PLACE)
     const all = [batch(1, 1, 8), batch(2, 1, 1), batch(1, 1, 9), batch(2, 1, 1)]

@@ -177,7 +177,7 @@ describe('the number of fields', () => {
     expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain + 1)) !== undefined).toBe(false)
   })
 
-  it('allows the largest response from the largest view', () => {
+  it('is within the limit for the largest response in the largest view', () => {
     const signatures = many(LIMITS.replicasMax, (i) => ({ replica: i + 1, signature: new Uint8Array(64) }))
     const certificate = { ...(RECORD.certificate ?? expect.fail()), signatures }
     const reply = { batches: [], values: [], blocks: many(LIMITS.fetchBlocksMax, () => ({ ...RECORD, certificate })) }
@@ -328,7 +328,7 @@ describe('the limits of consensus messages', () => {
     expect(sync(1, LIMITS.windowMax + 2)).toBeUndefined()
   })
 
-  it('R6: admit the largest SYNC of the largest view and window', () => {
+  it('R6: allow the largest possible SYNC at the maximum view size and window', () => {
     const { replicasMax, windowMax } = LIMITS
     const large = Number.MAX_SAFE_INTEGER - windowMax - 1
     const digest = digestOf('value')

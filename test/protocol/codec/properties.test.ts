@@ -289,7 +289,7 @@ function check<T>(arbitrary: fc.Arbitrary<T>, holds: (input: T) => void): void {
   fc.assert(property, cases(200))
 }
 
-describe('encoding and decoding preserves', () => {
+describe('encoding and then decoding preserves', () => {
   it('transactions, whose id covers everything except the signature', () => {
     check(fc.tuple(transaction, fixed(64), fixed(64)), ([fields, one, other]) => {
       const body = encodeTransactionBody(NETWORK_ID, fields)

@@ -26,7 +26,7 @@ it('rejects an overlong list without reading any link', () => {
   expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })
 })
 
-it("accepts gaps only in a ledger's own links, which list its recoveries", () => {
+it('accepts gaps between view links only in the list of recoveries that a ledger stores', () => {
   const bytes = utf8(JSON.stringify([to(2), to(5)]))
   expect(decodeStoredLinks(sha256, bytes)).toHaveLength(2)
   expect(decodeViewLinks(sha256, bytes)).toBeUndefined()

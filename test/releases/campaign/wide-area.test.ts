@@ -41,12 +41,15 @@ describe.each([
     allOld = await runMixed(settings, [0, 1, 2, 3])
   })
 
-  it.each(MIXES)('is as fast with 0.7.0 at $old as with 0.7.0 everywhere, within 5 %', async ({ old }) => {
-    const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
-    expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
-    expect(tps).toBeGreaterThanOrEqual(0.95 * allOld.tps)
-    expect(leaderChanges).toBe(0)
-  })
+  it.each(MIXES)(
+    'is as fast, within 5 %, when only the replicas $old run 0.7.0 as when all of them do',
+    async ({ old }) => {
+      const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
+      expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
+      expect(tps).toBeGreaterThanOrEqual(0.95 * allOld.tps)
+      expect(leaderChanges).toBe(0)
+    },
+  )
 })
 
 describe('saturated uplinks', () => {
@@ -57,7 +60,10 @@ describe('saturated uplinks', () => {
     allOld = await runMixed(settings, [0, 1, 2, 3])
   })
 
-  it.each(MIXES)('finalize at least as much with 0.7.0 at $old as with 0.7.0 everywhere', async ({ old }) => {
-    expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
-  })
+  it.each(MIXES)(
+    'finalize at least as many transactions when only the replicas $old run 0.7.0 as when all of them do',
+    async ({ old }) => {
+      expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
+    },
+  )
 })

@@ -105,7 +105,7 @@ describe('L9: the send window fills the link and keeps its queue short', () => {
     expectFullWithShortQueue(Object.assign(line, changes))
   })
 
-  it("but does not yield to another flow's queue", () => {
+  it('but keeps its share of the link if another flow builds up a queue', () => {
     const line = new Line()
     line.saturate(1_000)
     line.crossMs = 200

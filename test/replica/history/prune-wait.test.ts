@@ -67,7 +67,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     ['above its tip', { written: 20 }, 21],
     ['in its gap', { gaps: [{ from: 7, to: 30 }] }, 7],
     ['whose operator pruned it', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
-  ])('by keeping exactly the blocks that it still needs (case: %s)', (_, history, below) => {
+  ])('and keeps exactly the blocks that the full replica still needs (case: %s)', (_, history, below) => {
     const wait = started(history)
     expect(limit(wait)).toBe(below)
     expect(wait.status()?.replicas).toEqual(
@@ -97,7 +97,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('on release 0.6.0, which counts as full while it has block 1', () => {
+  it('that runs release 0.6.0, and treats it as full as long as it has block 1', () => {
     const wait = started({})
     peers.note(3, statusOf({ final: 20 }), 0)
     expect(limit(wait)).toBe(21)
@@ -120,7 +120,7 @@ describe('rule H3: pruning waits for a full replica', () => {
 })
 
 describe('rule H3: the wait ends with an alert', () => {
-  it('after pruneWaitMs, but each block is kept for at least that long', () => {
+  it('after pruneWaitMs, but blocks younger than pruneWaitMs are still kept', () => {
     nowMs = ledger.header(30)?.header.timeMs ?? 0
     const wait = started({ written: 20 })
     limit(wait)

@@ -44,7 +44,7 @@ async function level(): Promise<number> {
 const votesAgain = (id = 3) => until(() => status(id).silent === undefined, `replica ${id} votes again`)
 
 describe('a lost disk', () => {
-  it('makes its replica abstain until no earlier vote can matter; then it votes again, even in an idle network', async () => {
+  it('makes its replica abstain until no earlier vote can matter, after which the replica votes again, even in an idle network', async () => {
     await append(6)
     await network.stop(3)
     network.loseDisk(3)
@@ -64,7 +64,7 @@ describe('a lost disk', () => {
     expect(signers(top, top)).toEqual(new Set([0, 1, 3]))
   })
 
-  it('keeps the replica abstaining in a new view until it has requested its bounds there', async () => {
+  it('keeps the replica abstaining in a new view until a quorum of that view has reported its bounds', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id)))
@@ -91,7 +91,7 @@ describe('a lost disk', () => {
     await append(1)
   })
 
-  it('makes a replica that joined later abstain if it restarts from before its first view', async () => {
+  it('makes a replica that joined in a later view abstain, even though it restarts in the genesis view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))

@@ -132,7 +132,7 @@ describe('an observer', () => {
     await peer.transport.stop()
   })
 
-  it('skips pruned blocks only if its operator allows that', async () => {
+  it('uses a snapshot to skip pruned blocks only if its operator allows snapshots', async () => {
     network = observableNetwork()
     Object.assign(network.genesis.parameters, { dedupWindowMs: 10_000 })
     network.snapshots = { everyBlocks: 4, retainBlocks: 1, pruneWaitMs: 0 }

@@ -76,7 +76,7 @@ describe('a copy of the data folder made since the last start', () => {
     await until(() => status().silent === 'lost', 'the others have told')
   })
 
-  it('is also detected by replicas that started in the meantime, from the certificates in their ledgers', async () => {
+  it("is detected from the certificates in the peers' ledgers, even if the peers have restarted since", async () => {
     await append(1)
     await network.stop(3)
     await network.start(3)

@@ -337,7 +337,7 @@ describe('T3: a recovery by statement', () => {
     expect(report.problems).toEqual([])
   })
 
-  it('is verified together with its ledger', async () => {
+  it('is checked when the ledger is verified', async () => {
     await loseTwo()
     const link = await agree()
     await apply(ALL, [link])

@@ -93,7 +93,7 @@ describe('a replica that shut down gracefully', () => {
 })
 
 describe('a replica that lost power', () => {
-  it('is barred in its regency, until empty blocks lift the bar on an idle network', async () => {
+  it('is barred from voting in its regency until empty blocks lift the bar, even on an idle network', async () => {
     await letVote(3)
     await network.crash(3)
     const at = status(0).finalized

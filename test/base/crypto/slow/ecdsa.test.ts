@@ -46,8 +46,8 @@ function pointOf({ curve, spki }: Pick<Vector, 'curve' | 'spki'>): Uint8Array {
   return bytes(spki).subarray(CURVES[curve].spki.uncompressed.length)
 }
 
-describe('signatures made by OpenSSL', () => {
-  it('exist for every curve and hash', () => {
+describe('the test vectors signed by OpenSSL', () => {
+  it('cover every combination of curve and hash', () => {
     const seen = new Set(VECTORS.map(({ curve, hash }) => `${curve} ${hash}`))
     expect(seen.size).toBe(ECDSA_CURVES.length * 3)
   })
@@ -102,7 +102,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
     }
   })
 
-  it('agree on flipped bits in keys and signatures', () => {
+  it('give the same verdict after a bit is flipped in a key or signature', () => {
     for (let i = 0; i < shortOrLong(4, 24); i++) {
       const { message, signature } = signed()
       const point = key.slice()

@@ -33,8 +33,8 @@ const { keys } = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8
 const { sha256 } = nativeSuite
 const secretOf = ({ p, q }: Key) => ({ p: fromDigits(p), q: fromDigits(q) })
 
-describe('Paillier compared with the Python library phe', () => {
-  it.each(keys)('encrypts, adds and decrypts with equal results', (key) => {
+describe('the Paillier implementation', () => {
+  it.each(keys)('encrypts, adds and decrypts with the same results as the Python library phe', (key) => {
     const n = fromDigits(key.n)
     let product = 1n
     for (const { m, r, c } of key.encryptions) {
@@ -82,7 +82,7 @@ describe('a modulus', () => {
     expect(verifyModulus(sha256, small.p * small.q, proveModulus(sha256, small))).toBe(false)
   })
 
-  it('can be proven only with its own n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
+  it('passes the proof only with the correct n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
     const roots = proveModulus(sha256, secret)
     expect(roots).toHaveLength(MODULUS_ROOTS)
     expect(verifyModulus(sha256, n, roots)).toBe(true)
@@ -92,7 +92,7 @@ describe('a modulus', () => {
     expect(verifyModulus(sha256, n, [(roots[0] ?? 0n) + n, ...roots.slice(1)])).toBe(false)
   })
 
-  it('cannot be proven if it is a square, which would let sums be opened in several ways', () => {
+  it('fails the proof if it is a square, which would let sums be opened in several ways', () => {
     const { p } = secret
     const square = p * p
     // what an owner can do: φ(p²) = p (p - 1) is divisible by p, so most numbers have no p²-th root
@@ -106,7 +106,7 @@ describe('a modulus', () => {
     ).toBe(false)
   })
 
-  it('is detected if it is prime, even though every number then has a root', () => {
+  it('is rejected if it is prime, even though every number then has an n-th root', () => {
     const { p } = secret
     const exponent = modInverse(p, p - 1n)
     const root = modPow(5n, exponent, p)
@@ -156,7 +156,7 @@ describe('arithmetic', () => {
     )
   })
 
-  it('modInverse inverts exactly the coprime numbers', () => {
+  it('modInverse inverts numbers that are coprime to the modulus, and throws for all others', () => {
     fc.assert(
       fc.property(big, positive, (a, modulus) => {
         if (greatestCommonDivisor(a, modulus) === 1n) return (a * modInverse(a, modulus)) % modulus === 1n % modulus

@@ -69,7 +69,7 @@ describe('behind a reverse proxy', () => {
     },
   )
 
-  it('events are not buffered, and pages from listed sites may read them', async () => {
+  it('events are not buffered, and web pages from allowed origins may read them', async () => {
     const origin = 'https://a.example'
     const url = await network.serve(0, { origins: [origin] })
     const { headers, body } = await fetch(`${url}/v1/events`, { headers: { origin } })
@@ -114,7 +114,7 @@ describe('a request', () => {
     expect(answers.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 200', 'HTTP/1.1 200'])
   })
 
-  it('must be HTTP', async () => {
+  it('is rejected if it is not valid HTTP', async () => {
     const socket = connectTo(await network.serve(0))
     socket.write('hello\r\n\r\n')
     expect(await answerOf(socket)).toMatch(/^HTTP\/1.1 400 Bad Request\r\n.*api\/invalid-request/s)
@@ -139,8 +139,8 @@ it("applies a client's individual quota if it has one", async () => {
   }
 })
 
-describe('web pages from other sites', () => {
-  it('may read responses only if the operator has listed their site', async () => {
+describe('cross-origin web pages', () => {
+  it('may read responses only if the operator has allowed their origin', async () => {
     const allowed = async (url: string, origin: string) =>
       (await fetch(`${url}/v1/genesis`, { headers: { origin } })).headers.get('access-control-allow-origin')
     expect(await allowed(await network.serve(0), 'https://a.example')).toBeNull()

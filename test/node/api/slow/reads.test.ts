@@ -97,7 +97,7 @@ describe('reads that wait for a height', () => {
     expect(asked[1]).toContain(`minHeight=${receipt.height}`)
   })
 
-  it('are rejected by the client when the response is older than requested', async () => {
+  it('fail in the client if the response is below the requested height', async () => {
     await network.append(0, 'one')
     const real = fetch
     vi.stubGlobal('fetch', (url: string, init: RequestInit) => real(url.replace(/\?minHeight=.*/, ''), init))

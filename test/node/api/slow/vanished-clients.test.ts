@@ -69,15 +69,15 @@ describe('a channel', () => {
     await eventually(() => channel(url, ONE).then(Boolean, () => false), 'a free place')
   })
 
-  it("is counted by its connection's address unless the proxy is trusted", async () => {
+  it("is attributed to the socket's address, not the forwarded address, unless the proxy is trusted", async () => {
     const url = await network.serve(0)
     await many(CHANNELS_MAX, () => channel(url, ONE))
     await expect(channel(url, OTHER)).rejects.toThrow('503')
   })
 })
 
-describe('an event stream', () => {
-  it("evicts the oldest stream when all slots are taken, or its own address's oldest at the per-address limit", async () => {
+describe('a new event stream', () => {
+  it('evicts the oldest stream if all slots are taken, or the oldest stream from the same address if that address is at its limit', async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)

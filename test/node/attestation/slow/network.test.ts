@@ -114,7 +114,7 @@ describe('the approval of a program', () => {
     expect(native).toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('wasm32-wasip1') })
   })
 
-  it('requires the same program and sources as proposed, and an attempt to measure before approval is logged', async () => {
+  it('requires the proposed program and sources, and a measurement before approval is logged as refused', async () => {
     await done('maker', ...proposal('1.0.0', at('heat.wasm'), '123'))
     await done('utility', 'measure', 'register', 'flat', 'heat')
     const early = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`)
@@ -224,7 +224,7 @@ describe('the SDK', () => {
     expect(measured.failures).toMatchObject([{ url: urls[0], error: { code: 'client/unreachable' } }])
   })
 
-  it("reports a program's rejection after asking f + 1 replicas, and a failure only after trying every useful replica", async () => {
+  it('reports rejected input after asking f + 1 replicas, but reports a trap only after trying all replicas', async () => {
     const rejected = clientOf()
     const rejection = rejected.measure({ ...FLAT, rawData: utf8(`!${SECRET}`) })
     await expect(rejection).rejects.toMatchObject({ code: 'measuring/bad-input', message: SECRET })
@@ -340,7 +340,7 @@ describe('a result', () => {
     })
   })
 
-  it('that is refused is logged without any voter seeing the raw data, so a token is enough', async () => {
+  it('for an unapproved version is logged as refused without attestation, so the caller needs only a token', async () => {
     const token = [
       '--token-file',
       join(up, 'utility', 'client.token'),
@@ -369,7 +369,7 @@ describe('a result', () => {
     expect([codes, final.result.attestation.view]).toEqual([['measuring/other-view', ''], 1])
   })
 
-  it('has as many attesters as the organizations have voted for', async () => {
+  it('is attested by the number of voters that the organizations have set by vote', async () => {
     const earlier = clientOf()
     await earlier.measure()
     await approveChange('parameters', 'measuring', '{"attestersMin":3}')

@@ -87,7 +87,7 @@ describe('the features of profile 1', () => {
     expect(profileProblem(header(1, 5, 0xff, 0xff, 0xff, 0xff, 0x0f))).toBe('it is malformed or truncated')
   })
 
-  it('keep a handler from catching the exit status', () => {
+  it("prevent an exception handler from catching the program's exit", () => {
     const file = commandPrinting([], '', 'try (call $exit (i32.const 1)) catch_all end')
     expect(withoutProfile(file)).toHaveProperty('result')
     expect(withProfile(file)).toHaveProperty('failed')
@@ -154,7 +154,7 @@ describe('NaNs', () => {
     expect(valuesIn(withProfile(file))).toEqual(expressions.map(() => CANONICAL_64))
   })
 
-  it('are not blamed when the program traps', () => {
+  it('are not reported as the cause when the program traps', () => {
     const file = assemble(commandText(`(drop (f64.sqrt (f64.const 2))) (drop (i32.rem_u ${ZERO} ${ZERO}))`))
     expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
   })
@@ -193,7 +193,7 @@ describe('poll_oneoff', () => {
     expect(valuesIn(withProfile(polling(...subscriptions)))).toEqual(expected)
   })
 
-  it('reports every subscription without a profile', () => {
+  it('reports an event for every subscription if the program has no profile', () => {
     expect(valuesIn(withoutProfile(polling(clock(1n, 9n), stream(2n, 1n, 3n))))).toEqual([0n, 2n, 1n, 2n])
   })
 })
@@ -229,7 +229,7 @@ describe('a result', () => {
     )({ ...INPUT, rawData: utf8('{}') }),
   ]
 
-  it('has up to 256 values with a profile, and 32 without', () => {
+  it('can have up to 256 values if the program has a profile, and up to 32 otherwise', () => {
     for (const it of outcomes(resultOf(256), 1)) expect(it).toMatchObject({ result: resultOf(256) })
     for (const it of [...outcomes(resultOf(257), 1), ...outcomes(resultOf(33))])
       expect(it).toMatchObject({ failed: expect.stringContaining('malformed') })
@@ -290,7 +290,7 @@ describe('the stack', () => {
   const layout = (stackTop: number, dataAt: number) =>
     assemble(`(module (memory 32) (global (mut i32) (i32.const ${stackTop})) (data (i32.const ${dataAt}) "abc"))`)
 
-  it('triggers a warning only if it lies above the data', () => {
+  it("triggers a warning only if it is placed above the program's data in memory", () => {
     expect(stackWarning(layout(66_576, 1_024))).toContain('--stack-first')
     // The layouts of Rust and Go, and a module without a stack.
     for (const it of [layout(1_048_576, 1_048_576), layout(0, 4_096), wasiProgram()])

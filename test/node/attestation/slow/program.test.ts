@@ -36,7 +36,7 @@ describe('a WASI program', () => {
   })
 
   it.each(['C', 'R'])(
-    'sees the same clock and random bytes in every run, but different ones when it is being tested: %s',
+    'sees the same clock and random bytes in every run, unless a test run varies them: %s',
     (text) => {
       expect(run(inputOf(text))).toEqual(run(inputOf(text)))
       expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
@@ -73,7 +73,7 @@ describe('a JavaScript algorithm as a program', () => {
     expect(run(inputOf('{"gram":1}', '{"tare":200}'))).toEqual({ rejected: 'below the tare' })
   })
 
-  it('cannot be given other parameters through its raw data', () => {
+  it('does not let crafted raw data override its parameters', () => {
     expect(run(inputOf('{"gram":700},{"tare":0}', '{"tare":200}'))).toEqual({
       rejected: 'the raw data is not JSON in UTF-8',
     })
@@ -170,7 +170,7 @@ describe('scheduling slots', () => {
     expect(stops.slice(1)).toEqual([0, 1])
   })
 
-  it('skip a request whose client has hung up', async () => {
+  it('skip a request whose client has disconnected', async () => {
     const { begun, request, end } = turnsOf(1)
     const hangUp = new AbortController()
     const [, dropped] = [request('a1'), request('a2', hangUp.signal), request('a3')]
