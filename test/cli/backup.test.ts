@@ -112,7 +112,7 @@ describe('etalon restore', () => {
     )
   })
 
-  it('keeps a newer key file and marker, and refuses the config of another network', async () => {
+  it('keeps an existing key file and marker, and refuses a config from another network', async () => {
     rmSync(node.path('data'), { recursive: true })
     writeFileSync(node.path('keys.json.used'), '7\n', { mode: 0o600 })
     expect(lastJson(await restore('copy'))).toMatchObject({ keys: 'kept' })

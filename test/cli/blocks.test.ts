@@ -32,7 +32,7 @@ describe('etalon events', () => {
     expect(text.stdout).toMatch(/^1 \d{4}-\S+Z logbook\/appended category=test .*\n2 /)
   })
 
-  it('selects a contract and the first block', async () => {
+  it('filters by contract and start height', async () => {
     const some = await inProcess('events', ...where, '--from', '2', '--contract', 'logbook', '--json')
     expect(lines(some)).toMatchObject([
       { height: 2, name: 'logbook/appended', transaction: expect.any(String) },

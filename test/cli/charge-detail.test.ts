@@ -103,7 +103,7 @@ describe('a charge detail record', () => {
     expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
   })
 
-  it("is not confused with its list's total", async () => {
+  it('is compared with its own total, not with the total of the enclosing list', async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])
   })
@@ -119,7 +119,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
-  it('is undecided if its last digit is truncated, which fails only with --strict', async () => {
+  it('is undecided if its last digit is truncated, and then fails only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
@@ -149,7 +149,7 @@ describe('a charge detail record', () => {
   it.each([
     { charging_periods: [{ dimensions: [{ type: 'RESERVATION_TIME', volume: 0.5 }] }] },
     { total_parking_time: 0.5 },
-  ])('may be longer than the signed time, but not shorter, if it states %j', async (idle) => {
+  ])('may state a longer duration than the signed one, but not a shorter one, if it includes %j', async (idle) => {
     const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
     expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
     expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
@@ -236,7 +236,7 @@ describe('a charge detail record', () => {
     }
   })
 
-  it('is compared even if intermediate records are missing, and reports what is then unproven', async () => {
+  it('is compared even if intermediate records are missing, and the output states what remains unproven', async () => {
     const { exit, stdout } = await verify(cdr('31.75', [BEGIN, record(5, 'E', 11, 111_750)]))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/DIFFERS.*not proven +that the signed values are/s)])
   })
@@ -246,7 +246,7 @@ describe('a charge detail record', () => {
     [/different records with the same counter/, cdr('31.75', [BEGIN, END, record(2, 'E', 11, 131_750)])],
     [/not valid JSON/, `received ${cdr('NaN')}`],
     [/total_energy is not a number/, cdr('"31,75"')],
-  ])('comes with the reason if it is undecided: %s', async (cause, file) => {
+  ])('is reported with a reason if it is undecided: %s', async (cause, file) => {
     const { exit, title, stdout } = await verify(file)
     expect([exit, title, stdout]).toEqual([0, expect.stringContaining('NOT DECIDED'), expect.stringMatching(cause)])
   })
@@ -306,11 +306,14 @@ describe('--billed with signed records', () => {
   it.each([
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
-  ])('checks an Alfen charge %s signed start and stop commands', async (_, verdict, [begin, end]) => {
-    const weak = testKey('secp192r1', 3_790)
-    const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]
-    const { bill } = await verdictOf(file.join('\n'), { billed: '99 kWh' })
-    expect(bill).toMatchObject({ verdict, signedKWh: '2.3456' })
-    if (verdict === 'undecided') expect(bill?.problem).toContain('Those before and after it would show it')
-  })
+  ])(
+    'gives the expected verdict on an Alfen charge %s signed start and stop commands',
+    async (_, verdict, [begin, end]) => {
+      const weak = testKey('secp192r1', 3_790)
+      const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]
+      const { bill } = await verdictOf(file.join('\n'), { billed: '99 kWh' })
+      expect(bill).toMatchObject({ verdict, signedKWh: '2.3456' })
+      if (verdict === 'undecided') expect(bill?.problem).toContain('Those before and after it would show it')
+    },
+  )
 })

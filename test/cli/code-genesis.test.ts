@@ -80,7 +80,7 @@ describe('org propose code', () => {
   })
 })
 
-it('org vote refuses to approve a failing genesis that another tool proposed, and can reject it', async () => {
+it('org vote refuses to approve code whose genesis function fails, even if another tool proposed it, but can reject it', async () => {
   const text = withGenesis("[{ key: 'share', value: 0.5 }]")
   const code = hashOf(text)
   for (const part of uploadCalls(text, code)) await admin.submit('governance', 'upload', part)

@@ -28,8 +28,8 @@ async function replica(finalized: number, blocks: Record<number, string>, delayM
 const settled = async (...replicas: Promise<{ url: string }>[]) => await compare(await Promise.all(replicas), 0)
 const gone = Promise.resolve({ url: 'http://127.0.0.1:9' })
 
-describe('compare', () => {
-  it('uses the highest height that all replicas have', async () => {
+describe('the comparison of replicas', () => {
+  it('uses the greatest height that all replicas have reached', async () => {
     const blocks = { 4: 'a', 5: 'b' }
     expect(await settled(replica(5, blocks), replica(4, { 4: 'a' }), replica(5, blocks))).toEqual({
       finalizedHeight: 4,

@@ -69,7 +69,7 @@ describe('a signature', () => {
     }
   })
 
-  it('gets no verdict if another signature could hide a change from the filter', () => {
+  it('gets no verdict if its XPath filter would also exclude a second Signature element', () => {
     const filtered = signedDcc(laboratory, { filter: '/descendant::ds:Signature' })
     const hidden = '<Signature xmlns="http://www.w3.org/2000/09/xmldsig#">9</Signature>'
     expect(stateOf(filtered.replace('20.05', `20.05${hidden}`))).toBe('unsupported')
@@ -178,7 +178,7 @@ describe('a signed container (.p7m)', () => {
 })
 
 describe('a certificate of real-world size', () => {
-  it('is read with sets of instruments and long identifiers', () => {
+  it('is read even with hundreds of instruments and a long identifier', () => {
     const { certificate } = read(unsignedDcc('I'.repeat(200), 300))
     expect([certificate.identifier.length, certificate.items.length]).toEqual([200, 300])
   })

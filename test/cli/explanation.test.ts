@@ -81,7 +81,7 @@ describe('the status explanation', () => {
   })
 })
 
-it('the status explanation draws no conclusions from a replica that has just started or only follows', () => {
+it('the status explanation draws no conclusions from a replica that has just started or is not voting', () => {
   const early = { voting: 1, silentMembers: [lost, away], quorum: 'forming' } as const
   const uncertain = (why: string) =>
     `Replica 0 of nmi ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
@@ -92,12 +92,12 @@ it('the status explanation draws no conclusions from a replica that has just sta
   expect(explain([stateOf(0, early), stateOf(1)]).sentences[0]).toContain('Healthy: 4 of 4 replicas are voting')
 })
 
-describe('a replica that only follows', () => {
+describe('a replica that follows but does not vote', () => {
   const following: AbstainingMember = { replica: 3, organization: 'utility', why: 'following' }
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
-  it('is explained by the reason that it reports, rather than by a guess', () => {
+  it('is reported with the cause from its own status, rather than with a guess', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
       'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
@@ -110,7 +110,7 @@ describe('a replica that only follows', () => {
     ])
   })
 
-  it('is given two possible explanations if only the other replicas respond', () => {
+  it('is reported with two possible causes if only the other replicas respond', () => {
     expect(explain([stateOf(0, seen)]).sentences).toContain(
       'Replica 3 of utility is not voting: it is catching up, or its key file has no key for this view; its own status shows which.',
     )

@@ -34,7 +34,7 @@ describe('a file on the command line', () => {
     expect(stdout).toBe('the container has no records\n')
   })
 
-  it('is refused if it is an endless standard input stream', () => {
+  it('is refused if it is standard input and exceeds the size limit', () => {
     const line = '"$0" "$1" query logbook subjects - < /dev/zero'
     const { stderr } = spawnSync('sh', ['-c', line, process.execPath, BUILT], { encoding: 'utf8' })
     expect(stderr).toContain('cannot read standard input: it is longer than the limit')

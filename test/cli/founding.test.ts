@@ -91,7 +91,7 @@ describe('the admin key in a genesis', () => {
     expect(await verdicts('added')).toEqual(all('ok'))
   })
 
-  it('causes only a warning in a folder created by an earlier release', async () => {
+  it('causes only a warning if the folder was created by an earlier release', async () => {
     await found('old', () => [stranger])
     edit<object>(at('old', 'config.json'), (config) => ({ ...config, foundingAdminKey: undefined }))
     expect(await verdicts('old')).toEqual(all('warning'))

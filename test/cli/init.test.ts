@@ -52,7 +52,7 @@ describe('etalon init --dev', () => {
     expect(again.stderr).toContain('error init/exists')
   })
 
-  it('lists the alternatives if nothing is selected', async () => {
+  it('lists the alternatives if `etalon init` is run without arguments', async () => {
     const bare = await inProcess('init')
     expect(bare.exit).toBe(2)
     expect(bare.stderr).toContain('etalon init organization')
@@ -120,7 +120,7 @@ describe('etalon init genesis', () => {
     expect(shown.stdout).toContain(String(lastJson(first).networkId))
   })
 
-  it('warns unless four founders run a replica', async () => {
+  it('warns if fewer than four founders run a replica', async () => {
     await organization('fourth', 3)
     const stderrOf = async (...ids: readonly string[]): Promise<string> => {
       const { exit, stderr } = await genesis(`${ids.join('-')}.json`, '--json', ...ids.map(publicFile))

@@ -127,7 +127,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('when stopped after the response %j, reports the call as %s', async (answer, kind) => {
+  ])('that is stopped after the response %j reports the call as %s', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer
@@ -181,7 +181,7 @@ describe.concurrent('the sender', () => {
   })
 })
 
-describe('the look-up', () => {
+describe('the registry look-up', () => {
   const chain = new StationChain('2.1.0')
   const ids = Array.from({ length: 100 }, (_, i) => `${i}`.padStart(96, 'm'))
   const answers: number[] = []

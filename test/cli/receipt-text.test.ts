@@ -40,7 +40,7 @@ describe('receiptText', () => {
     expect(lines.at(-1)).toBe(`  final      ${final}`)
   })
 
-  it("names the signed block if it is later than the receipt's block", () => {
+  it("names the block that was signed if it is later than the receipt's block", () => {
     const { finality, ...rest } = proven(0)
     const headers = [{}, {}] as unknown as typeof finality.headers
     const text = receiptText(

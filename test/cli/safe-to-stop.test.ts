@@ -42,7 +42,7 @@ describe('the safe-to-stop check', () => {
     expect(outcomes([0, healthy], [8_000, silent(4_000)], [9_500, silent(5_500)])).toBe('pending pending unsafe')
   })
 
-  it('waits longer if it depends on a 0.7.0 peer', () => {
+  it('waits longer if the quorum depends on a peer that runs 0.7.0', () => {
     const [needed, spare] = [4, 7].map((n) => rowOf(n, { 3: { unheard: undefined } }))
     expect(outcomes([0, needed], [30_000, needed], [31_000, needed])).toBe('pending pending safe')
     expect(outcomes([0, spare], [7_000, spare])).toBe('pending safe')
@@ -53,7 +53,7 @@ describe('the safe-to-stop check', () => {
     expect(outcomes([0, started], [7_000, started])).toBe('pending unsafe')
   })
 
-  it('starts over after a problem', () => {
+  it('restarts its waiting period after a problem', () => {
     const down = rowOf(4, { 3: { connected: false } })
     expect(outcomes([0, healthy], [1_000, down], [8_000, healthy], [15_000, healthy])).toBe(
       'pending unsafe pending safe',
@@ -108,7 +108,7 @@ it('the safe-to-stop check lets an observer stop immediately, but not together w
 })
 
 it.each([{ unheard: ids(7) }, { finalized: 1e9 }, { regency: 1e9 }, { view: 9 }])(
-  'a peer that claims %j cannot discredit other peers',
+  'a peer that falsely reports %j cannot make a safe stop look unsafe',
   (lie) => {
     expect(judged(rowOf(7, { 3: lie })).outcome).toBe('safe')
   },

@@ -34,7 +34,7 @@ it('etalon status counts queued transactions as waiting', async () => {
 })
 
 it.each(['status', 'why'])(
-  '%s names the replicas that are limited by their uplink, and still succeeds',
+  'etalon %s names the replicas that are limited by their uplink, and still succeeds',
   async (command) => {
     const uplink = { limited: true, bytesPerS: 1_100_000, queuedBytes: 1_900_000, windowBytes: 1, queueingDelayMs: 90 }
     const unlimited = await Promise.all([serve(0), serve(1, { uplink: { ...uplink, limited: false } })])

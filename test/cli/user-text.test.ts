@@ -69,7 +69,7 @@ describe('a serial number with a line break', () => {
   })
 })
 
-it('an error is printed on two lines, even if it quotes a line break', async () => {
+it('an error stays on two lines, even if it quotes a string with a line break', async () => {
   const { stderr } = await inProcess('meter', 'verify', `@${at('absent\nvalid')}`)
   expect(stderr).toMatch(/^error cli\/unreadable: .*absent\\u000avalid.*\n {2}what to do: .*\n$/)
 })

@@ -147,14 +147,14 @@ describe('records in other formats', () => {
     expect(`${unsigned.stdout}${keyless.stdout}`).not.toMatch(/\b(good|valid)\b/)
   })
 
-  it('are compared within a container', async () => {
+  it('are checked against each other if they are in the same container', async () => {
     const [begin, end] = [alfenRecord(weak), alfenRecord(weak, { value: 100_000 })]
     const { stdout } = await offline(`${begin}\n${end}`, '--json')
     const { records } = JSON.parse(stdout) as { records: readonly { quality: { findings: readonly string[] } }[] }
     expect(records.map(({ quality }) => quality.findings.includes('value-decreasing'))).toEqual([false, true])
   })
 
-  it('must be a record or a container', async () => {
+  it('are rejected if the input is neither a record nor a container', async () => {
     expect((await offline('charger-1')).exit).toBe(2)
     const nonsense = await offline('nonsense', '--public-key', at('weak'))
     expect([nonsense.exit, nonsense.stdout]).toEqual([1, expect.stringContaining('it is in no known format')])

@@ -21,9 +21,12 @@ describe('a CSV download', () => {
     expect(csvText([[`a${separator}=1+1`]])).toBe(`"a${separator}'=1+1"`)
   })
 
-  it.each(['-5', '-0.25', '-1.234,5', '-1e-7', '+0.12 %', 'meter-7', 'a=b', '2026-03-01'])('keeps %j', (cell) => {
-    expect(csvText([[cell]])).toBe(`"${cell}"`)
-  })
+  it.each(['-5', '-0.25', '-1.234,5', '-1e-7', '+0.12 %', 'meter-7', 'a=b', '2026-03-01'])(
+    'does not escape the harmless value %j',
+    (cell) => {
+      expect(csvText([[cell]])).toBe(`"${cell}"`)
+    },
+  )
 })
 
 describe('the rows of a download', () => {
@@ -35,7 +38,7 @@ describe('the rows of a download', () => {
     return [rows.length, shortfall]
   }
 
-  it('keep the fields of a column together if only some rows have them', () => {
+  it('keep related columns adjacent even if only some rows have them', () => {
     const rows = [
       [{}, { id: 'a' }],
       [{ value: -1.5, unit: 'K' }, { id: 'b' }],

@@ -51,7 +51,7 @@ test('the outlook shows how many refuels a dispenser without readings needs for 
   expect(enough?.finding).toMatchObject({ verdict: 'conforming', organizations: ORGANIZATIONS })
 })
 
-test('the outlook stops at the first refuel if that changes the verdict', () => {
+test('the outlook stops after one refuel if that refuel already changes the verdict', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(4, -150_000) }, ['good', 'fine'])
   const { refuels } = outlookOf(data, series, 'cheat')
   expect(refuels.map(({ refuels: count, finding }) => [count, finding?.verdict])).toEqual([

@@ -40,7 +40,7 @@ describe('the attack chart', () => {
     )
   })
 
-  it('shows the median throughput of a closed loop, whose clients are all served in the end', () => {
+  it('shows the median throughput for a closed-loop run, where every transaction is eventually served', () => {
     const closed = (byzantine: string, count: number) => run({ rate: null, clients: 9, byzantine }, load(count, 2))
     const [, attacked] = barsOf(closed('none', 400), ...[10, 300, 100].map((count) => closed('flood', count)))
     expect(attacked[0]).toEqual({ share: 0.25, caption: '100/s' })

@@ -22,7 +22,7 @@ async function network(order: object) {
   return { links, sockets, at: (to: number) => Buffer.concat(received[to]) }
 }
 
-it("shares one uplink among a replica's links, and keeps the bytes in order", async () => {
+it("the link emulator shares one uplink among a replica's links, and keeps the bytes in order", async () => {
   const { sockets, at } = await network({ bandwidthMbit: 8 })
   const data = randomBytes(300_000)
   const beganMs = performance.now()
@@ -32,7 +32,7 @@ it("shares one uplink among a replica's links, and keeps the bytes in order", as
   expect([at(1).equals(data), at(2).equals(data)]).toEqual([true, true])
 })
 
-it('cuts only the links that cross a partition, and delivers their data after it', async () => {
+it('the link emulator cuts only the links that cross a partition, and delivers their data once it heals', async () => {
   const { links, sockets, at } = await network({ cuttable: [0, 1] })
   links.partition([[0, 1]])
   for (const to of [2, 1]) sockets[to].write('vote')

@@ -29,7 +29,7 @@ async function connect(answerAt, { replicas = 1, firstClient = 0, answer = DONE 
   return { load: await Load.connect(clients, workload, firstClient), arrivals }
 }
 
-it("sends a workload's fresh queries through the clients that reach a quorum", async () => {
+it("the load generator sends a workload's fresh queries through the clients that are connected to a quorum", async () => {
   const asked = []
   const clientOf = (name) => ({
     channel: async () => ({ closed: new Promise(() => undefined), close: () => undefined }),
@@ -70,7 +70,7 @@ function queue(eachMs) {
   }
 }
 
-it('computes the expected figures for a run with a two-second stall', async () => {
+it('the measurement yields the expected figures for a run with a two-second stall', async () => {
   const beganMs = performance.now() + 1_005
   const isStalled = (ms) => ms >= beganMs + 4_000 && ms < beganMs + 6_000
   const { load } = await connect((nowMs) => (isStalled(nowMs + 20) ? beganMs + 6_000 : nowMs + 20))
@@ -85,7 +85,7 @@ it('computes the expected figures for a run with a two-second stall', async () =
   expect(figures).toMatchObject({ backlog: 'level', generatorLimited: false })
 })
 
-it('keeps warm-up transactions from counting in the measurement or delaying it', async () => {
+it('warm-up transactions neither count in the measurement nor delay it', async () => {
   const { load } = await connect(queue(130))
   load.setClients(100)
   await vi.advanceTimersByTimeAsync(1_000)
@@ -95,14 +95,14 @@ it('keeps warm-up transactions from counting in the measurement or delaying it',
   expect((await measured(load, { rate: 1 })).figures).toMatchObject({ tps: 1, done: 10, p50Ms: 130, backlog: 'level' })
 })
 
-it('fails a warm-up whose transactions get no answer', async () => {
+it('a warm-up fails if its transactions get no response', async () => {
   const { load } = await connect((nowMs) => nowMs + 1e9)
   load.setClients(3)
   const failure = load.drain().catch(({ message }) => message)
   expect(await settled(failure)).toContain('3 warm-up transactions were still unanswered')
 })
 
-it('flags both a growing and a shrinking backlog', async () => {
+it('the measurement flags both a growing and a shrinking backlog', async () => {
   const growing = (await connect(queue(12.5))).load
   growing.setRate(100)
   expect((await measured(growing, { rate: 100 })).figures).toMatchObject({ backlog: 'grew' })
@@ -112,7 +112,7 @@ it('flags both a growing and a shrinking backlog', async () => {
   expect((await measured(shrinking, { rate: 100 })).figures).toMatchObject({ backlog: 'shrank' })
 })
 
-it('says why everything was refused, and does not blame the generator', async () => {
+it('a run in which every transaction is refused reports the reason, and does not blame the load generator', async () => {
   const answer = { kind: 'refused', code: 'runtime/invalid-arguments', detail: 'too long', retryAfterMs: 0 }
   const { load } = await connect((nowMs) => nowMs + 1, { answer })
   load.setRate(10)
@@ -120,7 +120,7 @@ it('says why everything was refused, and does not blame the generator', async ()
   expect(run).toMatchObject({ refusal: 'runtime/invalid-arguments: too long', figures: { done: 0, p50Ms: null } })
 })
 
-it('starts at the replica assigned to its first client, and rotates from there', async () => {
+it('the load generator starts at the replica assigned to its first client, and then rotates through the replicas', async () => {
   const closed = await connect((nowMs) => nowMs + 1_000, { replicas: 4, firstClient: 5 })
   closed.load.setClients(2)
   const open = await connect((nowMs) => nowMs + 1, { replicas: 4 })
@@ -134,7 +134,7 @@ it('starts at the replica assigned to its first client, and rotates from there',
   expect(open.arrivals).toEqual([0, 0, 1, 0])
 })
 
-it('detects a falling cost regardless of the sampling duration', () => {
+it('a falling CPU cost per transaction is detected regardless of the sampling duration', () => {
   const samples = (count, cpuAt) => Array.from({ length: count + 1 }, (_, i) => ({ cpuMicros: cpuAt(i), finalized: i }))
   for (const count of [9, 900]) expect(costFall(samples(count, Math.sqrt))).toBeCloseTo(0.233, 2)
   expect(costFall(samples(9, (i) => (i === 0 ? 0 : 1_000 + i)))).toBe(0)

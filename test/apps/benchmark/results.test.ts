@@ -32,7 +32,7 @@ describe('the figures of a run', () => {
     expect([[], [...lags, 500], [null, ...lags], [null, null, ...lags]].map(lagOf)).toEqual([undefined, 99, 99, null])
   })
 
-  it('blame a generator that is always busy, or whose lag is most of the latency', () => {
+  it('flag the load generator as the bottleneck if it is always busy, or if its lag accounts for most of the latency', () => {
     const isLimited = (ms, more) => run({}, load(10, 5), load(100, ms, more)).figures.generatorLimited
     expect(isLimited(20, { busy: 0.95 })).toBe(true)
     expect(isLimited(100, { lags: histogram(80, 100) })).toBe(true)
@@ -40,7 +40,7 @@ describe('the figures of a run', () => {
     expect(isLimited(6, { lags: histogram(5, 100) })).toBe(false)
   })
 
-  it('flag replicas as cold from their CPU time, even if the cost is steady', () => {
+  it('flag replicas as not warmed up if they have used little CPU time, even if the cost per transaction is steady', () => {
     const level = [70, 80, 90, 100].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const figuresOf = (settings) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
@@ -51,7 +51,7 @@ describe('the figures of a run', () => {
     expect([{ replicas: 4 }, { replicas: 16 }, { replicas: 5, dead: 1 }].map(lettersOf)).toEqual([[], ['w'], []])
   })
 
-  it('are marked in every plot if the cost fell, or the ledgers were in memory', () => {
+  it('are marked in every plot if the cost per transaction fell during the run, or if the ledgers were in memory', () => {
     const falling = [100, 190, 270, 320].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const lettersOf = (settings, more, inMemory = false) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, inMemory }]
@@ -75,20 +75,20 @@ describe('the figures of a run', () => {
 })
 
 describe('a sweep', () => {
-  it('runs every combination before it repeats one', () => {
+  it('runs every combination once before it starts the repetitions', () => {
     const single = Object.fromEntries(Object.entries(SETTINGS).map(([name, value]) => [name, [value]]))
     const all = combinationsOf({ ...single, replicas: [4, 7], rate: [1, 2], repetition: [1, 2] } as never)
     const names = all.map(({ replicas, rate, repetition }) => `${replicas}/${rate}/${repetition}`)
     expect(names.join(' ')).toBe('4/1/1 4/2/1 7/1/1 7/2/1 4/1/2 4/2/2 7/1/2 7/2/2')
   })
 
-  it('counts a killed leader among the dead', () => {
+  it('counts a killed leader as a dead replica when deciding whether a run can finish', () => {
     expect(canFinish({ ...SETTINGS, dead: 1 })).toBe(true)
     expect(canFinish({ ...SETTINGS, dead: 1, killLeaderAtMs: 0 })).toBe(false)
     expect(canFinish({ ...SETTINGS, replicas: 7, dead: 1, killLeaderAtMs: 0 })).toBe(true)
   })
 
-  it('plots the median of repetitions in the order of the load, and marks points that hide refusals', () => {
+  it('plots the median of the repetitions, sorted by load, and marks points with refused transactions', () => {
     const plots = Object.fromEntries(
       plotsOf([
         run({ rate: 900 }, load(500, 40, { refused: 400 })),
@@ -118,7 +118,7 @@ describe('a folder of results', () => {
     return folder
   }
 
-  it('identifies runs by all their settings, and excludes those from other machines', () => {
+  it('identifies runs by all their settings, and refuses to mix results from different hosts', () => {
     const path = temporary()
     new ResultFolder(path, HERE).add(run({}, load(100, 2)))
     expect(new ResultFolder(path, HERE).find(SETTINGS)?.figures.tps).toBe(100)

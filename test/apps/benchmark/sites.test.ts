@@ -26,20 +26,20 @@ function machines() {
 
 const addressesOf = async (...places) => (await sitesAt(places, machines().open)).map(({ address }) => address)
 
-it('logs in to fewer machines at once than sshd allows by default', async () => {
+it('the benchmark logs in to fewer machines at once than sshd allows by default', async () => {
   const { logins, open } = machines()
   expect(await sitesAt(Array(33).fill({ destination: 'node2' }), open)).toHaveLength(33)
   expect(logins.most).toBeLessThan(10)
 })
 
-it('does not give other machines a loopback address unless the user specified it', async () => {
+it('the benchmark does not give other machines a loopback address unless the user specified it', async () => {
   const [localhost, node2] = [{ destination: 'localhost' }, { destination: 'node2' }]
   expect(await addressesOf(localhost, node2)).toEqual(['towards 192.0.2.2', '192.0.2.2'])
   expect(await addressesOf(localhost, { destination: 'tunnel' }, {})).toEqual(['127.0.0.1', '::1', '127.0.0.1'])
   expect(await addressesOf({ ...localhost, address: '127.0.0.2' }, node2)).toEqual(['127.0.0.2', '192.0.2.2'])
 })
 
-it('asks the operating system which local address reaches a remote host', async () => {
+it('the benchmark asks the operating system which local address reaches a remote host', async () => {
   const agent = new Agent()
   expect(await agent.addressTowards('127.0.0.5').finally(() => agent.stop())).toBe('127.0.0.1')
 })

@@ -33,11 +33,11 @@ describe('the default number of workers', () => {
     [16, 704, 1],
     [16, 703, 0],
     [16, 256, 0],
-  ])('with %i cores and %i MiB is %i', (cores, mebibytes, workers) => {
+  ])('with %i cores and %i MiB of memory is %i', (cores, mebibytes, workers) => {
     expect(usualWorkers(cores, mebibytes * 2 ** 20)).toBe(workers)
   })
 
-  it("respects the container's resource limit", () => {
+  it("respects the container's memory limit", () => {
     const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(2 ** 30)
     onTestFinished(() => limit.mockRestore())
     expect(usualWorkers(16)).toBe(2)

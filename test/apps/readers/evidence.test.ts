@@ -130,7 +130,7 @@ describe('evidence read from interval data', () => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('gives the increase of a register, and the consumption of a file with both directions', async () => {
+  it('gives the increase of a cumulative register, and only the consumption if a file has both import and export', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
     expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')

@@ -124,7 +124,7 @@ it.each([
   [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
   [{ name: 'Posto Terra' }, '', true],
   [{ address: 'Rua Nova 3' }, '', true],
-])('whether the change %j to a station with the tax number "%s" implies a new owner: %s', (changes, taxId, isNew) => {
+])('the change %j to a station with the tax number "%s" counts as a change of owner: %s', (changes, taxId, isNew) => {
   const before = {
     station: 'r/1',
     name: 'POSTO LUA',

@@ -139,7 +139,7 @@ describe('interval data', () => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
-  it('may have feed-in that is negative throughout, but not a single negative value among zeros', () => {
+  it('accepts feed-in that is recorded as negative values throughout, but not a single negative value among zeros', () => {
     const feedIn = (...values: readonly number[]) =>
       outcome(
         table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),
@@ -150,7 +150,7 @@ describe('interval data', () => {
     expect(feedIn(-5, 2, -1)).toMatch(/line 2: the value -5 is negative/)
   })
 
-  it('may span the longest month, and a longer table is refused with the options to use', () => {
+  it('may span the longest possible month, and a longer table is refused with a hint to use --from', () => {
     const rows = Array.from({ length: 2_981 }, (_, i) => `${new Date(i * 900_000).toISOString()},${i % 7}`)
     expect(intervalsOf(lines('Start,Wh', ...rows.slice(1)), {}).energy.energyWattHour).toHaveLength(2_980)
     expect(outcome(lines('Start,Wh', ...rows), {})).toMatch(/line 2982: .* 2981 intervals.*--from/)

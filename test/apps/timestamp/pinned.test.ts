@@ -15,7 +15,7 @@ it('the stamped fixture folder is unchanged since it was recorded', () => {
   )
 })
 
-it('attaching from the fixture folder yields the same bytes, which still verify after the first certificate has expired', async () => {
+it('attaching time stamps from the fixture folder yields the recorded bytes, which still verify after the first certificate has expired', async () => {
   vi.setSystemTime('2026-06-01')
   onTestFinished(() => void vi.useRealTimers())
   for (const file of [`${RELEASE}/receipts/logbook.json`, `${RELEASE}/receipts/after-recovery.json`]) {
@@ -27,7 +27,7 @@ it('attaching from the fixture folder yields the same bytes, which still verify 
   expect(filesIn(at('first'))).toEqual(filesIn(`${FIXTURE}/attached`))
 })
 
-it('attaching into the same folder again succeeds, but never replaces a file with different content', async () => {
+it('attaching time stamps to the same folder again succeeds, but never replaces a file with different content', async () => {
   const out = at('again')
   const file = `${RELEASE}/receipts/logbook.json`
   const attach = () => inProcess('timestamp', 'attach', file, '--data', `${FIXTURE}/folder`, '--out', out)

@@ -27,7 +27,7 @@ const timed = (from, to, kWh, card = 'A') => `${card},2026-03-01 ${from},2026-03
 const dated = (day, kWh, last = day) => `A,2026-03-0${day},2026-03-0${last},${kWh}`
 const results = async (meter, rows) => (await billingRun(meter, rows)).map(({ result }) => result).join(' ')
 
-describe('a list with only dates', () => {
+describe('a billing run on a list with dates but no times', () => {
   const NIGHTS = [
     [18, 31, 11_200],
     [42, 55, 23_500],
@@ -46,11 +46,11 @@ describe('a list with only dates', () => {
       [dated(2, 23.5), dated(3, 8.4), dated(4, 5.1)],
       'undecided undecided undecided',
     ],
-  ])('handles %s', async (_, rows, expected) => {
+  ])('gives the expected verdicts if the list has %s', async (_, rows, expected) => {
     expect(await results(station(...NIGHTS), rows)).toBe(expected)
   })
 
-  it('does not blame a row whose own charge is lost', async () => {
+  it('leaves a row undecided if the record of its charge is missing', async () => {
     const meter = station(...NIGHTS)
     meter.records.splice(1, 1)
     expect(await results(meter, [dated(2, 23.5)])).toBe('undecided')

@@ -25,7 +25,7 @@ describe('an export of blocks', () => {
   })
 })
 
-it("a record from a fleet batch is not accepted without its instrument's keys", async () => {
+it("a record from a fleet batch is not valid without the proof of its instrument's keys", async () => {
   const file = JSON.stringify({ ...JSON.parse(recorded('files/fleet-record.json')), state: undefined })
   expect(await verifyEvidence(file, { genesis: GENESIS })).toMatchObject({
     valid: false,

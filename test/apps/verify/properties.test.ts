@@ -89,7 +89,7 @@ describe('the encoding of an XML file', () => {
 })
 
 describe('a damaged file', () => {
-  it('is never valid if it is random after its first bytes', async () => {
+  it('is never valid if a known prefix is followed by random bytes', async () => {
     const starts = [
       '',
       '\xff\xfe',
@@ -109,7 +109,7 @@ describe('a damaged file', () => {
   it.each([
     ['xml', fc.oneof(BYTE, MARKUP)],
     ['cms', BYTE],
-  ] as const)('is valid only with the signed values and signer: %s', async (form, part) => {
+  ] as const)('is valid only if the signed values and the signer are unchanged: %s', async (form, part) => {
     const signed = async (file: Uint8Array) => {
       const verdict = await verdictOf(file, { trust: [files.anchor] })
       if (verdict?.kind !== 'certificate' || !verdict.valid || verdict.signature.state !== 'valid') return undefined

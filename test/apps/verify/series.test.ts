@@ -44,7 +44,7 @@ describe('the records of one file', () => {
     expect(summaryOf(begin, stationRecord('T8', [END]))).toEqual(['good', 'good counter-gap'])
   })
 
-  it('may lack the transactions of other drivers', () => {
+  it("may omit other drivers' transactions, which causes only a note", () => {
     const qualities = verdictsOf(begin, end, stationRecord('T5', session(300, 110))).map(({ quality }) => quality)
     expect(qualities.at(-1)).toMatchObject({ findings: [], notes: ['the file lacks the 2 records before this one'] })
   })

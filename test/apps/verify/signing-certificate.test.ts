@@ -82,7 +82,7 @@ describe('an XML signature', () => {
     ['SigningCertificateV2', 'sha256'],
     ['SigningCertificateV2', 'sha512'],
     ['SigningCertificate', 'sha1'],
-  ] as const)('is valid only with the certificate referenced in %s, by %s', (name, hash) => {
+  ] as const)('is valid only with the certificate that %s references by its %s digest', (name, hash) => {
     const covered = properties([authority, named], name, hash)
     expect(signatureOf(signed(keyInfo(named), covered))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(keyInfo(other, authority, named), covered))).toMatchObject(AS_SIGNED)
@@ -132,7 +132,7 @@ describe('a signed container', () => {
     ['signingCertificate', '12', 'sha1', undefined],
     ['signingCertificateV2', '47', 'sha256', undefined],
     ['signingCertificateV2 with SHA-512', '47', 'sha512', '2.16.840.1.101.3.4.2.3'],
-  ] as const)('is valid only with the first certificate in %s', (_, type, hash, algorithm) => {
+  ] as const)('is valid only with the first certificate listed in its %s attribute', (_, type, hash, algorithm) => {
     const attribute = naming([named, other], type, hash, algorithm)
     expect(signatureOf(signed(named, attribute))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)

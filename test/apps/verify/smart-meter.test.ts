@@ -131,7 +131,7 @@ describe('a bill', () => {
     ['a repeated value', DAY.with(END, gateway.reading(24, { status: '3' }))],
     ['invalid', DAY.with(END, gateway.reading(24, { status: '4' }))],
     ['a minute late', DAY.with(END, gateway.reading(24, { time: '2026-01-14T23:01:01Z' }))],
-  ])('is checked only against a range if the last reading is %s', async (_, entries) => {
+  ])('is checked against a range instead of an exact amount if the last reading is %s', async (_, entries) => {
     const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
     const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
     expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])

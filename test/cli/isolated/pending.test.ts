@@ -88,7 +88,7 @@ function leftBy(pid: number | undefined, intent: readonly unknown[], sent: Encod
   })
 }
 
-it('a command that was killed while waiting is resumed, but one that is still running is not', async () => {
+it('the pending transaction of a killed command is resumed, but that of a running command is not', async () => {
   const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
   await leftBy(spawnSync(process.execPath, ['--version']).pid, ['killed'], transaction('7'))
   expect(await submitOnce(client, ['killed'], async () => transaction('8'))).toEqual(receipt('earlier'))

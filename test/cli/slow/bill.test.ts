@@ -39,7 +39,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toMatch(/not proven That the meter measured correctly.* forge .* after 5 Mar 2026, 01:30/)
   })
 
-  it("prints the library's verdict as JSON, without the steps", async () => {
+  it("prints the library's verdict as JSON, without the individual energy steps", async () => {
     const verdict = await verifyEvidence(GOOD, { genesis: parseGenesis(GENESIS), billed: '30 kWh' })
     if (verdict.kind !== 'series' || verdict.energy === null) throw new Error('the energy is missing')
     const { steps, ...energy } = verdict.energy
@@ -178,7 +178,7 @@ describe('the page for a series', () => {
     expect((await verify(GOOD, '--page', at(`page-${pages}`))).exit).toBe(2)
   })
 
-  it("highlights a charge's signed energy rather than its card", async () => {
+  it("shows a charge's signed energy before the card id", async () => {
     const meter = new Meter().charge(START_MS + DAY_MS / 3, START_MS + DAY_MS / 2, 18_432, '04A1A1A1A1')
     const page = await pageOf(seriesText(meter, START_MS, START_MS + DAY_MS), '--session')
     expect(page).toMatch(/class="energy"><dl><dt>[^<]*<\/dt><dd>[^<]*<\/dd><dt>[^<]*<\/dt><dd>18.432 kWh<.*04A1A1A1A1/)

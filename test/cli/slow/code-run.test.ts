@@ -113,7 +113,7 @@ describe('etalon code run with a program', () => {
     expect(stderr).toMatch(/warning: .*--stack-first.*at start \(function 6\).*measure\/program-failed/s)
   })
 
-  it('shows output that is not a result', async () => {
+  it("shows the program's output if it is not a valid result", async () => {
     const ran = await runModule(wasiProgram(), 'E{"value": nan}')
     expect([ran.stderr, lastJson(ran)]).toMatchObject([expect.stringContaining(': nan}'), { stdout: '{"value": nan}' }])
   })
@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('falls back to no profile for tail calls, but not if another feature follows', async () => {
+  it('runs a program without a profile if it uses tail calls, but refuses it if it also uses another excluded feature', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({
@@ -148,9 +148,11 @@ describe('etalon code run with a program', () => {
     expect((await runModule(both, '1', '--no-profile')).exit).toBe(0)
   })
 
-  it.skipIf(!hasClang)("runs clang's output for -mtail-call, unless it also has relaxed SIMD", async () => {
-    // Ordinary calls would overflow the stack at this depth.
-    const source = String.raw`#include <stdio.h>
+  it.skipIf(!hasClang)(
+    'runs a program that clang built with -mtail-call, unless it also uses relaxed SIMD',
+    async () => {
+      // Ordinary calls would overflow the stack at this depth.
+      const source = String.raw`#include <stdio.h>
       #include <wasm_simd128.h>
       int (*volatile next)(int, int);
       int step(int left, int sum) {
@@ -165,15 +167,23 @@ describe('etalon code run with a program', () => {
         next = step;
         printf("{\"values\":[{\"name\":\"sum\",\"value\":\"%d\",\"unit\":\"1\"}],\"checks\":[],\"amounts\":[]}", step(1000000, 0));
       }`
-    const runBuilt = (...flags: readonly string[]) => {
-      execFileSync('clang-19', ['--target=wasm32-wasi', '-O2', ...flags, write('sum.c', source), '-o', at('sum.wasm')])
-      return runModule(readFileSync(at('sum.wasm')), '1')
-    }
-    const ran = await runBuilt('-mtail-call')
-    expect(ran.stderr).toContain(FALLBACK)
-    expect(lastJson(ran)).toMatchObject({ values: [{ value: '2000000' }] })
-    expect(lastJson(await runBuilt('-mtail-call', '-mrelaxed-simd'))).toMatchObject(refusalOf('relaxed SIMD'))
-  })
+      const runBuilt = (...flags: readonly string[]) => {
+        execFileSync('clang-19', [
+          '--target=wasm32-wasi',
+          '-O2',
+          ...flags,
+          write('sum.c', source),
+          '-o',
+          at('sum.wasm'),
+        ])
+        return runModule(readFileSync(at('sum.wasm')), '1')
+      }
+      const ran = await runBuilt('-mtail-call')
+      expect(ran.stderr).toContain(FALLBACK)
+      expect(lastJson(ran)).toMatchObject({ values: [{ value: '2000000' }] })
+      expect(lastJson(await runBuilt('-mtail-call', '-mrelaxed-simd'))).toMatchObject(refusalOf('relaxed SIMD'))
+    },
+  )
 })
 
 describe('etalon code run with a contract', () => {

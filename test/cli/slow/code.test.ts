@@ -57,7 +57,7 @@ afterAll(async () => {
   await cluster?.stop()
 })
 
-it('the CLI proposes a file whose line endings git has changed, and warns about a method that fits into no block', async () => {
+it('the CLI proposes a file whose line endings git has changed, and warns about a method whose cost exceeds the block limit', async () => {
   writeFileSync(at('windows.js'), `\ufeff${readFileSync(at('notes.js'), 'utf8').replaceAll('\n', '\r\n')}`)
   const outcome = await by('maker', 'org', 'propose', 'code', at('windows.js'), '--json')
   expect(lastJson(outcome)).toMatchObject({ hash, result: { proposal: 0 } })
@@ -77,10 +77,13 @@ it('the CLI shows voters the hash, the callers and the costs, and can save the c
     expect(lastJson(await inProcess('code', 'show', wanted, '--json'))).toMatchObject({ hash, version: '1.0.0' })
 })
 
-it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])('the CLI finds no code for %j', async (wanted) => {
-  const outcome = await inProcess('code', 'show', ...wanted, '--out', at('none.js'), '--json')
-  expect([lastJson(outcome).error, existsSync(at('none.js'))]).toMatchObject([{ code: 'code/unknown' }, false])
-})
+it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])(
+  'etalon code show reports unknown code for %j',
+  async (wanted) => {
+    const outcome = await inProcess('code', 'show', ...wanted, '--out', at('none.js'), '--json')
+    expect([lastJson(outcome).error, existsSync(at('none.js'))]).toMatchObject([{ code: 'code/unknown' }, false])
+  },
+)
 
 it('the CLI treats deployed code like any other contract, and escapes its strings', async () => {
   const added = await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"aa"}', '--out', at('receipt.json'))

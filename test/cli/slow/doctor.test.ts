@@ -45,7 +45,7 @@ async function examine(
   return { exit: outcome.exit, bad, result }
 }
 
-it('etalon doctor does not warn about the configs that `up` writes, which list only the replicas that have run', async () => {
+it('etalon doctor does not warn about the configs that `up` writes, although they list only the replicas that have run', async () => {
   const configOf = (organization: string): string => at('up', organization, 'config.json')
   const up = async (): Promise<readonly string[]> => {
     const { exit, stderr } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])

@@ -112,7 +112,7 @@ describe('`etalon fuel pool`', () => {
     ])
   })
 
-  it('writes a statement with the flags and the levels, but nothing that identifies the driver', async () => {
+  it('writes a statement that includes flags and tank levels, but nothing that identifies the driver', async () => {
     const { out, text } = await pool({
       'surname/export.csv': fuelio(ROWS),
       'surname/obd/2026-01-15 07-55-00.csv': trip(8),
@@ -227,7 +227,7 @@ describe('`etalon fuel pool`', () => {
     ['Finnish', ['15-lokak.-2026', '15-marrask.-2026']],
     ['Russian', ['15-окт.-2026', '15-нояб.-2026']],
     ['Japanese', ['15-10月-2026', '15-11月-2026']],
-  ])('reads the months of %s, even with one log per trip', async (_, days) => {
+  ])('reads month names in %s, even with one log per trip', async (_, days) => {
     const { rows } = await pool({ 'a/a.csv': AUTUMN, 'a/1.csv': torque(days[0]), 'a/2.csv': torque(days[1]) })
     expect(rows.map((it) => it['level after'])).toEqual(['90', '90'])
   })
@@ -322,7 +322,7 @@ describe("a club's survey", () => {
   it.each([
     ['accuse a station', 0, 0.4, 'inconclusive'],
     ['cover for one', 0.1, -0.4, 'lead'],
-  ])('does not let a member %s', async (_, shortage, claimed, verdict) => {
+  ])('does not let a member with invented refuels %s', async (_, shortage, claimed, verdict) => {
     const honest = await resultOf(members(6, shortage))
     const found = await resultOf([...members(6, shortage), ...invented(claimed)])
     expect(found.verdict).toBe(verdict)
@@ -351,7 +351,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it("is not triggered by a cooperative's member column, and rejects a second file", async () => {
+  it("is not assumed just because a cooperative's statement has a member column, and cannot be joined with a second file", async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

@@ -58,7 +58,7 @@ afterAll(async () => {
   await network?.close(false)
 })
 
-it('a report that needs per-file options can be repeated after its files are renamed', async () => {
+it('a report that needs per-file options can be reproduced after its files are renamed', async () => {
   await list('joined')
   const all = trips({ startMs: monthsAgoMs(4), days: 90, shortage: 0.1 })
   const own = all.filter(({ vehicle }) => vehicle === '101')
@@ -141,7 +141,7 @@ describe('etalon fuel import', () => {
     ])
   })
 
-  it('reports new owners, unless they are declared to be unchanged', async () => {
+  it('reports a changed name as a change of owner, unless --same-owners is given', async () => {
     await list('fr', 'id;name;address\n1;Alpha;Road 1\n')
     expect(await list('fr', 'id;name;address\n1;Beta;Road 1\n', '--same-owners')).toMatchObject({ updated: 1, sold: 0 })
     expect(await list('fr', 'id;name;address\n1;Gamma;Road 1\n')).toMatchObject({ updated: 1, sold: 1 })
@@ -149,7 +149,7 @@ describe('etalon fuel import', () => {
     expect(former).toMatchObject({ name: 'Beta', finding: null })
   })
 
-  it("fails for another authority's list", async () => {
+  it("fails if another authority maintains the region's list", async () => {
     const { exit, stderr } = await by('nmi', 'import', file(registerText(STATIONS)), '--region', 'it')
     expect([exit, stderr]).toEqual([1, expect.stringContaining('fuel/foreign-register: utility keeps the list of it')])
   })
@@ -173,7 +173,7 @@ describe('etalon fuel report', () => {
     })
   })
 
-  it('publishes a station with a different address only after the fleet has matched it, and remembers the match', async () => {
+  it('publishes a station whose address differs from the list only after the fleet has confirmed the match, and remembers the match', async () => {
     await list('b')
     const text = withRows(statement(), (cells, i) =>
       cells[3] === SHORT && i % 2 === 0 ? cells.with(4, '=Comet').with(5, 'Airport Rd') : undefined,
@@ -199,7 +199,7 @@ describe('etalon fuel report', () => {
     expect((await refuelsAt(file(text))).unmatched).toBe(1)
   })
 
-  it('counts only the months after an inspection, keeps earlier ones visible, and can be repeated', async () => {
+  it('counts only the months after an inspection, keeps earlier months visible, and is reproducible', async () => {
     await list('d')
     const day = new Date(monthsAgoMs(4) + 86_400_000).toISOString().slice(0, 10)
     expect((await by('utility', 'inspect', `d/${SHORT}`, '--passed', '--date', day)).exit).toBe(0)
@@ -230,7 +230,7 @@ describe('etalon fuel report', () => {
     expect(await warnings('nmi-2', statement())).toContain('has the same figures')
   })
 
-  it('asks only about stations that have a result', async () => {
+  it('asks the fleet to match only those stations that have a result', async () => {
     await report(
       'nmi',
       'e',

@@ -97,7 +97,7 @@ describe('etalon fuel ranking', () => {
     expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
   })
 
-  it("shows a region's dispensers, listed after its stations if it has both", async () => {
+  it("shows a region's dispensers, after its stations if the region has both", async () => {
     const dispensers = (await fuel('ranking', 'north')).stdout
     expect(dispensers).toMatch(/^north: 0 suspect of \d/)
     expect((await fuel('ranking', 'north', '--place', 'Rio')).stderr).toContain('fuel/unknown-register')
@@ -167,7 +167,7 @@ describe('the evidence on a station', () => {
 
 describe('the evidence on a dispenser', () => {
   it.each(['p1', 'p3'])(
-    'for %s starts with its verdict, and is saved with the standard state file fields',
+    'for %s is printed with the verdict first, and is saved as a standard state proof file',
     async (dispenser) => {
       const path = await evidenceOn(dispenser)
       const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
@@ -193,7 +193,7 @@ describe('the evidence on a dispenser', () => {
     expect(table.rows[1]?.slice(0, 3)).toEqual(['p2', 'suspect', '-5.20 % +/- 0.90 %'])
   })
 
-  it('comes with a warning if an inspection has ended its finding', async () => {
+  it('comes with a warning if its finding predates the last inspection', async () => {
     const warns = async () => (await fuel('verdict', 'p2')).stderr.includes('from before the last inspection')
     expect(await warns()).toBe(false)
     const found = { errorPpm: 0, uncertaintyPpm: 500, passed: true, untilMs: Date.now() + 86_400_000 }
@@ -201,7 +201,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it('shows all dispensers if the file comes from an earlier release and selects none', async () => {
+  it('shows all dispensers if the file does not select a dispenser, as in earlier releases', async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')

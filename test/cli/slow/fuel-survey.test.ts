@@ -57,7 +57,7 @@ describe('a survey', () => {
     ['odometer', { ...ODOMETER, shortage: ({ id }) => (id === SHORT ? 0.15 : 0) }],
     ['level', { saturates: true }],
   ] satisfies [string, Parameters<typeof statement>[0]][])(
-    'finds the short station and its shortage by %s',
+    'finds the under-delivering station and its shortage with the %s method',
     async (method, fleet) => {
       const found = await survey(statement(fleet))
       const [first] = found.stations as [Result]
@@ -86,7 +86,7 @@ describe('a survey', () => {
     expect(found.half).toBeLessThanOrEqual(5)
   })
 
-  it('widens every uncertainty if stations differ by their routes, and accuses none', async () => {
+  it('widens all uncertainties and accuses no station if consumption varies with the routes near each station', async () => {
     const routes = (spread: number) =>
       statement({ ...ODOMETER, shortage: ({ id }) => spread * (((Number(id) * 7) % 16) / 7.5 - 1) })
     const [even, hilly] = [await survey(routes(0)), await survey(routes(0.14))]
@@ -289,7 +289,7 @@ describe('several files', () => {
     })
   })
 
-  it('supply a named column from whichever file has it, and together must include volumes and a measurement', async () => {
+  it('may have a column that is named by an option in just one of them, but together must include volumes and a measurement', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
@@ -345,7 +345,7 @@ describe('unusable rows', () => {
     expect(found.refuels + dropped).toBe(240)
   })
 
-  it('do not include a refuel that was paid in two parts, or cancelled and booked again', async () => {
+  it('do not include refuels that were paid in two parts, or cancelled and booked again', async () => {
     const text = statement(ODOMETER)
     const parts = withRows(text, (cells, i) => {
       const litres = Number(cells[8])
@@ -382,7 +382,7 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     [3, 'is larger than 2 GiB'],
     [1.9, 'the file is not text'],
-  ])('is rejected without being read if it has %s GiB and little text', async (size, cause) => {
+  ])('is rejected without being read in full if it is %s GiB of mostly binary data', async (size, cause) => {
     const path = file(HEADER)
     truncateSync(path, Math.round(size * 2 ** 30))
     expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)

@@ -20,7 +20,7 @@ function expectNoSecrets(text: string, path: string): void {
 }
 
 describe('etalon keys encrypt', () => {
-  it('hides the keys from everyone without the passphrase, even after the replica has rotated them', async () => {
+  it('protects the keys with the passphrase, even after the replica has rotated them', async () => {
     await inProcess('keys', 'replica', '--out', at('secret.json'))
     const before = readReplicaKeys(at('secret.json'))
     writeFileSync(at('passphrase'), 'correct horse\n')

@@ -110,7 +110,7 @@ describe('etalon log append', () => {
   block `)
   })
 
-  it('appends an unlisted entry', async () => {
+  it('appends an entry with --unlisted, which `log list` then omits', async () => {
     const done = await log('append', 'note', 'box-2', 'text', '--unlisted', '--key', key, '--json')
     expect(lastJson(done)).toMatchObject({ events: [{ name: 'logbook/appended' }] })
     expect((await log('list', '--subject', 'box-2')).stdout).toBe('no entries\n')

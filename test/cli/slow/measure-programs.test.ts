@@ -121,7 +121,7 @@ describe('device parameters', () => {
     expect((await done('maker', ...run('10'))).stdout).toMatch(/net +480 g\n.*\(revision 3, from counter 10\)/)
   })
 
-  it('are reported to the proposer and the approver if the program ignores them, or fails within their range', async () => {
+  it('cause a warning for the proposer and the approver if the program ignores them, or fails for a value within their range', async () => {
     const ranges = {
       tare: { minimum: 0, maximum: 500 },
       gain: { minimum: -5, maximum: 5 },
@@ -179,7 +179,7 @@ describe('the instrument that produced a result', () => {
 })
 
 describe('a profile', () => {
-  it('decides how a result is computed and recomputed', async () => {
+  it('determines how a result is computed and recomputed', async () => {
     await done('maker', 'measure', 'register', 'lab', 'scale')
     for (const [version, options, digit] of [
       ['2.0.0', [], 4],
@@ -217,7 +217,7 @@ describe('a profile', () => {
     expect(await as('notified', ...approval('2.0.0'))).toMatchObject(outside)
   })
 
-  it('is left out for tail calls, with a warning to the proposer and the approver', async () => {
+  it('is omitted for a program that uses tail calls, with a warning to the proposer and the approver', async () => {
     const functions = '(func $six (result i64) i64.const 6) (func $tail (result i64) return_call $six)'
     const code = fileWith('tail.wasm', commandPrinting(['(call $tail)'], functions))
     const approval = (version: string) => ['measure', 'approve', 'tail', version, '--code', code]
@@ -264,7 +264,7 @@ describe('a profile', () => {
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/a NaN arose.*may explain.*\nDIFFERENT/)])
   })
 
-  it('cannot be swapped by changing or withholding the approval', async () => {
+  it('cannot be swapped by modifying or removing the saved approval', async () => {
     const path = at('2.0.0.json.data', 'approval.json')
     const own = readFileSync(path, 'utf8')
     const other = readFileSync(at('3.0.0.json.data', 'approval.json'), 'utf8')

@@ -52,7 +52,7 @@ describe('etalon measure', () => {
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('there is no algorithm brake-9')])
   })
 
-  it('records the hash of the certificate, and reports who may not approve', async () => {
+  it("records the certificate's hash, and refuses an unauthorized approver", async () => {
     const file = at('certificate.pdf')
     writeFileSync(file, 'abc')
     const proposed = await measure(...PROPOSE, '--certificate-file', file, '--key', key)
@@ -108,7 +108,7 @@ describe('etalon measure', () => {
     expect([other.exit, other.stderr]).toEqual([1, expect.stringContaining('error receipt/not-proven')])
   })
 
-  it('bills a table, and recomputes the result from the table and from its JSON', async () => {
+  it('computes a bill from a table, and recomputes the result from both the table and its JSON form', async () => {
     const parameters = JSON.stringify({ energy: ENERGY_PARAMETERS })
     await measure('propose', 'bill', '1.0.0', parameters, '--algorithm', 'energy-1', '--certificate', 'X', '--key', key)
     await measure('approve', 'bill', '1.0.0', '--key', cluster.adminKeyFile('notified'))

@@ -209,7 +209,7 @@ describe('meter import', () => {
     expect(parse(readFileSync(at('again.csv')), { bom: true, delimiter: ';' })[0]).toEqual(rows[0])
   })
 
-  it('attests only the key in the row, and only if the authority asks for it', async () => {
+  it('attests only the key given in the row, and only if the authority requests attestation', async () => {
     const [one, two] = meters('e', 2) as [Meter, Meter]
     await net.json('maker', 'import', listOf([one, two]), ...TYPE)
     const list = file('instrument,public-key,attest', `${rowOf(one)},register`, `${rowOf(makeMeter(two.id))},register`)
@@ -231,7 +231,7 @@ describe('meter import', () => {
     expect(net.submissions()).toBe(before + 1)
   })
 
-  it('registers with a token, which cannot endorse', async () => {
+  it('can register meters with a client token, but requires a key to endorse them', async () => {
     writeFileSync(at('token'), TEST_TOKEN, { mode: 0o600 })
     const client = ['--organization', 'org0', '--client', TEST_CLIENT, '--token-file', at('token')]
     const args = [
@@ -276,7 +276,7 @@ describe('meter import', () => {
   })
 })
 
-describe('life cycle events for a list of meters', () => {
+describe('when life cycle commands are run on a list of meters,', () => {
   async function active(prefix: string): Promise<string> {
     const list = listOf(meters(prefix, 2))
     await net.json('maker', 'import', list, ...TYPE)
@@ -288,7 +288,7 @@ describe('life cycle events for a list of meters', () => {
     ['suspend', 'nmi', ['--reason', 'recall'], 'suspended'],
     ['retire', 'maker', [], 'retired'],
     ['revoke', 'nmi', ['--reason', 'leak', '--since', '2020-01-01T00:00:00Z'], 'revoked'],
-  ])('%s accepts bare ids, and does nothing on a second run', async (name, by, options, status) => {
+  ])('%s accepts a list of plain ids, and does nothing on a second run', async (name, by, options, status) => {
     const args = [name, '--list', await active(name), ...options]
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, rows: 2, done: 2 })
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, already: 2 })

@@ -184,7 +184,7 @@ describe("a key's life cycle", () => {
     expect(lastJson(await meter('check', at('absent.json'), '--json'))).toMatchObject({ status: 'unknown', key: 0 })
   })
 
-  it('can use signatures that were made elsewhere', async () => {
+  it('supports external signing by printing the statements to sign, and rejects a bad signature', async () => {
     instrumentKey('outside', 'secp384r1')
     const shown = await meter('statement', 'possession', 'm-out', at('outside.pub'), '--organization', 'maker')
     expect(shown.stdout).toMatch(/^etalon pki possession 2\nmaker\nm-out\n04[0-9a-f]{192}$/)
@@ -233,7 +233,7 @@ describe("a key's life cycle", () => {
     expect([outcome.exit, outcome.stderr]).toEqual([2, expect.stringContaining('error cli/usage')])
   })
 
-  it('cannot begin with a file that contains no key', async () => {
+  it('cannot begin with a key file that contains no key', async () => {
     writeFileSync(at('garbage.pem'), 'garbage', { mode: 0o600 })
     const pem = await by('maker', 'propose', 'm', '--type', 't', '--instrument-key', at('garbage.pem'))
     expect([pem.exit, pem.stderr]).toEqual([1, expect.stringContaining('error keys/invalid')])
@@ -459,7 +459,7 @@ describe('records', () => {
     const known = await meter('check-record', at('m-8.cheat'), '--proof', at('m-8.new'), '--json')
     expect([known.exit, lastJson(known)]).toEqual([1, suspended])
   })
-  it('in a format that does not sign the time zone need a key that was entitled in every zone', async () => {
+  it('whose time zone is not signed are valid only if the key was entitled in every possible zone', async () => {
     const key = testKey('p256', 932)
     writeFileSync(at('field.pub'), key.key)
     const possession = key.sign(possessionStatement('maker', 'm-9', key.key))

@@ -164,7 +164,7 @@ describe('organizations', () => {
     await done('utility', 'withdraw', String(result.proposal))
   })
 
-  it('are rejected if the file has another member or no replica', async () => {
+  it('are rejected if their public file has an additional member, or lacks the requested replica', async () => {
     const { public: path } = await founder('bare')
     expectRefused(await by('maker', 'propose', 'admit', path, '--with-replica'), 1, 'bare has no replica')
     const two = edited(path, 'two.json', (it) => {
@@ -187,7 +187,7 @@ describe('organizations', () => {
 })
 
 describe('replicas', () => {
-  it('are proposed with either public file', async () => {
+  it("can be proposed with either the organization's or the replica's public file", async () => {
     const { public: path } = await founder('third', ...REPLICA)
     await decided('admit', path)
     const first = await proposed('maker', 'add-replica', path)
@@ -223,8 +223,8 @@ describe('replicas', () => {
   })
 })
 
-describe('rules', () => {
-  it('include all parameters of a contract', async () => {
+describe('governance proposals', () => {
+  it('must specify all parameters of a contract', async () => {
     writeFileSync(at('values.json'), '{ "cohortSizeMin": 7, "checksPerBlockMax": 2 }')
     await decided('parameters', 'privacy', `@${at('values.json')}`)
     const { stdout } = await inProcess('query', 'governance', 'parameters', '{"contract":"privacy"}', '--json')
@@ -233,7 +233,7 @@ describe('rules', () => {
     expectRefused(await by('maker', 'propose', 'parameters', 'privacy', '7'), 2, 'cli/bad-arguments')
   })
 
-  it('include contract versions, by default with the code of this release', async () => {
+  it('can select a contract version, which by default uses the code of this release', async () => {
     const { stderr } = await by('maker', 'propose', 'contract', 'privacy', '9.0.0', '--from', '1')
     expect(stderr).toContain('this release has no privacy 9.0.0')
     const [shipped, code = ''] = Object.entries(CODE_HASHES).find(([name]) => name.startsWith('privacy@')) ?? []
@@ -277,7 +277,7 @@ describe('votes', () => {
     { kind: 'hand-over', organization: 'utility' },
     { kind: 'constructor' },
     { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
-  ])('show the unknown change %j, and approve it only with --unseen', async (change) => {
+  ])('display the unknown change %j, and can approve it only with --unseen', async (change) => {
     const [first, second] = [
       await proposed('maker', 'roles', 'maker', 'manufacturer'),
       await proposed('maker', 'bounds', '--bytes-max', '2097152'),
@@ -311,7 +311,7 @@ describe('votes', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('can undo a switch that would stop the network, and `status` shows the switch until then', async () => {
+  it('can cancel a version switch that would stop the network, and `status` shows the switch until it is cancelled', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
@@ -356,7 +356,7 @@ describe('votes', () => {
   })
 })
 
-describe('records', () => {
+describe('ledger records', () => {
   it('are attributed to the organization that added them, in the status and the metrics', async () => {
     const added = async () => lastJson(await inProcess('status', '--json')).replicas[0].added.bytes
     const before = await added()
@@ -370,7 +370,7 @@ describe('records', () => {
     expect((await inProcess('status')).stdout).toMatch(/^ledger space used: maker \d+\.\d kB, /m)
   })
 
-  it('are listed for one contract or both', async () => {
+  it('are listed by `org audit` for the identity contract, the governance contract, or both', async () => {
     const events = async (...log: string[]) => {
       const { entries } = lastJson(await org('audit', ...log, '--json')) as { entries: { event: string }[] }
       return new Set(entries.map(({ event }) => event.split('/')[0]))

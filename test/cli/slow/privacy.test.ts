@@ -33,7 +33,7 @@ afterAll(() => cluster?.stop())
 const privacy = (...args: readonly string[]) => inProcess('privacy', ...args, '--up', up)
 const fails = (code: string, exit = 1) => ({ exit, stderr: expect.stringContaining(`error ${code}`) })
 
-describe('etalon privacy, sums', () => {
+describe('etalon privacy, when used for sums,', () => {
   it('creates a full-length key with mode 0600', async () => {
     const out = at('new.key.json')
     const made = await inProcess('privacy', 'keygen', '--out', out, '--json')
@@ -43,7 +43,7 @@ describe('etalon privacy, sums', () => {
     expect(await inProcess('privacy', 'keygen', '--out', out)).toMatchObject(fails('keys/exists', 2))
   })
 
-  it('registers a key with its proof, and reports that no sum is published', async () => {
+  it('registers a key with its proof, and reports when no sum has been published yet', async () => {
     const registered = await privacy('register-key', 'sums', '--secret', secret, '--key', key, '--json')
     expect(lastJson(registered)).toMatchObject({ result: { outcome: 'registered' } })
     const cohort = { cohort: 'c-1', key: 'sums', minimum: 5, valueMax: 100, unit: '\\watt\\hour' }
@@ -76,7 +76,7 @@ describe('etalon privacy, sums', () => {
   })
 })
 
-describe('etalon privacy, documents', () => {
+describe('etalon privacy, when used for documents,', () => {
   const own = at('nmi.recipient.json')
   const envelope = at('envelope.json')
   const seal = (document: string, fields: string, ...rest: readonly string[]) =>

@@ -93,7 +93,7 @@ describe('etalon start', () => {
     expect([refused.exit, lastJson(refused)]).toMatchObject([2, { error: { code: 'cli/usage' } }])
   })
 
-  it('rejects a key that has voted if its log is missing', async () => {
+  it('refuses to start with a key that has already voted if the write-ahead log is missing', async () => {
     cpSync(at('up', 'nmi'), at('up', 'amnesia'), { recursive: true })
     rmSync(at('up', 'amnesia', 'data'), { recursive: true })
     const wiped = await spawned(['start', at('up', 'amnesia', 'config.json')])
@@ -107,7 +107,7 @@ describe('etalon start', () => {
     expect(paths.filter((path) => (statSync(join(data, path)).mode & 0o077) !== 0)).toEqual([])
   })
 
-  it('reports that its data are in use', async () => {
+  it('reports that another process has locked the data folder', async () => {
     const locked = await spawned(['start', at('up', 'nmi', 'config.json')])
     expect([locked.exit, locked.stderr]).toEqual([1, expect.stringContaining('error ledger/locked')])
   })
@@ -136,7 +136,7 @@ describe('etalon ledger verify', () => {
     expect(transactions).toBe(2)
   })
 
-  it('reports blocks lost from the end of the ledger, and keeps the evidence', async () => {
+  it('reports blocks that are missing from the end of the ledger, and leaves the files unchanged', async () => {
     cpSync(at('up', 'nmi', 'data'), at('shortened'), { recursive: true })
     const [log = expect.fail()] = filesIn(at('shortened', 'ledger')).filter((name) => name.endsWith('.log'))
     truncateSync(at('shortened', 'ledger', log), statSync(at('shortened', 'ledger', log)).size - 1)

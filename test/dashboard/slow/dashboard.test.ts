@@ -174,7 +174,7 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was modified in tr
 })
 
 test.skipIf(!isInstalled)(
-  'the declared refuels page opens on the cheating dispenser, and can repeat the analysis',
+  'the declared refuels page initially selects the cheating dispenser, and reruns the analysis in the browser',
   async () => {
     const page = await open('fuel')
     const refuels = page.getByRole('link', { name: 'Declared refuels' })
@@ -461,17 +461,20 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('a NaN may explain a different result of a program without a profile', async () => {
-  const { wasi, withoutProfile } = await programs()
-  for (const [rawData, result] of Object.entries(await withoutProfile())) {
-    const page = await open(`measuring?result=${result}`)
-    await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
-    await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
-    const remark = rawData === '~' ? 'A NaN arose' : 'checksum0'
-    expect(await computeAgain(page)).toContain(`Your browser computed a different result.${remark}`)
-    await close(page)
-  }
-})
+test.skipIf(!isInstalled)(
+  'the browser names a NaN as a possible cause if a program without a profile gives a different result',
+  async () => {
+    const { wasi, withoutProfile } = await programs()
+    for (const [rawData, result] of Object.entries(await withoutProfile())) {
+      const page = await open(`measuring?result=${result}`)
+      await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
+      await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
+      const remark = rawData === '~' ? 'A NaN arose' : 'checksum0'
+      expect(await computeAgain(page)).toContain(`Your browser computed a different result.${remark}`)
+      await close(page)
+    }
+  },
+)
 
 test.skipIf(!isInstalled)('the logbook page finds entries, and explains how to read their text', async () => {
   const page = await open('logbook')
@@ -501,7 +504,7 @@ test.skipIf(!isInstalled)('the logbook page finds entries, and explains how to r
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it again', async () => {
+test.skipIf(!isInstalled)('a reader bookmarks a page with its filters, and opens it again', async () => {
   const page = await open('governance?status=approved')
   const bookmarks = page.getByLabel('Bookmarks')
   page.once('dialog', (dialog) => void dialog.accept('What was approved'))
@@ -618,7 +621,7 @@ test.skipIf(!isInstalled)('a table applies a filter that is typed while it is lo
   await close(page)
 })
 
-test.skipIf(!isInstalled)('no page stays green while its replica is not responding', async () => {
+test.skipIf(!isInstalled)('no page shows a green status while its replica is not responding', async () => {
   const page = await open('overview')
   const green = () =>
     page.evaluate(() => {
@@ -706,7 +709,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the overview shows pending switches and takeovers, and a version that no quorum has',
+  'the overview shows pending version switches and admin takeovers, and warns if no quorum has installed a version',
   async () => {
     const page = await open('blocks')
     const fuel = { name: 'fuel', version: '9.0.0', from: 100_000, proposal: 7, approved: true }

@@ -46,7 +46,7 @@ const oneCharge = () => new Meter().charge(START_MS + 8 * HOUR_MS, START_MS + 9 
 
 const isTooWide = () => page.evaluate('document.documentElement.scrollWidth > innerWidth')
 
-describe.skipIf(!isInstalled)('a series in the browser', () => {
+describe.skipIf(!isInstalled)('the series check in the browser', () => {
   beforeAll(async () => {
     writeFileSync(at('genesis.json'), GENESIS)
     browser = await launchBrowser()
@@ -80,7 +80,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^The file is not valid: the key that signed it/)
   })
 
-  it('is compared with the bill, and has its signatures checked once, by WebCrypto', async () => {
+  it('compares a series with the bill, and verifies its signatures only once, with WebCrypto', async () => {
     await open(
       GOOD,
       `window.checks = 0
@@ -121,7 +121,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     for (const text of shown) expect(printed).toContain(text)
   })
 
-  it('is checked against a newer proof for its meter', async () => {
+  it("uses a newer proof for the series' meter", async () => {
     await open(GOOD)
     const meter = household(0).event('revoked', 0, { key: 1 })
     writeFileSync(at('state.json'), stateFile(`pki/instruments/${meter.id}`, meter.state, 2_000, Date.UTC(2026, 5)))
@@ -130,7 +130,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     expect((await verify('--proof', at('state.json'))).stdout).toMatch(/^NOT VALID.*not-entitled/s)
   })
 
-  it('is refused if it was changed, or is too large', async () => {
+  it('refuses a series that was modified or is too large', async () => {
     await open(GOOD.replace('4730.6', '4730.5'))
     await says(/^The series is not proven: .*not those that the operator committed to/)
     writeFileSync(at('large.json'), GOOD)
@@ -139,7 +139,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^large.json is larger than 32 MiB/)
   })
 
-  it('is the only input needed on a published page, which supports German and rejects other genesis files', async () => {
+  it('needs only the series file on a published page, supports German, and rejects other genesis files', async () => {
     await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
     await page?.close()
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
-  it('fits a phone screen on the page that the command writes', async () => {
+  it('fits a phone screen on the page that `verify --page` writes', async () => {
     await open(withGap())
     await verify('--billed', '30 kWh', '--page', at('page.html'))
     await page.goto(pathToFileURL(at('page.html')).href)

@@ -134,7 +134,7 @@ async function openAlone(proof: string, state?: string): Promise<void> {
   await page.goto(pathToFileURL(file).href)
 }
 
-test.skipIf(!isInstalled)('a page without a server shows whether its receipt is valid', async () => {
+test.skipIf(!isInstalled)('a standalone page shows whether its receipt is valid', async () => {
   await openAlone(files.note)
   await says(/^Valid: the receipt is genuine/)
   await openAlone(files.note.replace('"height": ', '"height": 1'))
@@ -190,7 +190,7 @@ test.skipIf(!isInstalled)('the page verifies a single record from a batch', asyn
   await says(/^The record is not proven: the record is not in the batch/)
 })
 
-test.skipIf(!isInstalled)('a page without a server verifies the record that it contains', async () => {
+test.skipIf(!isInstalled)('a standalone page verifies the record that it contains', async () => {
   await openAlone(files.record)
   await says(/^Valid: this is record 2 of 2 in a batch of meter-7/)
   await openAlone(files.record, files.newer)

@@ -159,7 +159,7 @@ describe.skipIf(!isInstalled)('widget.html', () => {
     expect(await page.getByRole('listitem').count()).toBe(0)
   })
 
-  it('uses a build of the client that can also submit through a channel', async () => {
+  it('uses a browser build of the client that can also submit transactions through a channel', async () => {
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
     await page.goto(`${origin}/examples/widget.html`)

@@ -53,7 +53,7 @@ describe('a contract that is not built in', () => {
     await expect(network.start(3)).rejects.toMatchObject({ code: 'ledger/other-genesis' })
   })
 
-  it('gives the same outcomes in a test network', async () => {
+  it('gives the same outcomes in an in-memory test network as in a real one', async () => {
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
     const inMemory = new TestNetwork([weightRegistry])
     const outcomeOf = async (call: () => unknown) => {

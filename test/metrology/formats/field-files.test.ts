@@ -97,7 +97,7 @@ describe('a file of records', () => {
     expect(textsOf(encoded(first))).toEqual([first])
   })
 
-  it('is not a container if it holds just one record and the framing that its format allows', () => {
+  it('is not treated as a container if it holds just one record, with only the framing that its format allows', () => {
     const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
     const others = [`<?xml version="1.0"?>${mennekesXml(weak).replace(/^<\?.*?\?>/, '')}`, first.slice(0, 25)]
     expect([...records, ...others, 'a'.repeat(300), '[3,"m",{}]\n[3,"n",{}]'].map(readContainer)).toEqual(
@@ -114,7 +114,7 @@ describe('a file of records', () => {
     expect(verdictsOf(file)).toEqual(['good', 'good'])
   })
 
-  it('normalizes XML line breaks to line feeds, unless only the payload uses others', () => {
+  it('has its XML line breaks normalized to line feeds, unless only the payload uses a different style', () => {
     const files = [values(multiLine(1)).replaceAll('\n', '\r\n'), values(multiLine(1, '\r\n'))]
     expect(files.map(verdictsOf)).toEqual([['good'], ['good']])
   })
@@ -230,7 +230,7 @@ describe('parseKeyText', () => {
     expect(parseKeyText(text)).toMatchObject({ curve: 'p256', key: strong.key })
   })
 
-  it('reads a point only with its curve', () => {
+  it('reads a bare point only if its curve is given', () => {
     const point = strong.key.replaceAll(/..(?!$)/g, '$&:')
     expect(parseKeyText(point, 'p256')).toMatchObject({ key: strong.key })
     expect(parseKeyText(point)).toEqual({ problem: expect.stringContaining('say the curve') })

@@ -67,7 +67,7 @@ describe('signed records', () => {
     expect(new Set(verdicts(record, testKey(key.curve, 803)))).toEqual(new Set(['bad']))
   })
 
-  it('state their key in a form that can be read with the curve of the signature', () => {
+  it("include their public key in a form that can be parsed, given the signature's curve", () => {
     for (const [text, key] of [
       [alfenRecord(weak), weak],
       [pcdfRecord(strong), strong],

@@ -113,8 +113,8 @@ it('the known OCMF units have a canonical D-SI form', () => {
   expect(read(changed('kWh', 'min')).readings).toMatchObject([{ value: '1.5', unit: undefined }])
 })
 
-describe('input that is not a record', () => {
-  it("differs from these tests' template, which is valid", () => {
+describe('the OCMF parser', () => {
+  it('accepts the template from which these tests derive invalid input', () => {
     expect(read(withReading(READING)).readings).toMatchObject([{ value: '1.5' }])
     expect(
       read(build(`{"PG":"T1","RD":[${READING},{"TM":"2018-07-24T13:23:04,000+0200 S"}]}`)).readings[1],
@@ -142,11 +142,11 @@ describe('input that is not a record', () => {
     ['a signature that is not hexadecimal', build(`{"PG":"T1","RD":[${READING}]}`, '{"SD":"0g"}')],
     ['a signature that is not base64', build(`{"PG":"T1","RD":[${READING}]}`, '{"SE":"base64","SD":"?"}')],
     ['too long', build(`{"PG":"T1","X":"${'x'.repeat(RECORD_LENGTH_MAX)}","RD":[${READING}]}`)],
-  ])('is rejected: %s', (_, text) => {
+  ])('rejects invalid input: %s', (_, text) => {
     expect(parseOcmf(text)).toHaveProperty('problem')
   })
 
-  it('never makes the parser throw', () => {
+  it('never throws on a mutated record', () => {
     const [{ record }] = VECTORS as [Vector]
     fc.assert(
       fc.property(fc.nat(record.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 6 }), (at, cut, text) => {

@@ -84,7 +84,7 @@ describe.each(Object.entries<Parser>(RECORD_PARSERS))('a modified %s record', (_
 })
 
 describe('a file of records', () => {
-  it('is decoded and searched whatever its bytes are', () => {
+  it('is decoded and searched without throwing, whatever bytes it contains', () => {
     const mark = fc.constantFrom([], [0xff, 0xfe], [0xfe, 0xff], [0xef, 0xbb, 0xbf], [0x41, 0, 0x42, 0])
     const property = fc.property(mark, fc.uint8Array({ maxLength: 300 }), (head, rest) => {
       expect(() => readContainer(recordFileText(Uint8Array.of(...head, ...rest)))).not.toThrow()

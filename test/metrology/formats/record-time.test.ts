@@ -10,7 +10,7 @@ describe('record times', () => {
     expect(parseIsoTime(text)).toEqual({ timeMs: Date.parse(text), offsetMs })
   })
 
-  it('can use a short form', () => {
+  it('can be parsed from the short form YYMMDDhhmmss', () => {
     expect(parseShortTime('260301100005')).toEqual({ timeMs: Date.UTC(2026, 2, 1, 10, 0, 5) })
   })
 

@@ -32,7 +32,7 @@ describe('a key beside the record', () => {
     expect(await verdictsOf(file)).toBe('good,good,not-checked')
   })
 
-  it("neither overrides an assigned key nor invalidates another meter's record", async () => {
+  it("neither overrides the key assigned to a record nor invalidates another meter's record", async () => {
     expect(await verdictsOf([{ record, publicKey: otherSpki }, { spki }])).toBe('bad')
     expect(await verdictsOf([{ record, publicKey: spki }, { foreign }])).toBe('good,not-checked')
   })

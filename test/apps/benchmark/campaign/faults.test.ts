@@ -25,13 +25,16 @@ async function bench(...args: readonly string[]) {
   return rowsOf(out)
 }
 
-it.each(BEHAVIOURS)('finalizes all transactions of the correct replicas under the attack %s', async (behaviour) => {
-  const [row] = await bench('--byzantine', behaviour, '--rate', '50', '--for', '10s')
-  expect(row).toMatchObject({ refused: '0', unanswered: '0', divergent: '0' })
-  expect(Number(row.faultActions)).toBeGreaterThan(0)
-})
+it.each(BEHAVIOURS)(
+  'a benchmark run finalizes all transactions of the correct replicas under the attack %s',
+  async (behaviour) => {
+    const [row] = await bench('--byzantine', behaviour, '--rate', '50', '--for', '10s')
+    expect(row).toMatchObject({ refused: '0', unanswered: '0', divergent: '0' })
+    expect(Number(row.faultActions)).toBeGreaterThan(0)
+  },
+)
 
-it('kills, restarts, partitions and heals on schedule', async () => {
+it('a benchmark run kills and restarts replicas, and creates and heals partitions, on schedule', async () => {
   const faults = ['kill:2@1s', 'restart:2@3s', 'partition:0+1@25s-29s'].flatMap((fault) => ['--fault', fault])
   const [row] = await bench(...faults, '--rate', '50', '--for', '50s', '--keep')
   expect(row).toMatchObject({ divergent: '0', catchUpMs: expect.stringMatching(/^\d+$/) })
@@ -43,7 +46,7 @@ it('kills, restarts, partitions and heals on schedule', async () => {
   expect(readFileSync(join(out, 'logs/run-1/replica-2.log'), 'utf8')).toContain('was not shut down cleanly')
 })
 
-it('sends no more than the uplinks allow', async () => {
+it('a benchmark run does not exceed the configured uplink bandwidth', async () => {
   const [row] = await bench('--bandwidth', '1', '--payload', '2000', '--clients', '20', '--for', '10s')
   for (const bytes of [row.bytesPerTxLeader, row.bytesPerTxFollower]) {
     expect(Number(bytes)).toBeGreaterThan(1_000)

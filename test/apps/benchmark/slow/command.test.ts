@@ -16,7 +16,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const bench = (...args: readonly string[]) => launch([...ETALON, 'bench', 'run', '--out', out, ...args], folder)
 
-it('leaves nothing behind after Ctrl-C, and then continues the sweep', async () => {
+it('the benchmark leaves nothing behind after Ctrl-C, and resumes the sweep when it is run again', async () => {
   const args = ['--replicas', '1', '--rate', '20,40', ...SHORT]
   const first = bench(...args)
   await eventually(() => first.output.stderr.includes('run 2 of 2') && replicasIn(folder) > 0, 'the second run')
@@ -39,7 +39,7 @@ it('leaves nothing behind after Ctrl-C, and then continues the sweep', async () 
 
 // Too slow for CI.
 if (isLong)
-  it('leaves nothing behind if the command is killed', async () => {
+  it('the benchmark leaves nothing behind if it is killed', async () => {
     const { child } = bench('--replicas', '1', '--for', '10m')
     await eventually(() => replicasIn(folder) > 0, 'a replica')
     child.kill('SIGKILL')
@@ -48,7 +48,7 @@ if (isLong)
   })
 
 if (isLong)
-  it('applies a link delay, a dead replica and a batch size, with signing clients on two generators', async () => {
+  it('the benchmark applies a link delay, a dead replica and a batch size, with signing clients on two load generators', async () => {
     const settings = [
       '--delay',
       '100',
@@ -74,7 +74,7 @@ if (isLong)
   })
 
 if (isLong)
-  it('anchors the readings of a fleet that two generators share, with an observer', async () => {
+  it('the benchmark anchors the readings of a fleet that is split between two load generators, with an observer running', async () => {
     const settings = [
       '--workload',
       'readings',
@@ -96,7 +96,7 @@ if (isLong)
 
 // Too slow for CI.
 if (isLong)
-  it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
+  it("a benchmark run survives a silent leader, counts that leader's faulty actions, and keeps the logs", async () => {
     const settings = [
       '--byzantine',
       'silent',
@@ -123,7 +123,7 @@ if (isLong)
 
 // Too slow for CI.
 if (isLong)
-  it('draws a timeline across a killed leader', async () => {
+  it('the benchmark plots a timeline of a run in which the leader is killed', async () => {
     const { exit, stderr } = await bench(
       '--rate',
       '40',
@@ -143,7 +143,7 @@ if (isLong)
 
 // Too slow for CI.
 if (isLong)
-  it('replaces a leader that is slow', async () => {
+  it('a slow leader is replaced during a benchmark run', async () => {
     const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
     const { exit, stdout, stderr } = await bench('--rate', '20', ...slow).ended
     expect(exit, stderr).toBe(0)
@@ -153,7 +153,7 @@ if (isLong)
     expect(processesIn(folder)).toEqual([])
   })
 
-it("runs the manual's custom workload with a delay matrix, through a shell whose banner has no line break", async () => {
+it("the benchmark runs the manual's custom workload with a delay matrix, even if the shell's banner has no line break", async () => {
   const [module, ssh] = [join(folder, '=my, bench.mjs'), join(folder, 'ssh')]
   writeFileSync(module, /```js\n(.*?)```/s.exec(readFileSync('docs/how-to/benchmark.md', 'utf8'))[1])
   writeFileSync(ssh, '#!/bin/sh\nfor command; do :; done\nprintf Welcome\nexec sh -c "$command"\n', { mode: 0o755 })
@@ -185,7 +185,7 @@ it.each([
   ['export const other = 1', 'exports no `workload`'],
   ["export const workload = { next() { throw new Error('my bug') } }", 'the workload failed: Error: my bug'],
   ['export const workload = { next: async () => ({}) }', 'must return { contract, method, args }'],
-])('names the mistake in a module with %s', async (text, cause) => {
+])('the benchmark explains what is wrong with the workload module: %s', async (text, cause) => {
   const module = join(folder, 'wrong.mjs')
   const contract =
     "import { defineContract } from 'etalon/contracts'\nexport default defineContract({ name: 'own', methods: {} })"
@@ -210,13 +210,13 @@ it.each([
   [['--hosts=-oProxyCommand=x'], 'is not a valid host'],
   [['--load-hosts', 'a'], 'needs --hosts'],
   [['--repeat', '1000', '--window', '1,2,3,4', '--delay', '0,1,2'], 'has 12000 runs'],
-])('refuses %j before it starts anything', async (args, cause) => {
+])('the benchmark refuses %j before it starts anything', async (args, cause) => {
   const { exit, stderr } = await bench(...args).ended
   expect([exit, existsSync(out)]).toEqual([2, false])
   expect(stderr).toContain(cause)
 })
 
-it('names an ssh program that is missing', async () => {
+it('the benchmark reports a missing ssh program by name', async () => {
   const { exit, stderr } = await bench('--hosts', 'node1', '--ssh', join(folder, 'no-ssh')).ended
   expect(exit).toBe(1)
   expect(stderr).toMatch(/cluster\/host-failed: node1: .*no-ssh ENOENT/)

@@ -21,7 +21,7 @@ function run(settings, generator, usage = {}, more = {}) {
 }
 
 describe('Byzantine replicas', () => {
-  it.each([4, 7, 10])('are the first f leaders of %i', (n) => {
+  it.each([4, 7, 10])('are the first f leaders in a network of %i replicas', (n) => {
     const view = { replicas: Array.from({ length: n }, (_, id) => ({ id })) }
     const leaders = Array.from({ length: (n - 1) / 3 }, (_, i) => leaderOf(view, i + 1))
     expect(faultyOf(n)).toEqual(leaders)
@@ -42,7 +42,7 @@ describe('Byzantine replicas', () => {
     expect(() => readBehaviours('silent,')).toThrow('invalid --byzantine ""')
   })
 
-  it('fail a run in which they never misbehaved, unless it is the control', () => {
+  it('make a run fail if they never misbehaved, unless it is the control run', () => {
     const idle = run({ byzantine: 'withhold' }, load(100, 5))
     expect([hasPassed(idle), remarksOn(idle)]).toEqual([
       false,
@@ -58,8 +58,8 @@ describe('Byzantine replicas', () => {
   })
 })
 
-describe('the figures', () => {
-  it('give the share that the contract refused, and why', () => {
+describe('the figures of a run', () => {
+  it('give the share of transactions that the contract refused, and the reason', () => {
     const refused = run({}, load(100, 5, { refusedByContract: 50, contractRefusal: 'store/conflict: changed' }))
     expect(refused.figures).toMatchObject({ tps: 100, txPerBlock: 10, refusedByContract: 0.5, refused: 0 })
     expect(remarksOn(refused)).toEqual(['the contract refused 50 % (store/conflict: changed)'])
@@ -127,7 +127,7 @@ describe('a schedule of faults', () => {
     return { calls, ...report }
   }
 
-  it('follows a replica until it has caught up, and marks that on the timeline', async () => {
+  it('tracks a restarted replica until it has caught up, and marks that point on the timeline', async () => {
     const { calls, ...report } = await strike('kill:2@0s restart:2@0.01s', 2_000, 1)
     expect(calls).toEqual(['kill 2', 'restart 2', 'partition []'])
     expect(report.catchUps).toMatchObject([{ replica: 2, rates: [expect.anything()] }])
@@ -137,14 +137,14 @@ describe('a schedule of faults', () => {
     expect(plot.events.map(({ text }) => text)).toEqual(['kill 2', 'restart 2', '2 votes again'])
   })
 
-  it('heals one partition without the other, and says if a replica never caught up', async () => {
+  it('heals overlapping partitions independently, and reports a replica that never caught up', async () => {
     const { calls, ...report } = await strike('partition:2@0s-0.1s partition:0+1@0.05s', 700, 99)
     expect(calls).toEqual(['partition [[2]]', 'partition [[2],[0,1]]', 'partition [[0,1]]', 'partition []'])
     expect(remarksOn(run({}, load(100, 5), {}, report))).toEqual(['a replica did not catch up'])
   })
 })
 
-it('warns if there are more replicas and observers than the machine can handle', async () => {
+it('the benchmark warns if there are more replicas and observers than the machine can handle', async () => {
   const warningsFor = (settings) => overloadWarnings([{ ...SETTINGS, ...settings }], { replicas: [{}], load: [{}] })
   expect(await warningsFor({})).toEqual([])
   expect(await warningsFor({ replicas: 100, observers: 90_000, dead: 1 })).toEqual([

@@ -40,7 +40,7 @@ function signalAll(signal: 'SIGSTOP' | 'SIGCONT'): void {
   for (const { id } of processes.cluster.running()) processes.cluster.signal(id, signal)
 }
 
-it('reflects a two-second replica pause in the open-loop percentiles', async () => {
+it('the open-loop percentiles reflect a two-second replica pause', async () => {
   const load = await connect('entry')
   load.setRate(RATE)
   load.begin()
@@ -58,7 +58,7 @@ it('reflects a two-second replica pause in the open-loop percentiles', async () 
   expect(Math.abs(done + refused + unanswered - RATE * seconds)).toBeLessThanOrEqual(2)
 })
 
-it('counts transactions that get no answer, with the time that they have waited', async () => {
+it('unanswered transactions are counted with the time that they have waited so far', async () => {
   const load = await connect('entry')
   signalAll('SIGSTOP')
   load.begin()
@@ -70,7 +70,7 @@ it('counts transactions that get no answer, with the time that they have waited'
   expect(Latencies.of([latencies]).percentiles.p50).toBeGreaterThan(5_000)
 })
 
-it('does not count refused transactions as completed', async () => {
+it('refused transactions are not counted as completed', async () => {
   const load = await connect('x'.repeat(5_000))
   load.begin()
   load.setClients(2)

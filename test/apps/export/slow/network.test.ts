@@ -106,7 +106,7 @@ describe('the tables exported from a network', () => {
     }
   })
 
-  it('show every meter in use as overdue nine years later', async () => {
+  it('show every meter in use as overdue if the query date is moved nine years ahead', async () => {
     const later = questions()[0]?.replace(
       'max(block_time) FROM blocks',
       "max(block_time) + INTERVAL '9 years' FROM blocks",

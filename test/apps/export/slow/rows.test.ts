@@ -64,7 +64,7 @@ describe('the schema', () => {
     expect(EVENTS.filter((name) => !known.includes(name))).toEqual([])
   })
 
-  it('takes the first and last readings from a record that has several', () => {
+  it('stores both the first and the last reading of a record that has several', () => {
     const [first, last] = ['1.10', '2.20'].map((value, timeMs) => ({ value, timeMs, unit: 'u', obis: 'o' }))
     const result = { quantity: null, readings: { count: 3, first, last } }
     const [row] = rowsOf(blockWith([{ name: 'pki/anchored', data: {}, result }])).readings

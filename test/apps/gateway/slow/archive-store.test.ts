@@ -231,7 +231,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(all.filter(({ isClosed }) => !isClosed).map(({ archived }) => archived.counter)).toEqual([2, 5_101])
     }))
 
-  it('erases a period, expires a closing except for held instruments, and still proves the rest', () =>
+  it('erases a period, expires a closing except for instruments under a hold, and still proves the remaining records', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(2, 1, 5), 2)
       const first = await close(archive)
@@ -257,7 +257,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect([await archive.bucket(1, 0), await isProven(archive, second, 'm-0')]).toEqual([undefined, true])
     }))
 
-  it('keeps held records whose closings are not on the ledger, but produces no series for them', () =>
+  it('keeps records under a hold even if their closings are not on the ledger', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 3, 5]) {
         await anchor(fleet(2, first, first + 1), 2)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps the hashes of later records that are needed to prove a late record in a held period', () =>
+  it('keeps the hashes of the records after a period under a hold, because they are needed to prove late records in that period', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)

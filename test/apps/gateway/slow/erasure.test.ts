@@ -115,7 +115,7 @@ describe('an erasure', () => {
     expect(await gateway.metric('deleted_total{kind="erased"}')).toBe(30)
   })
 
-  it('reports what remains on the ledger, as the gateway had warned', async () => {
+  it('reports how many records remain on the ledger, after the gateway has warned about personal data', async () => {
     const meter = await world.enrol()
     const payload = JSON.parse(hourly(meter, 1).split('|')[1] ?? '')
     const record = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {

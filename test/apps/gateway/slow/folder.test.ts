@@ -40,7 +40,7 @@ describe('files in the input backlog', () => {
     expect(await gateway.aside()).toEqual([])
   })
 
-  it('are counted while the gateway is full, and subfolders are reported', async () => {
+  it('are counted while the gateway is full, and subfolders cause a warning', async () => {
     const meter = await world.enrol()
     const path = folderWith(upTo(3).map((it) => [`${it}`, reading(meter, it)]))
     mkdirSync(join(path, 'monday'))

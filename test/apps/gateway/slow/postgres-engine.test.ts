@@ -144,7 +144,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('row counts are missing')
   })
 
-  it('reads no additional row versions when an old snapshot retains them', async () => {
+  it('does not read more blocks over time while an old snapshot retains dead row versions', async () => {
     const { url } = await newDatabase()
     const database = connections(url)
     const store = await open(url)
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('are not migrated by a rejected move', async () => {
+  it('are not migrated by a move that is rejected', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')
@@ -302,7 +302,7 @@ describe.skipIf(!hasPostgres)("a VACUUM that exceeds the database's timeouts", (
     return { name, url }
   }
 
-  it.each(['purge', 'compact'] as const)('is completed by %s', async (method) => {
+  it.each(['purge', 'compact'] as const)('still runs to completion when it is started by %s', async (method) => {
     const { name, url } = await withDeletedRows()
     const { engine } = await open(url)
     await engine[method](ranges)

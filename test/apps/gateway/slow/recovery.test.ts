@@ -54,7 +54,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect(outcomes(await gateway.deliver(readings(meter, 2, 4)))).toEqual(['duplicate', 'accepted'])
   })
 
-  it('repairs two recoveries that happened while it was offline, even if interrupted, and withholds the lost proofs', async () => {
+  it('repairs the losses from two recoveries that it missed, even if interrupted, and withholds proofs from the lost blocks', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     const options = { mode, data: world.newFolder() }
     const before = await world.start(options)
@@ -110,7 +110,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
 })
 
 describe('after a recovery, a gateway', () => {
-  it("serves no proofs until it has restarted, if one recovery replaces another's view", async () => {
+  it('serves no proofs until it is restarted, if a second recovery replaces the view that the first one created', async () => {
     const meter = await world.enrol()
     const options = { mode: 'single', data: world.newFolder() } as const
     const gateway = await world.start(options)

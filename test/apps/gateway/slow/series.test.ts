@@ -206,7 +206,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('starts with a closing before the period, and keeps its trees correct as the fleet grows', async () => {
+  it('starts at the last closing before the period, and remains complete as the fleet grows', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 2))

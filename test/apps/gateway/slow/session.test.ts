@@ -113,7 +113,7 @@ describe('a PUBACK', () => {
     expect(broker.acknowledged).toEqual([2])
   })
 
-  it("frees buffer space, so that the total received can exceed the gateway's buffer", async () => {
+  it('frees buffer space, so that a session can receive more data in total than the buffer holds', async () => {
     const broker = await Broker.start()
     await (await start(broker)).healthy()
     const ids = [1, 2, 3, 4, 5, 6]
@@ -144,7 +144,7 @@ describe('an UNSUBSCRIBE', () => {
     expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
   })
 
-  it('names only the recorded filters, one at a time, even while their messages still arrive', async () => {
+  it('covers only the filters that the gateway recorded, one at a time, even while their messages still arrive', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
     await visit(broker, { data, topics: old })

@@ -100,7 +100,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     },
   )
 
-  it('re-evaluate a record if its instrument is enrolled while the record is being refused', async () => {
+  it('re-evaluate a record if its instrument is enrolled during the first evaluation', async () => {
     const meter = newMeter()
     const gateway = await world.start(newPlace())
     await gateway.healthy()
@@ -197,7 +197,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await expect(paused.query('COMMIT')).rejects.toThrow()
   })
 
-  it.each(MODES)('all report the data lost in a restore: %s', async (mode) => {
+  it.each(MODES)('all report the data that was lost when the database was restored from a backup: %s', async (mode) => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const leader = await world.startArchive({ ...place, mode })
     const other = await world.start({ ...place, mode })
@@ -302,7 +302,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
 describe.skipIf(!hasPostgres)('etalon gateway move', () => {
   const world = new World()
 
-  it('preserves proofs, series and pending records, restarts after a failure, and leaves only one archive', async () => {
+  it('preserves proofs, series and pending records, can be rerun after a failure, and leaves only one archive', async () => {
     const [meter, data, place] = [await world.enrol(), world.newFolder(), newPlace()]
     const move = (schema = place.schema) => etalon('move', '--data', data, '--to', place.data, '--schema', schema)
     const refused = (text: string) => ({ exit: 1, error: { message: expect.stringContaining(text) } })
@@ -387,7 +387,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     await expect(open(schema)).rejects.toMatchObject({ code: 'release/newer' })
   })
 
-  it('do not look damaged to a leader whose successor has deleted a row', async () => {
+  it('are not reported as damaged by a former leader if its successor has deleted a row', async () => {
     const { schema } = newPlace()
     const [first, second] = [await open(schema), await open(schema)]
     await first.update((change) => {

@@ -103,7 +103,7 @@ describe("a charging station's series", () => {
     expect(await inZone(-3)).toMatchObject({ energy: { kWh: '0' }, bill: { verdict: 'undecided' } })
   })
 
-  it('without a signed time zone, reports a bill as differing only if no record is near a boundary', async () => {
+  it('without a signed time zone reports a bill as differing only if no record is near a period boundary', async () => {
     const key = testKey('secp192r1', 5_106)
     const onDay = (day: number, first: number) =>
       mennekesXml(key, 1_000 * (first + 2), [first, first + 1], 1_000 * first, 0, day)
@@ -113,7 +113,7 @@ describe("a charging station's series", () => {
     expect((await ask(days(3, 8.9), { billed: '400 Wh' })).bill?.verdict).toBe('undecided')
   })
 
-  it('bills a session that lacks start and end markers at its end, with an exact amount only if both neighbouring sessions are present', async () => {
+  it('assigns a session without start and end markers to the period in which it ends, and gives an exact amount only if both adjacent sessions are present', async () => {
     const key = testKey('secp192r1', 5_105)
     const values = [
       [1, 0],
@@ -139,7 +139,7 @@ describe("a charging station's series", () => {
     expect(cut).toMatchObject({ energy: { kWh: '0.3' }, bill: { verdict: 'undecided' } })
   })
 
-  it('finds the card of a driver within a longer text, and no other card', async () => {
+  it("finds a driver's card id within a longer string, and matches no other card", async () => {
     const meter = newMeter()
     const session = (counter: number, ID: string) =>
       ocmfSession(
@@ -158,7 +158,7 @@ describe("a charging station's series", () => {
   })
 })
 
-describe("a backend's log", () => {
+describe("the processing of a backend's log", () => {
   const hours = (from: number) => [from, from + 1].map((it) => `2026-03-01T${it}:00:00,000+0000 S`)
   const line = (value: string) =>
     `10:00 received ${JSON.stringify([2, '1', 'MeterValues', { format: 'SignedData', value }])}`
@@ -297,7 +297,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
   })
 
-  it('resumes after a gateway failure without repeating a bill, and only with the same table', async () => {
+  it('resumes after a gateway failure without checking a bill twice, and refuses to resume with a different table', async () => {
     const { gateway, meter } = await fleet()
     const table = `meter,from,to,billed\n${`${meter.instrument},2025-01-01,2025-01-01,24\n`.repeat(3)}`
     const failed = await run({ url: 'http://127.0.0.1:1' }, table)

@@ -206,7 +206,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     expect(new Set([...seen, await pool.use(backend, LONG_MS)]).size).toBe(4)
   })
 
-  it('close with the pool, which rejects running, queued and connecting tasks', async () => {
+  it('are closed with the pool, which then rejects running, queued and connecting tasks', async () => {
     const [pool, connecting] = [poolOf(), poolOf('feed@$silent?connect_timeout=0')]
     await pool.use(backend, LONG_MS)
     const calls = [pool, pool, connecting].map((it) => it.use(never, LONG_MS))

@@ -54,7 +54,7 @@ describe('a refuel that is missing from every statement', () => {
     expect(await leads(paths)).toEqual([])
   })
 
-  it('still implicates a station when a report made by 0.5.0 is repeated', async () => {
+  it('still implicates a station when a report made by 0.5.0 is reproduced', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 
@@ -126,7 +126,7 @@ describe('a statement with only dates', () => {
   })
 })
 
-describe('a join', () => {
+describe('joining a statement with telematics', () => {
   it.each([
     [{ Date: dayOf }, /have no time of day/],
     [{ Date: (it) => `${dayOf(it)} 23:59:59` }, /all have the same time of day/],
@@ -137,7 +137,7 @@ describe('a join', () => {
     ],
     [{ Date: shifted(24) }, /the times do not match/],
     [{ Date: shifted(24 * 365) }, /does not cover the same period/],
-  ])('stops and names the cause, unless it is forced (case %#)', async (changes, cause) => {
+  ])('fails and names the cause, unless the join is forced (case %#)', async (changes, cause) => {
     const paths = [file(ROWS, CARD), file(ROWS, { ...COUNTERS, ...changes })]
     await expect(readStatement(paths)).rejects.toThrow(cause)
     expect((await readStatement(paths, { forceJoin: true })).refuels).toHaveLength(720)
@@ -146,7 +146,7 @@ describe('a join', () => {
   it.each([
     ['vehicles', (it) => it.vehicle < '105'],
     ['months', (it) => dayOf(it) < '2026-02'],
-  ])('accepts telematics for only some %s', async (_, isCovered) => {
+  ])('works if the telematics covers only some %s', async (_, isCovered) => {
     expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), UNSATURATED_LEVELS)])).toEqual([SHORT])
   })
 
@@ -156,7 +156,7 @@ describe('a join', () => {
 })
 
 it.each(['ULSD', 'ULSD #2', 'ULSD2'])(
-  'the product %s is read as diesel, except when an older report is repeated',
+  'the product %s is read as diesel, except when an older report is reproduced',
   async (name) => {
     const path = file(ROWS.slice(0, 3), { ...CARD, ...LEVELS, Product: () => name })
     expect((await readStatement([path])).refuels[0].product).toBe('diesel')

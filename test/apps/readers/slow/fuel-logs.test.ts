@@ -133,13 +133,13 @@ describe('a log of tank levels', () => {
     ['Fuel level [imperial gallons]', undefined, 34_095_700],
     ['fuel_level_gal_uk', undefined, 34_095_700],
     ['Fuel level (gal)', 'us', 28_390_600],
-  ])('converts %s', (title, gallon, volume) => {
+  ])('converts the column %s to a metric volume', (title, gallon, volume) => {
     const text = logOf(`Time,${title}`, (it, i) => `${i},${it / 8}`)
     expect(committed(text, { gallon })).toBeCloseTo(volume, -3)
     expect(readTankLog(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
   })
 
-  it('is read from the named column, or from the last column if only rows are given', () => {
+  it('is read from the specified column, or from the last column if only row ranges are given', () => {
     const text = logOf('a,b,c', (it, i) => `${i},${it},${it / 2}`)
     const options = [{ column: 'B' }, { column: '2' }, {}]
     expect(options.map((it) => committed(text, { ...ROWS, ...it }))).toEqual([30_000_000, 30_000_000, 15_000_000])
@@ -204,7 +204,7 @@ describe('fuel that is burnt around a refuel', () => {
     ['chosen rows', plain(falling), { rows: '1-35,36-70' }],
     ['rows with the newest first', plain(falling.toReversed()), { rows: '36-70,1-35' }],
     ['JSON', JSON.stringify({ before: falling.slice(0, 35), after: falling.slice(35) }), { percent: true }],
-  ])('does not lower the volume in %s, and shows that the vehicle moved', (_, text, options) => {
+  ])('does not lower the measured volume, and the vehicle is reported as having moved: %s', (_, text, options) => {
     expect([committed(text, options), readLevels('log', text, options).isMoving]).toEqual([25_000_000, true])
   })
 
@@ -219,7 +219,7 @@ describe('fuel that is burnt around a refuel', () => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
-  it('is reported as possible if the log cannot rule it out', () => {
+  it('causes a warning that the volume may be too low, unless the log rules that out', () => {
     const warning = [expect.stringContaining('too low')]
     expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
     expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
@@ -279,7 +279,7 @@ describe('a tank log with additional columns', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])(
-    'reports a refuel only if a change in the column %s cannot indicate a different vehicle',
+    'reports a refuel across a change in the column %s only if that change cannot indicate a different vehicle',
     (title, before, after, count) => {
       const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
       const { refuels, dropped } = readTankLog(text, {}, TANK)
@@ -312,7 +312,7 @@ describe('a tank log with additional columns', () => {
     ['Unix times', logOf('Time,Fuel (%)', (it, i) => `${1_551_693_600 + i},${it}`)],
     ['days of a spreadsheet', logOf('Time,Fuel (%)', (it, i) => `${43_528.4 + i / 1e4},${it}`)],
     ['a date above the header', `# StartTime = 03/04/2019 10:00:00 AM\n${plain()}`],
-  ])('warns of a refuel long before or after today, from %s', (_, text) => {
+  ])('warns if a refuel is dated far in the past or in the future, based on %s', (_, text) => {
     const reasonsAt = (day: string) =>
       ageWarnings(readLevels('log', text, {}).momentsMs ?? [], Date.parse(day)).map(({ reason }) => reason)
     expect(['2026-01-01', '2019-03-05', '2019-01-01'].map(reasonsAt)).toEqual([['old-refuel'], [], ['future-refuel']])

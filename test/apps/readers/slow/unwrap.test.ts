@@ -225,7 +225,7 @@ it.each<[string, Uint8Array]>([
   })
 })
 
-describe('evidence in a wrapper', () => {
+describe('evidence inside a ZIP or PDF file', () => {
   const record = stationRecord('T1', [BEGIN, END])
   const verify = (bytes: Uint8Array) => verifyEvidence(bytes, { publicKey: key.key })
   const SPEC = '<</F(r.txt)/EF<</F 2 0 R>>>>'
@@ -244,7 +244,7 @@ describe('evidence in a wrapper', () => {
     return Buffer.from(body + end, 'latin1')
   }
 
-  it('states what the verdict does not cover', async () => {
+  it('gets a verdict that lists the parts that were not checked', async () => {
     const signed = pdf(`${NAMED}/AF[${SPEC}]/AcroForm<</Fields[<</V<</ByteRange[0 1 2 3]>>>>]>>`)
     expect(await verify(zip({ 'a.pdf': signed, 'README.txt': '', '__MACOSX/._a.pdf': '' }))).toMatchObject({
       valid: true,
@@ -255,19 +255,19 @@ describe('evidence in a wrapper', () => {
     })
   })
 
-  it('verifies a file attached to a PDF page', async () => {
+  it('is verified if it is attached to a PDF page', async () => {
     const bytes = pdf('', deflateSync(record.replace('101.0', '109.0')), `/Annots[<</FS${SPEC}>>]`)
     expect(await verify(bytes)).toMatchObject({ valid: false, records: [{ cryptographic: { verdict: 'bad' } }] })
   })
 
-  it('refuses a PDF whose attachment is missing, truncated or too large', async () => {
+  it('is refused if the PDF attachment is missing, truncated or too large', async () => {
     await expect(verify(pdf(''))).rejects.toThrow('without attachments')
     await expect(verify(pdf(NAMED, deflateSync(record).subarray(0, -8)))).rejects.toThrow('damaged or cut off')
     const { parts } = await pdfParts(pdf(NAMED), Object.assign(new Budget(), { left: 100 }))
     await expect(parts[0]?.read()).rejects.toThrow('bytes when unpacked')
   })
 
-  it('refuses a PDF that is truncated at any point', async () => {
+  it('is refused if the PDF is truncated at any point', async () => {
     const whole = pdf(NAMED)
     const revised = Buffer.concat([whole, Buffer.from('\n2 0 obj\n<</Length 900>>\nstream\nab')])
     for (const bytes of [whole.subarray(0, 60), whole.subarray(0, 300), whole.subarray(0, -40), revised]) {
@@ -275,7 +275,7 @@ describe('evidence in a wrapper', () => {
     }
   })
 
-  it('distinguishes encrypted objects from damaged ones', async () => {
+  it('gets different errors for encrypted and for damaged PDF objects', async () => {
     const fileOf = (more: string) =>
       Buffer.from(
         `%PDF-1.7\n1 0 obj\n<</Type/ObjStm/N 1/First 4/Filter/FlateDecode/Length 4>>\nstream\nabcd\nendstream\nendobj\ntrailer<<${more}>>`,
@@ -284,7 +284,7 @@ describe('evidence in a wrapper', () => {
     await expect(verify(fileOf(''))).rejects.toThrow('it is damaged')
   })
 
-  it('limits how much data the PDF parser reads on its own', async () => {
+  it('is refused if the PDF declares too many objects', async () => {
     const xref = '<</Type/XRef/W[0 0 0]/Size 2000000/Length 0>>\nstream\n\nendstream'
     const bytes = Buffer.from(`%PDF-1.7\n1 0 obj\n${xref}\nendobj\nstartxref\n9\n%%EOF`)
     await expect(verify(bytes)).rejects.toThrow('more than 1000000 objects')

@@ -69,7 +69,7 @@ const TOP_UPS: World = {
   sensor: blindAtTop,
 }
 
-describe('a station with its own clientele', () => {
+describe('a station whose customers refuel in an atypical way', () => {
   it.each<[string, World]>([
     ['top-ups', TOP_UPS],
     ["a club's top-ups", { ...TOP_UPS, isPool: true }],
@@ -121,7 +121,7 @@ describe('a station with its own clientele', () => {
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('is not adjusted into a shortage when partial fills distort the fuel counter', async () => {
+  it('is not given a false shortage by the adjustment when partial fills distort the fuel counter', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]
@@ -138,7 +138,7 @@ describe('a station with its own clientele', () => {
 })
 
 describe('the calculation version', () => {
-  it('selects how the published figures are computed, including those for recent months', async () => {
+  it('determines how the published figures are computed, including those for recent months', async () => {
     const { refuels } = await readStatement([statement(TOP_UPS)])
     const matches = refuels.flatMap(({ place }) => (place?.id === 's0' ? [[placeKey(place), 'town/s0'] as const] : []))
     const isShort = (calculation: number) => {
@@ -151,7 +151,7 @@ describe('the calculation version', () => {
     ])
   })
 
-  it('for fleets cannot be used for a pool', async () => {
+  it('is rejected for a pool if it supports only fleets', async () => {
     const pool = statement({ ...TOP_UPS, isPool: true })
     const { exit, stderr } = await inProcess('fuel', 'survey', pool, '--calculation', '1')
     expect([exit, stderr]).toEqual([2, expect.stringContaining('need calculation 2 or 3')])

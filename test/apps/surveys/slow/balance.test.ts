@@ -57,7 +57,7 @@ describe('calculation 4', () => {
     expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
   })
 
-  it('treats a shortage within the credit as undetectable, and waives the credit if a fuel balance confirms the shortage', async () => {
+  it('does not report a shortage that the credit covers, but waives the credit if a fuel balance confirms the shortage', async () => {
     const plain: Habit = (random) => () => ({ station: random.below(4) })
     const alone = oddStation(await fleet(plain, ['level'], 0.12))
     expect(alone.deviationPpm).toBeGreaterThan(-80_000)
@@ -67,13 +67,13 @@ describe('calculation 4', () => {
     expect(confirmed.deviationPpm / 1e6).toBeCloseTo(Math.log(0.88), 1)
   })
 
-  it('does not report a balance as confirming if it shows no shortage', async () => {
+  it('does not report a fuel balance as a confirmation if the balance shows no shortage', async () => {
     const honest = oddStation(await fleet(HABITS.cardLimit, ['counter']))
     expect(honest.balance?.verdict).toBe('unconfirmed')
     expect(balanceTexts([{ ...honest, verdict: 'lead' }])).toEqual([expect.stringContaining('does not confirm it')])
   })
 
-  it('gives even odds if fills are uneven and all loops are equally long', async () => {
+  it('finds no evidence either way if fill levels vary and all loops have the same length', async () => {
     const alternating: Habit = (random) => (day) =>
       day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
     const result = oddStation(await fleet(alternating, ['counter']))

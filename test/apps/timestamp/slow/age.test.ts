@@ -138,7 +138,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['an export of the logbook', released, fixture('files/log-export')],
     ['a series', own, series],
     ['a series with a proof', own, series, instrumentAt(2_000)],
-  ])('depends on every header in %s', async (_, genesis, text, proof = undefined) => {
+  ])('is proven only if every header in %s has a time stamp', async (_, genesis, text, proof = undefined) => {
     const texts = [text, proof ?? '']
     const stamps = await folderOf(genesis).stamp(authority, texts)
     const out = newPath()
@@ -272,13 +272,16 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       ['', 'tsa', voided],
       ['keyCompromise', 'tsa', voided],
       ['CACompromise', 'ca', voided],
-    ])('depends on the revocation reason "%s" for the %s certificate', async (reason, holder, expected) => {
-      const tsa = await newAuthority()
-      const verify = await stampedBy(tsa)
-      goTo(30)
-      tsa.revoke(holder, reason)
-      expect(await verify()).toMatchObject(expected)
-    })
+    ])(
+      'is proven or not depending on the revocation reason: "%s" for the %s certificate',
+      async (reason, holder, expected) => {
+        const tsa = await newAuthority()
+        const verify = await stampedBy(tsa)
+        goTo(30)
+        tsa.revoke(holder, reason)
+        expect(await verify()).toMatchObject(expected)
+      },
+    )
 
     it.each([
       ['before the stamp', -1_000, voided],
@@ -292,7 +295,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify()).toMatchObject(expected)
     })
 
-    it('is lost if the key of a retired authority turns out to be compromised', async () => {
+    it('is no longer proven if the key of a retired authority turns out to be compromised', async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -340,7 +343,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(check).toHaveBeenCalledTimes(2 * once)
   })
 
-  it('must be proven early enough, or no verdict is printed and no page is written', async () => {
+  it('must be proven to predate --distrust-after, or no verdict is printed and no page is written', async () => {
     const page = newPath()
     const flags = ['--genesis', saved(JSON.stringify(own)), '--distrust-after', day(0), '--page', page]
     const { stdout, stderr } = await inProcess('verify', saved(series), ...flags)
@@ -379,7 +382,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
   ])(
-    'is verified with trust anchors saved with %s, but the same change to a stamp file is an error',
+    'is verified with trust anchors that were saved with %s, but a time-stamp file saved that way is rejected',
     async (_, save) => {
       expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
       const [name = ''] = Object.keys(stamped.timestamps)

@@ -73,7 +73,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(await stamp({ '/ca.cer': bundle(foreign, ca.raw) }, [root])).toMatchObject(whole())
   })
 
-  it('omits an issuer whose file contains no certificate, as the stored token also shows', async () => {
+  it('omits an issuer whose download contains no certificate, and the omission can be detected from the stored token', async () => {
     const { token, missingData } = await stamp({ '/root.cer': bundle() })
     const missing = 'the issuer of CN=Example CA is not known (--tsa-trust)'
     expect(missingData).toEqual([
@@ -99,7 +99,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(expiresMs).toBe(Date.parse(new X509Certificate(readFileSync(lasting.rootPath)).validTo))
   })
 
-  it('provides no trust anchors, unlike a .p7c file', async () => {
+  it('cannot be used as a source of trust anchors, unlike a .p7c file', async () => {
     expect(readCertificates('a.p7c', bundle(root.raw, ca.raw)).map(({ raw }) => raw)).toEqual([root.raw, ca.raw])
     const { token } = await stamp({})
     expect(() => readCertificates('a.p7m', token)).toThrow('a.p7m contains no X.509 certificate')

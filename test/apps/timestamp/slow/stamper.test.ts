@@ -320,7 +320,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url])
   })
 
-  it('waits for a revocation list until the last week before expiry', async () => {
+  it('postpones a renewal while the revocation list is unavailable, until the last week before expiry', async () => {
     await pass(0, 1)
     start([b, a])
     a.intercept = () => 503

@@ -76,7 +76,7 @@ describe('several series for one bill', () => {
   const hours = (from: number, to: number) => seriesText(other, START_MS + from * HOUR_MS, START_MS + to * HOUR_MS)
   const sum = (billed: string, ...texts: string[]) => sumSeries(newLight(), nativeSuite, texts, { billed })
 
-  it('leave the bill undecided if a meter has only its export register, unless the user selects that register', async () => {
+  it('leave the bill undecided if a meter has only an export register, unless the user selects that register', async () => {
     const { meter, fromMs, toMs } = historyOf(new Random(KNOWN_SEEDS[0]))
     const texts = [seriesText(meter, fromMs, toMs, { neighbours: 0 })]
     expect((await sum('30 kWh', ...texts)).bill?.verdict).toBe('undecided')
@@ -100,7 +100,7 @@ describe('several series for one bill', () => {
     expect((await sum('9.6 kWh', hours(0, 12), hours(12, 24))).bill?.verdict).toBe('matches')
   })
 
-  it("do not mistake half of one meter's period for the whole", async () => {
+  it("leave the bill undecided if one meter's series covers only half of the period", async () => {
     const first = whole(new Meter().readAll(START_MS, toMs, HOUR_MS))
     expect(await sum('19.2 kWh', first, hours(0, 12))).toMatchObject({
       complete: false,
@@ -116,7 +116,7 @@ describe('several series for one bill', () => {
     expect(sumReport(mixed, ENGLISH).note).toContain('consumption and others feed-in')
   })
 
-  it('do not pass if they cover several cards', async () => {
+  it('are not shown as a success if they belong to different cards', async () => {
     const ofCard = (id: string, card: string) =>
       whole(
         [-2, 3, 26].reduce(
@@ -142,6 +142,6 @@ it.each([
   ['1,234.500', '01234.500'],
   ['1.234.567 Wh', '1234567 Wh'],
   ['3 500', '3500'],
-])('a page reads the amount %s as %s, in any language', (typed, amount) => {
+])('a page parses the amount %s as %s, regardless of its language', (typed, amount) => {
   expect(withDecimalPoint(typed)).toBe(amount)
 })

@@ -95,7 +95,7 @@ describe('an evidence file from a network', () => {
     expect(await verdictOf(given.proof, given)).toBe('verify/bad-option')
   })
 
-  it('needs the genesis', async () => {
+  it('cannot be verified without the genesis file', async () => {
     await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt requires the genesis option')
   })
 
