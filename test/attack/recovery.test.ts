@@ -166,7 +166,7 @@ describe('a recovery', () => {
     expect(problem(await resigned((link) => ({ ...link, view })))).toMatch(/no link to view 1/)
   })
 
-  it('is either invalid or unchanged in meaning after a bit flip', () => {
+  it('is either rejected or decodes to the same content after a bit flip', () => {
     const bytes = encodeViewLinks([good])
     const known = new LightClient(network.genesis, nativeSuite)
     known.follow([good])
@@ -183,7 +183,7 @@ describe('a recovery', () => {
     }
   })
 
-  it('excludes and reports the blocks that the old view certified above its base', async () => {
+  it("makes a light client reject blocks that the old view certified above the recovery's base", async () => {
     const light = new LightClient(network.genesis, nativeSuite)
     light.follow([good])
     const outcome = await network.append(0, 'above the base')

@@ -174,7 +174,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ height: 1, regency: 3, digest }])
   })
 
-  it('stays within one window of the written ledger, even if later blocks are final in memory', () => {
+  it('stays within one window of the durable height, even if later blocks are final in memory', () => {
     const one = new OneReplica(2, { window: 2 })
     one.decide(1)
     one.decide(2)
@@ -212,7 +212,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().finalized).toBe(2)
   })
 
-  it('decides its height no matter which peer sends it, and waits for the value and batches', () => {
+  it('decides its height whichever peer sends it, but the block is final only once the value and batches arrive', () => {
     const one = new OneReplica(SELF)
     const value = one.value(1)
     const certificate = finality(1, 1, value.digest, headerOf('', value.digest))
@@ -243,7 +243,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('counts after a restart if it is on disk, even if the log lacks its regency', () => {
+  it('restores its regency after a restart if it is on disk, even if the log lacks that regency', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.log = []

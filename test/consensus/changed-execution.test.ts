@@ -134,7 +134,7 @@ describe('D3: after a graceful shutdown, a replica whose execution changed', () 
     return one
   }
 
-  it('is barred in the regency in which it accepted, and requests the next one', () => {
+  it('is barred from voting in the regency in which it sent ACCEPT, and requests the next regency', () => {
     const one = restarted()
     expect(one.core.status()).toMatchObject({ silent: 'barred', silentUntil: 0, changedExecution: { height: 1 } })
     expect(sent(one.wait(100), 'stop')).toMatchObject([{ regency: 2, reason: 'barred' }])

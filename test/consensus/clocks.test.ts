@@ -124,7 +124,7 @@ describe('L4: doubled timeouts', () => {
     expect(timeoutMsMax).toBe(30_000)
   })
 
-  it('apply to the wait for a SYNC only once a message from the leader has arrived, so that offline leaders cost little', () => {
+  it('apply to the wait for a SYNC only after the leader has sent a message, so that offline leaders are skipped quickly', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 750 })
     one.hear(3, {})

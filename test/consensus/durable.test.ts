@@ -35,7 +35,7 @@ describe('D2: before a message is sent, the log contains', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('no record yet, so a replica that has sent nothing is not barred after a restart', () => {
+  it('nothing that would bar the replica from voting after a restart', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -156,7 +156,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'propose')[0]).toMatchObject({ height: 2, value: { batches: [testBatch(3, 1).digest] } })
   })
 
-  it('lets a single replica request the next regency if its last proposal was lost with the process', () => {
+  it('makes a leader request the next regency if its last proposal was lost in the restart', () => {
     const leader = new OneReplica(0, {}, 1)
     expect(sent(leader.giveBatch(1), 'propose')).toHaveLength(1)
     leader.stopAndRestart()
@@ -236,7 +236,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2, reason: 'barred' })
   })
 
-  it('does not permit a second STOPDATA for a regency in which the replica accepted, because its older locks are gone (R4)', () => {
+  it('does not permit a second STOPDATA for a regency in which the replica sent ACCEPT, because its older locks are gone (R4)', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -295,7 +295,7 @@ describe('D5: a compacted log', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
-  it('contains the current regency and the request for another regency', () => {
+  it('contains the current regency and any pending leader change request', () => {
     const one = new OneReplica(2)
     one.changeTo(3, THREE)
     one.giveBatch(1)

@@ -21,7 +21,7 @@ function follow(one: OneReplica, to: number): void {
 const rivalWrites = (one: OneReplica, height: number) =>
   sent([...one.giveBatch(1, 3), ...one.propose(height, one.value(1, 3))], 'write')
 
-describe('D4: a graceful shutdown does not lift a bar', () => {
+describe('D4: a graceful shutdown does not lift a voting bar', () => {
   function barred(): OneReplica {
     const one = new OneReplica(2)
     one.giveBatch(1)
@@ -68,7 +68,7 @@ describe('T2: the voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('apply until the replica has the blocks above them, so that its status does not mislead others', () => {
+  it('apply until the replica has caught up past them, so that its status does not mislead other replicas', () => {
     const one = lostOf(4)
     for (const id of one.others) one.hear(id, {})
     one.learn(certificateAt(2 * WINDOW + 1))

@@ -87,7 +87,7 @@ describe('L1: lanes are numbered without gaps', () => {
 })
 
 describe('L2: held vectors', () => {
-  it('report the highest batch number held without a gap in each lane', () => {
+  it('report, for each lane, the highest batch number that the replica holds without a gap', () => {
     const one = new OneReplica(2)
     for (const number of [1, 2, 4]) one.giveBatch(number)
     one.giveBatch(1, 3)

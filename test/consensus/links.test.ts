@@ -53,7 +53,7 @@ describe('L10: a relay', () => {
     expect(deliver()).toEqual([])
   })
 
-  it('serves one source per peer, however many are requested, and none for a disconnected peer', () => {
+  it('forwards from only one source per peer, however many are requested, and stops when the peer disconnects', () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2], [3, 2]))
     expect(all(one.writes(1), 'relay')).toHaveLength(1)
@@ -114,7 +114,7 @@ describe('L6: among the members that could resend a lost message', () => {
     expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
   })
 
-  it("R3: only the new leader forwards the regency's STOPs to peers that receive them all directly", () => {
+  it("R3: only the new leader forwards the regency's STOPs to peers whose links are all intact", () => {
     const targets = replicas([2, 3]).map((one) => {
       hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
       return all(one.stops(one.others, 2), 'send-installation')[0].to

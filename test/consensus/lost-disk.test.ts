@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests regency G or later only once the regency is all that keeps it from voting', () => {
+  it('requests a regency change only once the regency bound G is the last thing that keeps it from voting', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])

@@ -41,7 +41,7 @@ function acceptAt(one: OneReplica, height: number): Accept {
   return said ?? expect.fail(`no ACCEPT of ${height}`)
 }
 
-describe("T1: the request for a replica's own earlier votes", () => {
+describe("T1: a replica's request for its own earlier votes", () => {
   it('is sent at every start, and repeated until all peers have responded', () => {
     const one = asking()
     expect(all(one.restart(), 'ask')).toEqual([{ kind: 'ask', to: [0, 1, 3] }])
@@ -68,7 +68,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(all(follower.wait(1_000), 'ask')).toEqual([])
   })
 
-  it('holds back all votes until the last needed response', () => {
+  it('holds back all votes until enough responses have arrived', () => {
     const one = asking()
     const early = [...one.prepare(1), ...one.wait(500)]
     expect([...sent(early, 'write'), ...sent(early, 'accept')]).toEqual([])
@@ -78,7 +78,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1 }])
   })
 
-  it("delays a leader's proposals until the last needed response", () => {
+  it("delays a leader's proposals until enough responses have arrived", () => {
     const leader = asking({ self: 1 })
     const one = new OneReplica(1, { ownVotes: 'ask' })
     one.giveBatch(1)
@@ -106,7 +106,7 @@ describe("T1: the request for a replica's own earlier votes", () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('keeps the clean-shutdown record if the replica shuts down gracefully meanwhile', () => {
+  it('does not invalidate the clean-shutdown record if the replica shuts down gracefully while waiting for responses', () => {
     const one = freed()
     one.giveBatch(1)
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
@@ -252,7 +252,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('any vote if its core has the check disabled, as a simulated twin does', () => {
+  it('any vote if the check is disabled, as it is for a simulated twin', () => {
     const one = new OneReplica(SELF)
     told(one, 3, accept(7))
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
@@ -294,7 +294,7 @@ describe('detection of an old copy of a disk', () => {
     expect(cluster.run(5_000, () => cluster.nodes.every(({ up }, id) => !up || cluster.isFinal(id, digest)))).toBe(true)
   }
 
-  it('uses the votes that others hold, and the replica votes again once no earlier vote can matter', () => {
+  it('relies on the votes that other replicas hold, and keeps the replica from voting until no earlier vote can matter', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = started(seed)
       serve(cluster, 0)

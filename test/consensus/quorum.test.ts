@@ -26,7 +26,7 @@ describe('quorums, for n from 1 to 100', () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 
-  it('for joining a STOP include a correct replica, and can be reached without the faulty ones', () => {
+  it('for joining a leader change include a correct replica, and can be reached without the faulty replicas', () => {
     for (const { n, f, join } of all) {
       expect(join).toBe(f + 1)
       expect(join).toBeLessThanOrEqual(n - f)

@@ -40,7 +40,7 @@ it('R2: a new core in the same process continues with higher STOP numbers', () =
   expect(later.number).toBeGreaterThan(earlier.number)
 })
 
-it('releases the batches of abandoned proposals, and keeps those of its votes', () => {
+it('a replica releases the batches of abandoned proposals, but keeps the batches that it voted for', () => {
   const one = new OneReplica(SELF)
   const isNamed = (height: number) => one.value(height).batches.every((digest) => one.core.namesBatch(digest))
   one.giveBatch(1)
@@ -52,7 +52,7 @@ it('releases the batches of abandoned proposals, and keeps those of its votes', 
   expect([1, 3].map(isNamed)).toEqual([true, false])
 })
 
-describe('R1: a STOP is a request', () => {
+describe('R1: a STOP only requests a leader change', () => {
   it('its sender keeps voting in the current regency', () => {
     const one = wishing()
     expect(sent(one.propose(1), 'write')).toMatchObject([{ regency: 1 }])
@@ -60,7 +60,7 @@ describe('R1: a STOP is a request', () => {
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it("the new regency records this replica's reason for the change, or the leader's reason if it has none", () => {
+  it("a newly installed regency records this replica's reason for the change, or else the leader's reason", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -72,7 +72,7 @@ describe('R1: a STOP is a request', () => {
     })
   })
 
-  it('a quorum of STOPs installs the regency, and STOPDATA abandons all earlier ones', () => {
+  it('a quorum of STOPs installs the new regency, and a replica that has sent STOPDATA no longer votes in earlier regencies', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     expect(sent(one.stops([0, 1], 2), 'stop-data')).toEqual([])
@@ -90,7 +90,7 @@ describe('R1: a STOP is a request', () => {
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it('it is logged before it is sent, as T2 requires', () => {
+  it('a STOP is logged before it is sent, as T2 requires', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const effects = one.wait(1_100)
@@ -152,7 +152,7 @@ describe('R2: leader change requests', () => {
     expect(sent(one.wait(500), 'stop')).toEqual([])
   })
 
-  it('that a replica only joined end when the other replicas withdraw theirs', () => {
+  it('are withdrawn by a replica that merely joined them once the other replicas withdraw theirs', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stops([0, 3], 2))).toBe(true)
     expect(sent([...one.stops([0, 3], 0), ...one.wait(50)], 'stop')).toMatchObject([{ regency: 0 }])
@@ -182,11 +182,11 @@ describe('R2: leader change requests', () => {
   })
 })
 
-describe('R3: STOPs that install a regency', () => {
+describe('R3: the STOPs for a new regency', () => {
   const stop = (sender: number, regency = 3) =>
     markVerified(signedBy(sender, { kind: 'stop', regency, reason: 'unserved', start: 1, number: 1 } as const))
 
-  it('are forwarded to all peers by every replica that installs it', () => {
+  it('are forwarded to all peers by every replica that installs the regency', () => {
     const one = new OneReplica(SELF)
     const effects = one.stops([0, 1, 3], 2)
     expect(all(effects, 'send-installation')).toMatchObject([{ to: 'view' }])
@@ -197,14 +197,14 @@ describe('R3: STOPs that install a regency', () => {
     ).toEqual([0, 1, 3])
   })
 
-  it('install it regardless of their age if they form a quorum', () => {
+  it('install the regency if they form a quorum, regardless of their age', () => {
     const one = new OneReplica(SELF)
     one.stops([0, 1, 3], 0)
     one.step({ kind: 'installation', stops: [0, 1, 3].map((sender) => stop(sender)) })
     expect(one.core.status()).toMatchObject({ regency: 3, phase: 'syncing' })
   })
 
-  it('do not install it if they are fewer than a quorum, or count one replica twice', () => {
+  it('do not install the regency if they are fewer than a quorum, or if one replica is counted twice', () => {
     const one = new OneReplica(SELF)
     one.step({ kind: 'installation', stops: [0, 1, 1, 1].map((sender) => stop(sender)) })
     expect(one.core.status().regency).toBe(1)
@@ -222,7 +222,7 @@ describe('R3: STOPs that install a regency', () => {
     expect(one.hear(0, { regency: 3 })).toEqual([])
   })
 
-  it('are not needed by a replica that missed them and receives the SYNC', () => {
+  it('are not needed by a replica that receives the SYNC', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.sync(3, THREE)
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast, and the only replica that has seen it keeps voting with the others', () => {
+  it('is broadcast, and a replica keeps voting while it is the only one to have seen the evidence', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]

@@ -27,7 +27,7 @@ describe('the choice of values in a regency change', () => {
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
   })
 
-  it('R7: binds the locks up to the first gap, whichever replica reports them, and nothing above it', () => {
+  it('R7: binds all locked heights up to the first gap, whichever replica reports them, and none above the gap', () => {
     const choice = choose([
       say({ locks: [lock(1, 1), lock(4, 4)] }),
       say({ locks: [lock(2, 3)] }),

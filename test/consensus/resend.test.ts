@@ -64,7 +64,7 @@ describe('L6: retransmission', () => {
     expect(lock(1, 1, digest)).toMatchObject({ digest })
   })
 
-  it('holds back a WRITE from before a graceful shutdown until the window reaches it again (N2)', () => {
+  it('holds back a WRITE sent before a graceful shutdown until its height is inside the window again (N2)', () => {
     const one = new OneReplica(2)
     const top = 1 + one.options.window
     one.decide(1)

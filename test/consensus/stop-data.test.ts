@@ -25,7 +25,7 @@ const NONE = [
 const lockOn = (one: OneReplica, height: number, regency = 1): Lock => lock(height, regency, one.value(height).digest)
 
 describe('R4: STOPDATA', () => {
-  it('names the durable base and the lock of every height above it, with the certificates', () => {
+  it('reports the durable base and the lock for every height above it, with their certificates', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()
@@ -53,7 +53,7 @@ describe('R4: STOPDATA', () => {
     expect(message).toMatchObject({ base: { height: 0, regency: 0 }, locks: [{ height: 1 }, { height: 2 }] })
   })
 
-  it('names no lock more than W above the base, even if higher heights are prepared', () => {
+  it('reports no lock more than W above the base, even if higher heights are prepared', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 2; height++) one.decide(height)
     for (let height = 3; height <= 6; height++) one.prepare(height)
@@ -61,7 +61,7 @@ describe('R4: STOPDATA', () => {
     expect(message?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
   })
 
-  it('names, for each height, the lock from the highest regency below the requested one', () => {
+  it('reports, for each height, the lock from the highest regency below the requested one', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, [
@@ -93,7 +93,7 @@ const say = (leader: OneReplica, sender: number, changes: Partial<StopData> = {}
   leader.give(sender, stopDataOf(2, changes), proofs)
 
 describe('R5: a lock counts only with its data', () => {
-  it('a replica names only locks for which it has the value and the batches', () => {
+  it('a replica reports only the locks for which it has the value and the batches', () => {
     const one = new OneReplica(2)
     one.propose(1)
     one.writes(1)
@@ -104,7 +104,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('a replica names an accepted lock even if it later saw a newer lock whose data it lacks', () => {
+  it('a replica reports an accepted lock even if it later saw a newer lock whose data it lacks', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, NONE)

@@ -44,19 +44,19 @@ describe('V3: the height just below a view', () => {
   })
 })
 
-describe('V3: a new view', () => {
-  it('starts with a block immediately, even if the block is empty', () => {
+describe('V3: in a new view', () => {
+  it('the leader proposes a block immediately, even if the block is empty', () => {
     const leader = start(1)
     const [first] = sent(leader.wait(50), 'propose')
     expect(first).toMatchObject({ height: FIRST, value: { batches: [] } })
     expect(sent(leader.wait(1_000), 'propose').every(({ height }) => height === FIRST)).toBe(true)
   })
 
-  it('does not produce an empty first block if it is the genesis view', () => {
+  it('the leader does not propose an empty first block if this is the genesis view', () => {
     expect(sent(new OneReplica(1).wait(1_000), 'propose')).toEqual([])
   })
 
-  it('replaces a leader that fails to propose its first block', () => {
+  it('a leader that fails to propose the first block is replaced', () => {
     expect(start(0).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })
@@ -64,14 +64,14 @@ describe('V3: a new view', () => {
 describe('V1: a view that ends', () => {
   const ends = { lastHeight: FIRST + 1 }
 
-  it('is completed with empty blocks up to its last height, and no further', () => {
+  it('is filled with empty blocks up to its last height, and no further', () => {
     const leader = start(1, ends)
     const effects = [...leader.wait(300), ...leader.giveBatch(1), ...leader.wait(300)]
     expect(new Set(cids(effects, 'propose'))).toEqual(new Set([FIRST, FIRST + 1]))
     expect(sent(effects, 'propose').every(({ value }) => value.batches.length === 0)).toBe(true)
   })
 
-  it('is completed once the block that ends it is final', () => {
+  it('is filled up to its last height once the block that sets this height is final', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.executes = false

@@ -50,7 +50,7 @@ describe('N1: the proposal bounds', () => {
 })
 
 describe('N2: the window', () => {
-  it('ends W above the highest final and executed height, and a certificate without its block does not move it', () => {
+  it('ends W above the highest block that is both final and executed, so a certificate alone does not advance it', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     for (let height = 1; height <= 5; height++) one.giveBatch(height)
@@ -70,7 +70,7 @@ describe('N2: the window', () => {
     expect(sent(one.propose(3), 'write')).toHaveLength(1)
   })
 
-  it('buffers WRITEs above it, and counts them once it advances', () => {
+  it('buffers WRITEs for heights beyond its end, and counts them once it advances', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 5; height++) one.prepare(height)
     expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
@@ -180,7 +180,7 @@ describe("L7: a proposal's timestamp", () => {
     expect(sent(proposed(far, clockDriftMsMax + 300), 'write')).toHaveLength(1)
   })
 
-  it('may differ by twice as much after each successive failed regency, up to a minute', () => {
+  it('may differ from the local clock by twice as much after each successive failed regency, up to a minute', () => {
     const one = new OneReplica(SELF)
     one.changeTo(3, THREE)
     one.changeTo(5, THREE)

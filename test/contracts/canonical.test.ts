@@ -95,7 +95,7 @@ describe('canonical JSON', () => {
     [0.5, 'a value'],
     [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
   ])(
-    "reveals the error's path in %j only to the author, because a contract could store the message",
+    'shows the path of the error in %j only to the contract author, because a contract could store the error message',
     (value, place) => {
       expect.assertions(2)
       try {

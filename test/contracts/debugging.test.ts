@@ -62,7 +62,7 @@ describe('a deployed contract in a test', () => {
     ])
   })
 
-  it('gives each of several parallel queries its own fuel', async () => {
+  it('reports fuel separately for each of several parallel queries', async () => {
     const { network, runs } = start()
     const sizes = [1_000, 1, 100]
     for (const n of sizes) await network.query('probe', 'sum', { n })
@@ -133,7 +133,7 @@ it('the logs of a file that silences the console are still shown, with control c
   expect(log.mock.calls).toEqual([['a\\u001b[2J\nb']])
 })
 
-it('an algorithm shows its logs and its stack, and reports the fuel of the unmodified run', async () => {
+it('running an algorithm reports its logs and stack trace, and the same fuel as a run without debugging', async () => {
   const code = await builtWithMap(`export default { name: 'net', compute({ gram }) {
     console.log('gross', gram)
     if (gram < 0) throw new RangeError('negative')

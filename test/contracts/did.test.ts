@@ -134,7 +134,7 @@ describe('an invalid DID', () => {
     expect(await start().ask('identity.did', { id })).toMatchObject({ ok: false, code: 'identity/bad-did' })
   })
 
-  it('is refused for its length before it is parsed', async () => {
+  it('is refused before it is parsed if it is too long', async () => {
     const id = didOf(`${'m'.repeat(64)}:${'m'.repeat(64)}`)
     expect(await start().ask('identity.did', { id })).toMatchObject({ code: 'identity/unknown-organization' })
     expect(await start().ask('identity.did', { id: `${id}m` })).toMatchObject({ code: 'runtime/invalid-arguments' })

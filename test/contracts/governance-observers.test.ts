@@ -40,7 +40,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toEqual(['b', 'c'])
   })
 
-  it('stop at the limit, and a removal makes room', async () => {
+  it('cannot exceed the observer limit, but a removal frees a slot', async () => {
     const chain = start()
     for (let i = 0; i < OBSERVERS_MAX; i += 8) decide(chain, ...Array.from({ length: 8 }, (_, j) => add(`k${i + j}`)))
     expect(refusal(chain, add('more'))).toContain('at most 64 observers')
@@ -48,7 +48,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toHaveLength(OBSERVERS_MAX)
   })
 
-  it('demote a voter to an observer only if it is also removed, and disconnect a former voter only once', async () => {
+  it('can make a voter an observer only if it is removed from the view, and can disconnect a former voter only once', async () => {
     const chain = start()
     expect(refusal(chain, add(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
     expect(refusal(chain, remove(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
@@ -86,7 +86,8 @@ describe('votes on observers', () => {
     [[settings({ addObserver: { organization: 'ptb', peerId: 'a' }, removeObserver: { peerId: 'b' } })]],
   ])('refuse %j', (changes) => expect(propose(start(), ...changes).code).toBe('governance/bad-parameters'))
 
-  it('do not exist in 2.4.0', () => expect(refusal(start('2.4.0'), add('a'))).toContain('has no settings'))
+  it('are not supported by governance 2.4.0', () =>
+    expect(refusal(start('2.4.0'), add('a'))).toContain('has no settings'))
 })
 
 it("an observer's number never changes, because configs store it", () => {

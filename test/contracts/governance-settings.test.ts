@@ -24,7 +24,7 @@ describe('the daily budget', () => {
     (values) => expect(propose(start(), values).code).toBe('governance/bad-parameters'),
   )
 
-  it('does not exist in 2.4.0', () => {
+  it('is not supported by governance 2.4.0', () => {
     expect(propose(start('2.4.0'), { dailyBytesMax: 0 }).receipt.detail).toContain('has no settings')
   })
 })

@@ -46,7 +46,7 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(await planned(chain)).toEqual(expected)
   })
 
-  it('prevents a version that is never released from halting the network', () => {
+  it('can cancel the switch, so that a version that is never released does not halt the network', () => {
     const chain = start()
     decide(chain, to('2.1.0', 0), to('9.0.0', 30))
     reach(chain, 12)
@@ -75,7 +75,7 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(await planned(chain)).toEqual(['2.2.0 12', '2.2.0 900'])
   })
 
-  it('refuses contradictory steps in one proposal, and cancelling a switch that does not exist', () => {
+  it('is refused if its steps contradict each other, or if it cancels a switch that does not exist', () => {
     const chain = start()
     expect(propose(chain, to('2.2.0', 500), to('2.1.0', 400)).code).toBe('governance/bad-version')
     expect(propose(chain, CANCEL).receipt.detail).toBe('no switch of pki is more than a window ahead')

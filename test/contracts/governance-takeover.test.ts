@@ -57,9 +57,9 @@ function takeOver(chain, members = ['admin', 'operator'], more = {}) {
   return retireKeys(chain, 'ptb', [], more)
 }
 
-describe('a new admin for an organization', () => {
+describe('a takeover by a new admin', () => {
   it.each([ed25519Signer, p256Signer])(
-    'takes over after the delay, and the old keys can no longer act',
+    'takes effect after the delay, and the old keys can no longer act',
     async (make) => {
       const chain = start()
       const signer = signerOf(7, make)
@@ -85,7 +85,7 @@ describe('a new admin for an organization', () => {
     },
   )
 
-  it('freezes enrolments and rotations for that organization only, until a vote cancels the takeover', async () => {
+  it('freezes enrolments and rotations only for the affected organization, until a vote cancels it', async () => {
     const chain = start()
     decide(chain, await replacement())
     const rotate = (kind) =>
@@ -100,7 +100,7 @@ describe('a new admin for an organization', () => {
     expect(propose(chain, KEEP).receipt.detail).toBe('no new admin is approved for grid')
   })
 
-  it('can be replaced by another vote, which restarts the delay, but cannot be cancelled once the takeover is due', async () => {
+  it('can be replaced by another vote, which restarts the delay, but cannot be cancelled once it is due', async () => {
     const chain = start()
     decide(chain, await replacement(THIEF))
     chain.timeMs += DELAY_MS
@@ -111,7 +111,7 @@ describe('a new admin for an organization', () => {
     expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
   })
 
-  it('takes over only after more than f replicas confirm and the last admin is retired, so a faulty replica cannot keep a key alive', async () => {
+  it('completes only after more than f replicas confirm it and the last old admin is retired, so a faulty replica cannot keep an old key valid', async () => {
     const chain = start()
     enroll(chain, 'thief', THIEF)
     decide(chain, await replacement())
@@ -142,7 +142,7 @@ describe('a new admin for an organization', () => {
     [-1, '', 'governance/not-due'],
     [0, 'governance/bad-takeover', ''],
   ])(
-    'can be either cancelled or installed, but not both, at %i ms from the end of the delay',
+    'can be either cancelled or completed, but not both, at %i ms from the end of the delay',
     async (offsetMs, ...expected) => {
       const codes = []
       for (const act of [(chain) => propose(chain, KEEP), (chain) => retireKeys(chain, 'ptb', [])]) {
@@ -156,7 +156,7 @@ describe('a new admin for an organization', () => {
     },
   )
 
-  it('retires a member once, however many replicas name it', async () => {
+  it('retires each member only once, however many replicas list that member', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -181,7 +181,7 @@ describe('a new admin for an organization', () => {
     expect([changes[32], changes[0]].map((it) => propose(chain, it).code)).toEqual(['governance/bad-takeover', ''])
   })
 
-  it('can be installed only by replicas in the current view', async () => {
+  it('can be completed only by replicas in the current view', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -190,7 +190,7 @@ describe('a new admin for an organization', () => {
       expect(chain.send('governance.retireKeys', { ...sent, args }).code).toBe('governance/no-vote')
   })
 
-  it.each(['grid', 'rival'])('gets its key even if %s has already enrolled that key', async (from) => {
+  it.each(['grid', 'rival'])("installs the new admin's key even if %s has already enrolled that key", async (from) => {
     const chain = start()
     expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
     decide(chain, await replacement())
@@ -264,7 +264,7 @@ function switchTo(version, from = 0) {
 describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (version) => {
   const REFUSED = 'governance/bad-takeover'
 
-  it('waits until a takeover is complete, however far ahead it is', async () => {
+  it('is refused until a pending takeover is complete, even if the switch is scheduled far ahead', async () => {
     const chain = start()
     const early = propose(chain, switchTo(version)).value.proposal
     decide(chain, await replacement())
@@ -275,7 +275,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, switchTo(version))
   })
 
-  it('blocks takeovers until it is cancelled, and voids proposed ones', async () => {
+  it('blocks new takeovers until it is cancelled, and voids open takeover proposals', async () => {
     const [chain, change] = [start(), await replacement()]
     for (const it of [change, ROLES]) propose(chain, it)
     decide(chain, switchTo(version, 1_000), switchTo('2.5.0', 2_000))
@@ -284,7 +284,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
   })
 
-  it('can be in the same proposal as the end of a takeover, but not the start of one', async () => {
+  it('can share a proposal with a change that ends a takeover, but not with one that starts a takeover', async () => {
     const [back, change] = [switchTo(version), await replacement()]
     expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
     const expulsion = [
@@ -305,7 +305,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, await replacement())
   })
 
-  it('is not checked by 2.4.0, whose decisions do not block other proposals', async () => {
+  it('is not checked against takeovers by 2.4.0, and a conflict approved there does not block unrelated proposals later', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

@@ -86,7 +86,7 @@ describe('a proposal', () => {
     expect((await view(chain)).replicas.map(({ id }) => id)).toEqual([0, 1, 3])
   })
 
-  it('becomes void when the view has changed so that its changes are impossible', () => {
+  it('becomes void if a view change has made its changes impossible', () => {
     const chain = start()
     propose(chain, [{ kind: 'remove', replica: 2 }])
     propose(chain, [{ kind: 'remove', replica: 2 }], 'grid')
@@ -201,7 +201,7 @@ describe('V4: a key rotation', () => {
 })
 
 describe('keys', () => {
-  it('cannot be announced by a replica that does not hold them in order to void a proposal', () => {
+  it('cannot be announced by a replica that does not hold them, so it cannot void a proposal that way', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }

@@ -29,7 +29,7 @@ describe('an algorithm deployed as code', () => {
     })
   })
 
-  it('cannot be run by a cheaper method or by a query', async () => {
+  it('cannot be run through a lower-cost method or a query', async () => {
     const bench = new Bench().withCode(fileOf('for (;;);'))
     expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
     const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
@@ -140,7 +140,7 @@ describe('an algorithm deployed as code', () => {
 describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) => {
   const inputs = system === 'scale' ? LOAD : BRAKE
 
-  it('give a result that names the instrument, and the counters that were skipped', () => {
+  it('give a result that identifies the instrument and reports how many counters were skipped', () => {
     const bench = new Bench().withInstrument()
     const first = { origin: 'instrument', signed: { instrument: 'meter', key: 1, counter: 5, gap: 0 } }
     expect(bench.signed(system, 5)).toMatchObject({ value: first, events: [{ data: first }] })

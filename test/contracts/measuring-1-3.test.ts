@@ -20,7 +20,7 @@ describe("an instrument's counters", () => {
   const places = (bench: DeviceBench, counters: readonly number[]) =>
     counters.map((it) => placeOf(bench.recordSigned(it)))
 
-  it('give one result each, in any order, and a late result is marked as filling a gap', () => {
+  it('can each be used for only one result, in any order, and a late result is marked as filling a gap', () => {
     expect(places(new DeviceBench().withProgram(), [5, 8, 6, 6, 8, 5, 2, 3, 0, 0])).toEqual([
       ...[
         [0, false],
@@ -32,7 +32,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('account for every missing result, even in random order and with repetitions', () => {
+  it('keep an exact count of missing results, even if results arrive in random order and with duplicates', () => {
     const bench = new DeviceBench().withProgram()
     const random = new Random(7)
     const used = new Set<number>()
@@ -186,7 +186,7 @@ describe('a program version', () => {
     )
   })
 
-  it('can be approved only by repeating its parameter ranges', () => {
+  it('can be approved only if the approval cites the same parameter ranges', () => {
     const bench = new DeviceBench()
     const proposed = bench.proposeDeclaring([GAIN])
     const cited = [undefined, [{ ...GAIN, maximum: 5 }], [GAIN]]
@@ -239,7 +239,7 @@ describe('device values', () => {
     expect(bench.calibrate({ gainPpm: 2 }, 'maker', { system: 'meter' }).code).toBe('')
   })
 
-  it('must be attested exactly as they stand when the result is recorded', () => {
+  it('must match the attested values exactly at the time that the result is recorded', () => {
     const bench = new DeviceBench().withDevice()
     const { entry } = bench.calibrate({ gainPpm: 10 }).value
     const { value, events } = bench.recordWith({ gainPpm: 10 })
@@ -277,7 +277,7 @@ describe('device values', () => {
     expect(outcomeOf(new DeviceBench().withDevice().calibrate(values))).toContain(detail)
   })
 
-  it('cannot be set against the ranges of an unapproved version', () => {
+  it('cannot be set for an unapproved version', () => {
     const bench = new DeviceBench().withDevice()
     bench.proposeDeclaring([{ ...GAIN, maximum: 9_000 }], { version: '2.0.0' })
     expect(outcomeOf(bench.calibrate({ gainPpm: 9_000 }, 'maker', { version: '2.0.0' }))).toContain('not-approved')

@@ -74,7 +74,7 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it('refuses data older than the 64 retained values, instead of using a newer value', () => {
+  it('keeps only the last 64 values, and older data is refused instead of being evaluated with a newer value', () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
@@ -127,7 +127,7 @@ describe('an operator that also has an authority role', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it('cannot use its own values through a system that it has delegated', () => {
+  it('cannot use calibration values that it set itself, even through a system that it has delegated', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')
@@ -135,21 +135,24 @@ describe('an operator that also has an authority role', () => {
     expect(outcomeOf(bench.recordSignedWith(1, { gainPpm: 20 }))).toContain('set by the operator body')
   })
 
-  it.each(['1.3.0', '1.4.0'])('cannot use values that it set under %s, until another body sets them', (version) => {
-    const bench = calibrated(version)
-    bench.calibrateMeter({ gainPpm: 20 }, 'body')
-    bench.plant('systems/metered', { ...(bench.value('systems/metered') as object), operator: 'body' })
-    bench.switchTo('1.4.0').transfer('body')
-    expect(outcomeOf(bench.recordSignedWith(1, { gainPpm: 20 }, 'body'))).toContain('set by the operator body')
-    bench.calibrateMeter({ gainPpm: 20 }, 'inmetro')
-    expect(bench.recordSignedWith(1, { gainPpm: 20 }, 'body').code).toBe('')
-  })
+  it.each(['1.3.0', '1.4.0'])(
+    'cannot use calibration values that it set itself under %s, until another authority sets them',
+    (version) => {
+      const bench = calibrated(version)
+      bench.calibrateMeter({ gainPpm: 20 }, 'body')
+      bench.plant('systems/metered', { ...(bench.value('systems/metered') as object), operator: 'body' })
+      bench.switchTo('1.4.0').transfer('body')
+      expect(outcomeOf(bench.recordSignedWith(1, { gainPpm: 20 }, 'body'))).toContain('set by the operator body')
+      bench.calibrateMeter({ gainPpm: 20 }, 'inmetro')
+      expect(bench.recordSignedWith(1, { gainPpm: 20 }, 'body').code).toBe('')
+    },
+  )
 })
 
 describe('a version that ignores a device value', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
-  it('is refused while a version in force applies the value, but only for systems that have such a value', () => {
+  it('is refused while another effective version applies the value, but only for systems that have such a value', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
@@ -158,13 +161,13 @@ describe('a version that ignores a device value', () => {
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('measured')
   })
 
-  it('is still refused if an unused successor applies the value', () => {
+  it('is still refused if the version that applies the value has been superseded by a successor that has not been used yet', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is still refused if that successor needed no endorsements', () => {
+  it('is still refused if the successor that applies the value needed no endorsements', () => {
     const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
     bench.proposeDeclaring([GAIN])
     bench.propose('brake-2', '0.1.0', { software: 'heat' })
@@ -174,7 +177,7 @@ describe('a version that ignores a device value', () => {
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused after an upgrade, once the correcting version has a result', () => {
+  it('is refused after a contract upgrade, once the version that applies the value has recorded a result', () => {
     const bench = new DeviceBench().switchTo('1.3.0').withUncorrectedVersions().switchTo('1.4.0')
     expect(bench.recordWith({ gainPpm: 1 }).code).toBe('')
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
@@ -187,7 +190,7 @@ describe('a version that ignores a device value', () => {
     expect(gainAt(bench, 1)).toBe(10)
   })
 
-  it('is logged as an attempt if it is not in force', () => {
+  it('is logged as a refused attempt if it has been withdrawn', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.withdrawAs('body', '0.1.0')
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('refused-version')
@@ -230,7 +233,7 @@ describe('a transfer of the instrument', () => {
     expect(bench.signed('delivered', 1).code).toBe('measuring/not-operator')
   })
 
-  it('lets the new operator appoint the former operator', () => {
+  it('lets the new operator appoint the former operator to run a system', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('body')
     const args = { system: 'service', software: 'brake', operator: 'grid', instrument: 'meter' }

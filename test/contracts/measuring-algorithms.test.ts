@@ -94,7 +94,7 @@ describe('brake-2', () => {
   })
 
   /** `report-data.json` of github.com/rafaeltiribas/braketester-smart-contract: four weights and five forces, in N. */
-  it('computes the efficiency of the published test as 70.75 %, and fails the rear axle for imbalance', () => {
+  it('computes an efficiency of 70.75 % for the published example, and fails the rear axle for imbalance', () => {
     const computed = brake({
       axles: [
         { leftForceNewton: 3_453, rightForceNewton: 3_120, weightNewton: 4_199 + 4_179 },
@@ -149,7 +149,7 @@ describe('brake-2', () => {
     )
   })
 
-  it('differs from brake-1, which inverts the ratio and adds the parking brake as published', () => {
+  it('differs from brake-1, which follows the publication in inverting the ratio and adding the parking brake', () => {
     const computed = run('brake-1', { brake: CAR }, parameters)
     expect(number(computed, 'total-efficiency')).toBeCloseTo((100 * 12_995) / (7_350 + 2_550), 2)
   })

@@ -41,7 +41,7 @@ describe('a software version', () => {
     expect(it.measure('b-1', '1.0.0', { brake: CAR }).value).toMatchObject({ outcome: 'measured' })
   })
 
-  it('ends exactly where an approved successor starts', () => {
+  it('stops being valid at exactly the height at which an approved successor starts', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')
@@ -95,7 +95,7 @@ describe('a software version', () => {
 
 /** WELMEC 7.2, extensions L and T. */
 describe('the event log of a system', () => {
-  it('contains every attempt, including those with wrong software, in a complete chain of counters', () => {
+  it('records every attempt, including those with the wrong software, as a chain with consecutive counters', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     const results = [

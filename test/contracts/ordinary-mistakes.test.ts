@@ -130,7 +130,7 @@ describe('a promise created by a contract', () => {
     expect(warnings).toMatchObject([{ method: 'call', problem: expect.stringContaining('after it had returned') }])
   })
 
-  it('is named in the fault', () => {
+  it('causes a fault that reports that the handler returned a promise', () => {
     const { call } = networkOf(probeOf((ctx) => later(ctx) as never))
     expect(call().fault?.message).toContain('the handler returned a promise')
   })
@@ -254,7 +254,7 @@ describe('a query', () => {
   const reports = table<string>('reports')
   const file: Handler = (ctx, { n }) => reports.set(ctx.state, `r${n}`, 'x'.repeat(n))
 
-  it('reads from a single height in tests too', async () => {
+  it('reads from a single height on a test network, even if a block is added meanwhile', async () => {
     const count = async (ctx: Parameters<QueryOutline['handler']>[0]) => (await reports.list(ctx)).length
     const { call, ask } = networkOf(probeOf(file, async (ctx) => [await count(ctx), await count(ctx)]))
     call(1)
@@ -266,7 +266,7 @@ describe('a query', () => {
     ])
   })
 
-  it('lists a page of ordinary records, and asks for a smaller page of very large ones', async () => {
+  it('returns a page of ordinary records, but fails with a hint to lower `limit` if the records are very large', async () => {
     const { call, ask } = networkOf(probeOf(file, (ctx) => reports.list(ctx)))
     for (let n = 0; n < 80; n++) call(1_000 + n)
     expect(await ask()).toHaveLength(80)
@@ -277,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it("defined without defineContract keeps 0.4.0's limit and fault, and gets a helpful remedy", async () => {
+  it('that is defined without defineContract keeps the size limit and fault code of 0.4.0, and its error suggests a smaller page', async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })
@@ -306,7 +306,7 @@ describe('a query', () => {
   })
 })
 
-it("an id whose key collides with another id's key still uses that key, and causes one warning", () => {
+it('two ids that map to the same key share that key, and the collision causes one warning', () => {
   const files = table<number, [string, string]>('files')
   const Part = Type.String({ maxLength: 8 })
   const contract = defineContract({

@@ -16,7 +16,7 @@ const periodic = (seconds: number) => [{ at: seconds, value: seconds, reason: 'C
 const EXPIRED = ['verification-expired']
 
 describe('the verification period', () => {
-  it('produces a finding in the result, event and query from its expiry until it is renewed', async () => {
+  it('causes a finding in the result, the event and the query once it has expired, until it is renewed', async () => {
     const chain = new LifeChain()
     const set = chain.life('setVerification', 'body', { sinceMs: 0, untilMs: at(100) })
     expect(set.events).toMatchObject([{ name: 'pki/verified', data: { instrument: 'station', untilMs: at(100) } }])
@@ -34,7 +34,7 @@ describe('the verification period', () => {
     expect([chain.findings('F3', periodic(199)), chain.findings('F4', periodic(200))]).toEqual([EXPIRED, []])
   })
 
-  it('uses block time for a record without a time, and flags a local time only if it is late in every zone', () => {
+  it('is checked against block time for a record without a time, and a local time is flagged only if it is too late in every time zone', () => {
     const findingsAfter = (untilMs: number, record: (chain: LifeChain) => { value: object }) => {
       const chain = new LifeChain()
       chain.timeMs += 48 * HOUR_MS
@@ -73,14 +73,17 @@ describe("a key's expiry", () => {
   }
   const expiryOf = (chain: LifeChain) => chain.stored('meter').keys[1]?.validUntilMs
 
-  it.each(Object.entries(ways))('is kept or shortened by %s, unlike in 2.1.0', (_, replace) => {
-    const [kept, shortened, before] = [expiring(), expiring(), expiring('2.1.0')]
-    expect(replace(kept, { validUntilMs: untilMs + 1 }).code).toBe('pki/expiry-extended')
-    replace(kept, {})
-    replace(shortened, { validUntilMs: untilMs - 1 })
-    replace(before, {})
-    expect([kept, shortened, before].map(expiryOf)).toEqual([untilMs, untilMs - 1, null])
-  })
+  it.each(Object.entries(ways))(
+    'can be kept or shortened by %s, but not extended or dropped, unlike in 2.1.0',
+    (_, replace) => {
+      const [kept, shortened, before] = [expiring(), expiring(), expiring('2.1.0')]
+      expect(replace(kept, { validUntilMs: untilMs + 1 }).code).toBe('pki/expiry-extended')
+      replace(kept, {})
+      replace(shortened, { validUntilMs: untilMs - 1 })
+      replace(before, {})
+      expect([kept, shortened, before].map(expiryOf)).toEqual([untilMs, untilMs - 1, null])
+    },
+  )
 
   it('does not apply to a key with another usage', () => {
     const chain = expiring()
@@ -117,7 +120,7 @@ it("a transfer moves an instrument and its operator's rights to the new operator
 })
 
 describe('a meter exchange', () => {
-  it("appears in both instruments' histories, and the final reading still counts", () => {
+  it("appears in both instruments' histories, and the old meter's final reading is still valid", () => {
     const chain = new LifeChain().withSuccessor()
     const { events } = chain.life('exchange', 'maker', { sinceMs: at(100) })
     expect(events.map(({ name, data }) => [name, data.instrument])).toEqual([
@@ -191,7 +194,7 @@ describe('corrections', () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it("backdate a key's start as far as all endorsers agree, and preserve what was known before", () => {
+  it("backdate a key's activation as far as all endorsers agree, without changing its status as of earlier heights", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [
@@ -215,7 +218,7 @@ describe('corrections', () => {
     expect(chain.findings('F1', periodic(-100))).toEqual([])
   })
 
-  it('apply to a future endorsement, but do not activate a key', () => {
+  it('can amend an endorsement of a key that is not yet active, but do not activate the key', () => {
     const chain = new LifeChain()
     chain.register('meter', two)
     chain.endorse('meter', 'body')
@@ -228,7 +231,7 @@ describe('corrections', () => {
     expect([4, 5].map((timeMs) => statusAt(chain.stored('meter'), 1, timeMs))).toEqual(['unknown', 'active'])
   })
 
-  it('leave as much room for revocations as the longest events of 2.0.0 do', () => {
+  it('always leave room in the history for a revocation, even with the longest strings', () => {
     const chain = new LifeChain()
     const long = (i: number) => ({
       serial: `${String.fromCodePoint(0x1f500 + i)}${'\u{1f50f}'.repeat(63)}`,

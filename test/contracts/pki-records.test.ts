@@ -186,7 +186,7 @@ describe('an OCMF record', () => {
     })
   })
 
-  it('is refused with arguments that duplicate its fields', () => {
+  it('is refused if the call supplies its own signature or time, or a different counter', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -278,7 +278,7 @@ describe('a JWS record', () => {
 })
 
 describe('batches', () => {
-  it('anchor the root over many records, and continue the counter', () => {
+  it('anchor one Merkle root for many records, and advance the counter', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     chain.own('meter', one, 4)

@@ -84,7 +84,7 @@ describe("a key's life cycle", () => {
     expect(chain.anchor('meter', key, 1).code).toBe('')
   })
 
-  it('requires the roles that the law defines', () => {
+  it('restricts each step to the legally required roles', () => {
     const chain = new Chain()
     expect(chain.propose('meter', key, {}, 'grid').code).toBe('identity/not-authorized')
     chain.propose('meter', key)
@@ -145,7 +145,7 @@ describe('revocation', () => {
     expect(chain.revoke('meter', 4_000).code).toBe('pki/already-revoked')
   })
 
-  it('distinguishes the queried time from the height at which the facts were known', async () => {
+  it('is reflected in the status for a given time only as of the height at which it was recorded', async () => {
     const chain = new Chain()
     chain.activate('meter', key) // Proposed at height 1 (2 s), active at height 3 (4 s).
     chain.block()

@@ -68,7 +68,7 @@ describe('a sum', () => {
     expect(it.close('grid', 'street-8').code).toBe('privacy/cohort-too-small')
   })
 
-  it('shows whether a meter has contributed', async () => {
+  it('reports through a query whether a meter has contributed to it', async () => {
     const it = new Privacy(new Chain()).filled()
     const ask = (meter: string) => it.chain.ask('privacy.contribution', { cohort: 'street-7', meter })
     expect(await ask('meter-1')).toMatchObject({ value: { ciphertextHash: expect.any(String) } })

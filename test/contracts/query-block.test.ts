@@ -40,7 +40,7 @@ describe("a query's height and time", () => {
     expect(await network.query('probe', 'ask')).toEqual({ height: height + 1, timeMs: timeMs + 1_000 })
   })
 
-  it('are available without exposing a caller', async () => {
+  it('do not give the query access to a caller', async () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
@@ -50,7 +50,7 @@ describe("a query's height and time", () => {
     await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
   })
 
-  it('are never invented if the reader has no block time', async () => {
+  it('cause a fault instead of using a made-up value if no block time is available', async () => {
     const genesis = genesisOf()
     const { runtime } = new Chain([...BUILT_IN_CONTRACTS, trusted], {
       ...genesis,

@@ -288,7 +288,7 @@ describe('a block', () => {
     expect(results.map(({ code }) => code)).toEqual(['identity/unknown-key', '', '', '', 'identity/unknown-key'])
   })
 
-  it('is empty without transactions', () => {
+  it('produces no receipts and no changes if it has no transactions', () => {
     const chain = new Chain()
     expect(chain.block()).toEqual([])
     expect(chain.changes).toEqual([])
@@ -339,7 +339,7 @@ describe('determinism', () => {
     )
   })
 
-  it("admission predicts execution's refusals, and rejects all malformed calls", () => {
+  it('execution gives the same refusal as admission, and admission rejects all malformed calls', () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()

@@ -85,7 +85,7 @@ describe('paging', () => {
 })
 
 describe('list', () => {
-  it('takes a formatted `within`, and parts joined with slashes', async () => {
+  it('accepts an already formatted `within`, and key parts that are joined with slashes', async () => {
     const ids = [
       ['a b', 3, 9],
       ['a b', 3, 10],
@@ -154,7 +154,7 @@ describe('list', () => {
 })
 
 describe('page', () => {
-  it('rejects a bad limit, and a format that has no groups', async () => {
+  it('rejects an invalid limit, and rejects `within` if the key format does not join the parts in order', async () => {
     const { rows, ctx } = filled([['a', 'b']], ([a, b]) => `${b}/${a}`)
     for (const limit of [0, 1.5, 101]) await expect(rows.page(ctx, { limit })).rejects.toThrow('from 1 to 100')
     await expect(rows.page(ctx, { within: 'a' })).rejects.toThrow('join the parts in order')
@@ -176,7 +176,7 @@ describe('page', () => {
   })
 })
 
-it('table groups are also formatted in deployed code', async () => {
+it('a table applies its key format to `within` and `after` in deployed code too', async () => {
   const code = await built(`const rows = table('rows', (id) => id.map((it) => it.toFixed().padStart(3, '0')).join('/'))
     export default defineContract({
       name: 'stock',

@@ -73,6 +73,6 @@ describe('a task', () => {
   )
 })
 
-it("workers have all of the built-in contracts' tasks without loading those contracts", () => {
+it('workers can run every task of the built-in contracts without loading those contracts', () => {
   expect(tasksOf(BUILT_IN_CONTRACTS)).toEqual(tasksOf([]))
 })

@@ -97,7 +97,7 @@ describe('a test network', () => {
     })
   })
 
-  it('starts with the newest version, or switches to it by votes', () => {
+  it("starts with a contract's newest version by default, and can switch to it from an older version by vote", () => {
     const look = defineMethod({ ...plain, args: object({}), handler: () => 'new' })
     const next = nextVersion(probe, { version: '1.1.0', methods: { look } })
     expect(new TestNetwork([probe, next]).submit('nmi', 'probe', 'look', {}).result).toBe('new')

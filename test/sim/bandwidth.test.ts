@@ -81,7 +81,7 @@ it('keeps the correct rate on a link that carries less than one byte per connect
   expect(b).toBe(a)
 })
 
-it('delivers in order, but lets a vote overtake the data beyond the stream window', async () => {
+it('delivers in order, but lets a vote overtake queued data that does not fit into the stream window', async () => {
   const { send, arrivals } = await connect({ upMbit: 8 })
   send('first', 0, 1, 10_000)
   send('early vote', 0, 1, 1_000, 'consensus')

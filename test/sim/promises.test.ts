@@ -59,7 +59,7 @@ describe('a correct replica', () => {
     expect(tell(stopData(2, 0, lock(1, 1)), stopData(2))).toBeUndefined()
   })
 
-  it('reports the locks for its ACCEPTs, or a base that covers them', () => {
+  it('passes if its STOPDATA reports a lock for each of its ACCEPTs, or a base that covers them', () => {
     expect(tell(accept(1, 1), stopData(2, 0, lock(1, 1)))).toBeUndefined()
     expect(tell(accept(1, 1), stopData(3, 0, lock(1, 2, b)))).toBeUndefined()
     expect(tell(accept(3, 1), stopData(2, 3))).toBeUndefined()

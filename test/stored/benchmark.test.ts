@@ -20,7 +20,7 @@ const rowsOf = (path: string): readonly string[][] =>
 const OPENED = releasesSince('26fc2e1').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(OPENED)('the benchmark results of %s', (release) => {
-  it('are left unchanged, because a folder never mixes the runs of two versions', async () => {
+  it('are left unchanged, because the benchmark refuses to mix results from two versions in one folder', async () => {
     const at = copy(release)
     const before = describeFolder(at('benchmark'))
     expect((await sweep(at)).json).toMatchObject({
@@ -29,7 +29,7 @@ describe.each(OPENED)('the benchmark results of %s', (release) => {
     expect(describeFolder(at('benchmark'))).toEqual(before)
   })
 
-  it('reproduce the same output, table and plots without a new run, if they are labelled with this version', async () => {
+  it('reproduce the same output, table and plots without a new run, once they are relabelled with the current version', async () => {
     const at = copy(release)
     const { setup, runs } = jsonOf(at('benchmark/results.json'))
     changeJson(at('benchmark/results.json'), { setup: { ...(setup as object), etalon: RELEASE } })

@@ -65,8 +65,8 @@ const small = (of: FrameClass, rate: Partial<(typeof perSecond)[FrameClass]>): P
   perSecond: { ...perSecond, [of]: { ...perSecond[of], ...rate } },
 })
 
-describe('P1: a flooding peer', () => {
-  it('has forged votes verified only within its budget, and is not read while it exceeds the budget', async () => {
+describe('P1: when a peer floods a replica, the replica', () => {
+  it("verifies the peer's forged votes only within the peer's budget, and stops reading while that budget is exceeded", async () => {
     await begin()
     for (let i = 0; i < 4_000; i++) attacker.say(vote(next() + (i % 8)), { sender: 1 }, 0)
     await until(() => count(0, 'peers.paused.votes') > 0, 'the pause')
@@ -76,7 +76,7 @@ describe('P1: a flooding peer', () => {
     expect(count(0, 'rejected.bad-signature')).toBeLessThanOrEqual(most)
   })
 
-  it('has valid votes verified only within its budget', async () => {
+  it("verifies the peer's valid votes only within the peer's budget", async () => {
     await begin(small('votes', { checks: 40 }))
     for (let i = 0; i < 2_000; i++)
       attacker.say({ kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: i }, {}, 0)
@@ -86,7 +86,7 @@ describe('P1: a flooding peer', () => {
     expect(checked).toBeLessThanOrEqual(allowed(40) + 1)
   })
 
-  it('has the signatures of expensive STOPDATA certificates verified only within its budget', async () => {
+  it("verifies the signatures in expensive STOPDATA certificates only within the peer's budget", async () => {
     await begin(small('proofs', { checks: 100 }))
     // Two of three signatures are valid and the last is not, so all must be verified before the error is found.
     const proofs = (height: number): PreparedCertificate => {
@@ -112,7 +112,7 @@ describe('P1: a flooding peer', () => {
     expect(count(1, 'peers.checks.proofs')).toBeLessThanOrEqual(allowed(100) + 4)
   })
 
-  it('has its fetches answered only within its byte budget', async () => {
+  it("answers fetches only within the peer's byte budget", async () => {
     const bytes = 32 * 1_024
     await begin(small('pulls', { bytes }))
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
@@ -125,7 +125,7 @@ describe('P1: a flooding peer', () => {
     expect(attacker.replies().length).toBeLessThan(500)
   })
 
-  it('is charged for the full blocks that it fetches, even if the response omits their batches', async () => {
+  it('charges the peer for the full size of fetched blocks, even if the response omits their batches', async () => {
     await begin()
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
     await until(() => network.get(0).ledger.tip().header.height >= 20, 'blocks')
@@ -145,7 +145,7 @@ describe('P1: a flooding peer', () => {
     expect(count(0, 'peers.bytes.pulls') - before).toBeGreaterThanOrEqual(whole)
   })
 
-  it('has undecodable frames read only within its byte budget', async () => {
+  it("reads undecodable frames only within the peer's byte budget", async () => {
     const bytes = 16 * 1_024
     await begin(small('votes', { bytes }))
     for (let i = 0; i < 4_000; i++) attacker.send(Uint8Array.of(255, 255, 255), 0)
@@ -154,7 +154,7 @@ describe('P1: a flooding peer', () => {
     await expectService()
   })
 
-  it('is disconnected after a few large batches with invalid client signatures', async () => {
+  it('disconnects the peer after a few large batches with invalid client signatures', async () => {
     await begin()
     const entry = { category: 'c', subject: 's', payload: 'flood' }
     const { bytes } = await network.encode(network.identity(3), 'logbook', 'append', entry)

@@ -154,7 +154,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(1)
   })
 
-  it('cannot pile up batches by naming them in proposals for a later regency', async () => {
+  it('cannot make a replica accumulate batches by referencing them in proposals for a later regency', async () => {
     const attack = await new ScriptedAttack(3).start()
     for (let height = 1; height <= 3; height++) {
       const batches = Array.from({ length: 64 }, (_, i) => attack.batch(100 * height + i))

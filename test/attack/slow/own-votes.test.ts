@@ -89,7 +89,7 @@ it.each([
   expect(network.get(0).counters.get('unknown-votes')).toBe(0)
 })
 
-it('a replica still votes after a peer replays one of its old votes that its log contains or its ledger covers', async () => {
+it("a replica still votes after a peer replays one of the replica's old votes, if its log or ledger covers that vote", async () => {
   for (let i = 0; i < 3; i++) await network.append(i, `entry ${i}`)
   const accepts = attacker.inbox.flatMap(({ from, frame }) => {
     if (from !== 0 || frame.kind !== 'envelope') return []
@@ -125,7 +125,7 @@ it('a replica rate-limits its responses to vote queries', async () => {
   expect(answers.length).toBeLessThanOrEqual(10 * seconds)
 })
 
-it('a replica votes even if one member reports a second process or claims several process ids', async () => {
+it('a replica keeps voting even if one member falsely reports duplicate processes or claims several process ids', async () => {
   await until(
     () => CORRECT.every((id) => attacker.inbox.some(({ from, frame }) => from === id && frame.kind === 'status')),
     'statuses',

@@ -132,7 +132,7 @@ describe('frames', () => {
     }, 'rejections')
   })
 
-  it('are counted when they are truncated at any byte', async () => {
+  it('are counted as rejected when they are truncated at any byte', async () => {
     const whole = encodeFrame({ kind: 'envelope', bytes: attacker.sign(write()).bytes })
     for (let length = 0; length < whole.length; length++) attacker.send(whole.subarray(0, length), 0)
     await counted(0, 'rejected.malformed-frame', whole.length)
@@ -144,7 +144,7 @@ describe('frames', () => {
     await until(() => attacker.connected().length === 3, 'the connection back')
   })
 
-  it('are counted if they contain an envelope or a batch that exceeds the protocol limits', async () => {
+  it('are counted as rejected if they contain an envelope or a batch that exceeds the protocol limits', async () => {
     attacker.sendEnvelope(new Uint8Array(LIMITS.envelopeBytesMax + 1), 0)
     await counted(0, 'rejected.malformed-message')
     attacker.sendBatch(new Uint8Array(LIMITS.batchBytesMax + 1), 0)
@@ -197,7 +197,7 @@ describe('votes', () => {
     }
   })
 
-  it('for the same value with two different headers are evidence within one regency, but not across regencies', async () => {
+  it('for the same value with two different headers count as equivocation within one regency, but not across regencies', async () => {
     const accept = { kind: 'accept', height: next(), regency: 1, digest: DIGEST, header: DIGEST } as const
     attacker.say(accept)
     attacker.say({ ...accept, regency: 2, header: 'cd'.repeat(32) })
@@ -214,7 +214,7 @@ describe('votes', () => {
     expect(network.get(0).replica.status()).toMatchObject({ finalized: before.finalized, openInstances: 0 })
   })
 
-  it("exceed neither the memory limit nor the evidence list's limit, even after a thousand equivocations", async () => {
+  it('cannot grow the evidence list beyond its limit, even after a thousand equivocations', async () => {
     attacker.say(write())
     for (let i = 0; i < 1_000; i++) attacker.say(write({ digest: i.toString(16).padStart(64, '0') }), {}, 0)
     await counted(0, 'misbehaviour.equivocation', 1_000)
@@ -343,7 +343,7 @@ describe('a regency change', () => {
     await expectNoChange()
   })
 
-  it('is void, and yields evidence against its leader, when a counted statement lacks its proof', async () => {
+  it('fails if a statement in the SYNC lacks its proof, and that SYNC is kept as evidence against the leader', async () => {
     // Looks as if two correct replicas had made the claim and the attacker had removed its own proof. Replicas would
     // not detect the removal.
     await attacker.leave()
@@ -386,7 +386,7 @@ describe('batches', () => {
     for (const { id } of transactions) expect(network.get(0).ledger.locate(id)).toBeUndefined()
   })
 
-  it('count for the lane of the replica that signed them', async () => {
+  it("are rejected unless they are signed by the lane's owner for the current view", async () => {
     const { bytes } = await good('x')
     attacker.sendBatch(attacker.batch([bytes], { sender: 0 }).bytes, 0)
     attacker.sendBatch(attacker.batch([bytes], { signer: createSigner(testSeed('stranger')) }).bytes, 0)
@@ -433,7 +433,7 @@ describe('batches', () => {
     }
   })
 
-  it('count only where they continue their lane: gaps and duplicates affect only their author', async () => {
+  it('are executed only if they continue their lane, so gaps and duplicates affect only their author', async () => {
     const [first, twin, second, beyond, old] = await Promise.all([
       good('1'),
       good('1b'),

@@ -47,7 +47,7 @@ afterEach(async () => {
 
 describe('P3: a peer', () => {
   it.each(['batches', 'pulls'] as const)(
-    'has its useless batches verified only within its CPU time budget for %s',
+    'can make a replica verify useless batches only within its CPU time budget for %s',
     async (of) => {
       const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
       const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))

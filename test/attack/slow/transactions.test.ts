@@ -112,7 +112,7 @@ describe('the signer', () => {
     await expectRefusal(small, 401, 'transaction/bad-signature')
   })
 
-  it("may be replaced by a client token, but only at a replica of the client's organization", async () => {
+  it('may use a client token instead of a signature, but only at a replica of its own organization', async () => {
     const own = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
     await expectRefusal(await forge({ authentication: own }), 401, 'api/unauthorized')
@@ -241,7 +241,7 @@ describe('the network and validity period checks', () => {
     await expectRefusal(await forge({ network: sha256(networkId) }), 422, 'transaction/wrong-network')
   })
 
-  it('limit the time in which a transaction is accepted', async () => {
+  it('refuse a transaction that has expired or is valid for too long', async () => {
     await expectRefusal(await forge({ validUntilMs: Date.now() - 1 }), 422, 'transaction/expired')
     await expectRefusal(await forge({ validUntilMs: 0 }), 422, 'transaction/expired')
     const { dedupWindowMs, clockDriftMsMax } = network.genesis.parameters

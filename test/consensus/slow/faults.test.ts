@@ -71,7 +71,7 @@ function serve(
 }
 
 describe('D1, N5: a decision never depends on data that a crash can lose', () => {
-  it('a block that only one replica decided is preserved, whichever replica loses power afterwards', () => {
+  it('a block that only one replica decided is preserved, even if all other replicas then crash', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed, { window: 8 })
       cluster.delayMs = () => 2

@@ -153,7 +153,7 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it("is also replaced for another author's batches", () => {
+  it('is also replaced if the batches come from another author', () => {
     expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()
   })
 

@@ -36,8 +36,8 @@ function withoutStanding(one = new OneReplica(LEADER)): OneReplica {
   return one
 }
 
-describe("L5: a lane's standing", () => {
-  it('is lost when f + 1 members had to fetch three batches that the leader had named', () => {
+describe('L5: lane standing', () => {
+  it('a lane loses its standing once f + 1 members have had to fetch three of its proposed batches', () => {
     const one = new OneReplica(LEADER)
     for (const number of [1, 2]) fetched(one, number)
     // One replica alone may lie. The author does not count, nor does a repeated fetch.
@@ -48,7 +48,7 @@ describe("L5: a lane's standing", () => {
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
-  it("once lost, makes the leader forward the lane's batches and propose them only when a quorum holds them", () => {
+  it('the leader forwards the batches of a lane without standing, and proposes them once a quorum holds them', () => {
     const one = withoutStanding()
     const effects = one.giveBatch(4, AUTHOR)
     expect(all(effects, 'send-batch')).toMatchObject([{ to: [0, 2], digest: digest(4) }])
@@ -56,7 +56,7 @@ describe("L5: a lane's standing", () => {
     expect(named(shows(one, 2, 4))).toEqual([digest(4)])
   })
 
-  it('once lost, delays a batch by at most half the pace limit, and does not delay other lanes', () => {
+  it('a batch in a lane without standing is delayed by at most half the pace limit, and other lanes are not delayed', () => {
     const one = withoutStanding()
     const timer = all(one.giveBatch(4, AUTHOR), 'set-timer')
     expect(timer).toMatchObject([{ timer: 'propose', afterMs: WAIT_MS }])
@@ -66,7 +66,7 @@ describe("L5: a lane's standing", () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
-  it("once lost, limits forwarding to part of the leader's send window, but batches that a quorum holds are proposed immediately", () => {
+  it("forwarding for a lane without standing uses only part of the leader's send window, but batches that a quorum holds are proposed immediately", () => {
     const one = withoutStanding()
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
     const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })
@@ -76,7 +76,7 @@ describe("L5: a lane's standing", () => {
     expect(named([...shows(one, 0, 7), ...shows(one, 2, 7), ...one.wait(50)])).toContain(digest(7))
   })
 
-  it('returns after a minute, is lost for twice as long the next time, and then returns again', () => {
+  it('a lane regains its standing after a minute, and each further loss lasts twice as long, up to eight minutes', () => {
     const one = withoutStanding()
     let number = 4
     for (const minutes of [1, 2, 4, 8, 8]) {
@@ -89,7 +89,7 @@ describe("L5: a lane's standing", () => {
     }
   })
 
-  it('is kept by all lanes if more than f would lose it, which indicates a slow network', () => {
+  it('all lanes keep their standing if more than f would lose it, which indicates a slow network', () => {
     const one = withoutStanding()
     for (const number of [1, 2, 3]) {
       const effects = [...one.giveBatch(number, 2), ...one.wait(100)]

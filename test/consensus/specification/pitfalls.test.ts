@@ -138,7 +138,7 @@ describe('R8: votes count only in their own regency', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 3, digest: value.digest }])
   })
 
-  it('a late quorum from an abandoned regency causes neither an ACCEPT nor a lock', () => {
+  it('a late quorum of WRITEs from an abandoned regency causes neither an ACCEPT nor a lock', () => {
     const replica = inRegency3()
     const late = replica.writes(1, replica.value(1), 1, [3])
     expect(sent(late, 'accept')).toEqual([])

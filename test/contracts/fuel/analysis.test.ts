@@ -85,7 +85,7 @@ describe('analyse', () => {
     expect(dispensers.map(({ rank }) => rank)).toEqual([1, 2, 3])
   })
 
-  it('combines with an inspection, which confirms a suspicion or clears it, and starts a new epoch', async () => {
+  it('raises suspicions that an inspection confirms or clears, which starts a new epoch', async () => {
     const field = analysed({ d7: -83_382, d8: -83_382 })
     field.analyse()
     expect(field.inspect('d7', -80_000, false).value).toMatchObject({ outcome: 'confirmed', status: 'condemned' })

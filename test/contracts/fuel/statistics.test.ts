@@ -35,7 +35,7 @@ import { cases } from '../../support/search.js'
 const volume = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER })
 
 describe('integer arithmetic', () => {
-  it('lnRatioPpm has an error below 1 ppm: half from rounding, nearly nothing from the series', () => {
+  it('lnRatioPpm is accurate to half a ppm, which is the rounding error', () => {
     fc.assert(
       fc.property(volume, volume, (a, b) => {
         expect(Math.abs(lnRatioPpm(a, b) - 1e6 * (Math.log(a) - Math.log(b)))).toBeLessThan(0.5 + 1e-6)
@@ -194,7 +194,7 @@ function* course(seed: number, errorPpm: number, refuels: number) {
 const MPE = 3_005
 
 describe('the sequential test', () => {
-  it('raises few false alarms at 5 % when evaluated after every refuel, unlike a naive test (Ville 1939)', () => {
+  it('keeps the false alarm rate below 5 % when evaluated after every refuel, unlike a naive test (Ville 1939)', () => {
     let alarms = 0
     let naive = 0
     for (let seed = 0; seed < 400; seed++) {
@@ -220,7 +220,7 @@ describe('the sequential test', () => {
     expect(Math.abs(eValueMilli(score, MPE) - 1_000 * exact)).toBeLessThan(15)
   })
 
-  it('confirms a dispenser by the likelihood ratio of no error against the shortage', () => {
+  it("scores a dispenser's soundness by the likelihood ratio between zero error and a shortage", () => {
     expect(soundMilli(estimate(0, 4_000), 20_000)).toBe(12_500)
     expect(soundMilli(estimate(-20_000, 4_000), 20_000)).toBe(-12_500)
   })
@@ -278,7 +278,7 @@ describe('weights of readings', () => {
 })
 
 describe('selection among many dispensers', () => {
-  it('e-BH selects the k largest with e >= m / (rate k) (Wang and Ramdas 2022)', () => {
+  it('e-BH selects the k largest e-values that satisfy e >= m / (rate * k) (Wang and Ramdas 2022)', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: -5_000, max: 15_000 }), { maxLength: 60 }), (logs) => {
         const sorted = [...logs].sort((a, b) => b - a)
@@ -313,7 +313,7 @@ describe('selection among many dispensers', () => {
     expect([...found].filter((i) => i >= 30).length).toBeLessThanOrEqual(3)
   })
 
-  it('the level is corrected only within its own uncertainty, so a shift of all dispensers stays visible', () => {
+  it('the common error level is corrected only within its own uncertainty, so a shift of all dispensers stays visible', () => {
     const shifted = Array.from({ length: 60 }, () => ({ ...estimate(-9_000, 4_000), levelDeviationPpm: 1_000 }))
     const { fraudPpm } = groupsOf(shifted, rules)
     expect(fraudPpm).toBeGreaterThan(500_000)

@@ -52,7 +52,7 @@ describe('the verdict on a station', () => {
     })
   })
 
-  it('names an organization that is the sole accuser, however often it reports', async () => {
+  it('remains a lead and names the sole accuser, however often that organization reports', async () => {
     const chain = accused(['bus', 'bus', 'bus'], { deviationPpm: -1_000_000, uncertaintyPpm: 1 })
     chain.report('bus', [result('a', -50, { product: 'gasoline' }), result('a', -50, { product: 'ethanol' })])
     const { stationVerdict, finding, results } = await chain.verdict('a')
@@ -118,7 +118,7 @@ describe('the verdict on a station', () => {
 describe('an inspection', () => {
   const inspect = (chain: SurveyChain) => chain.must('inspectStation', 'watch', { station: 'sp/a', passed: true })
 
-  it('keeps the earlier suspicion visible, even after a second one and after clean reports', async () => {
+  it('keeps the earlier suspicion visible, even after clean reports and a second inspection', async () => {
     const chain = accused()
     chain.report('bus', [result('b', -2)])
     inspect(chain)
@@ -135,7 +135,7 @@ describe('an inspection', () => {
     expect(await chain.order()).toEqual(['a', 'b'])
   })
 
-  it('cannot hide an accusation by coming before the reports', async () => {
+  it('does not hide an accusation that is reported later for a period before the inspection', async () => {
     const chain = new SurveyChain()
     inspect(chain)
     chain.timeMs = at('2026-10-02')
@@ -192,7 +192,7 @@ describe('the ranking', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('fuel/station-ranks/'))).toHaveLength(320)
   })
 
-  it('reports when long strings keep some stations out of the response, and supports paging', async () => {
+  it('is marked as incomplete when long strings make the response too large, and the stations can be listed in pages', async () => {
     const chain = new SurveyChain()
     for (let first = 0; first < 160; first += 16) {
       const ids = Array.from({ length: 16 }, (_, i) => `s${first + i}`)
@@ -215,7 +215,7 @@ describe('the ranking', () => {
   })
 })
 
-describe('a report in several calls', () => {
+describe('a report that is split across several calls', () => {
   it('stores the hash of all its results, and rejects repeated or out-of-order parts', async () => {
     const chain = new SurveyChain()
     const survey = hashOf('statement')

@@ -66,7 +66,7 @@ function deployTogether(...files: string[]): Chain {
 }
 
 describe('deployed code', () => {
-  it('runs from the block after the votes, is replaced on the same state, is retired, and can return', async () => {
+  it('runs from the block after the vote, and keeps its state when it is replaced, retired and redeployed', async () => {
     const { network, upload, propose, vote, call } = start()
     const first = counter({}, 50_000)
     expect(upload(first).map(({ result }) => result)).toMatchObject([{ isComplete: false }, {}, { isComplete: true }])
@@ -127,7 +127,7 @@ describe('deployed code', () => {
     )
   })
 
-  it('claims its name even if a replica has an unapproved module with that name, and keeps it', () => {
+  it('takes precedence over an unapproved module with the same name, and that module can no longer be approved', () => {
     const waiting = defineContract({ name: 'probe', byVotes: true, methods: { call: { handler: () => 'module' } } })
     const network = new TestNetwork([waiting, counter()], { versions: { probe: null } })
     expect(network.submit('maker', 'probe', 'call', {}).result).toEqual([11, '1.0.0'])
@@ -167,7 +167,7 @@ describe('deployed code', () => {
     expect(propose(deploying(second)).status).toBe('done')
   })
 
-  it('is limited to 128 decisions under one name', () => {
+  it('can be deployed or retired at most 128 times under one name', () => {
     const { network } = start(...Array.from({ length: 128 }, (_, n) => handWritten('', { version: `1.${n}.0` })))
     expect(() => network.deploy(counter({ version: '2.0.0' }))).toThrow('probe was deployed or retired 128 times')
   })
@@ -228,7 +228,7 @@ describe('an upload', () => {
     expect(await has(counter())).toBe(true)
   })
 
-  it('removes the oldest of five files, unless it is approved or another organization has uploaded it too', async () => {
+  it("evicts the organization's oldest file when it has five, unless that file is approved or another organization has uploaded it too", async () => {
     const { upload, propose, vote, has } = start()
     const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
     const [approved = '', shared = '', dropped = '', ...later] = files

@@ -97,7 +97,7 @@ describe('organizations', () => {
     expect(await chain.ask('governance.view')).toMatchObject({ value: { id: 1 } })
   })
 
-  it('are not admitted with a key that the same proposal uses for another one', () => {
+  it('cannot be admitted in one proposal if they share an admin key', () => {
     const second = { ...admission, organization: 'later' }
     expect(() => decide(start(), admission, second)).toThrow('governance/key-used')
     const own = { ...second, admin: { ...admission.admin, publicKey: ed25519Key(78) } }
@@ -132,7 +132,7 @@ describe('organizations', () => {
     )
   })
 
-  it('are changed by a whole proposal or not at all: one impossible change voids the proposal', async () => {
+  it('are changed atomically: one impossible change voids the whole proposal', async () => {
     const chain = start(OLD)
     const both = [{ kind: 'parameters', contract: 'dial', values: '{"limit":5}' }, admission]
     const args = { title: 'two', changes: both, expiresMs: chain.timeMs + 1_000_000 }
@@ -204,7 +204,7 @@ describe('the bounds on a block proposal', () => {
     })
   })
 
-  it('create no new view if they are already in force', async () => {
+  it('create no new view if they are set to their current values', async () => {
     const chain = start()
     expect(decide(chain, bounds(FOUNDING)).value).toMatchObject({ status: 'approved' })
     expect(await newest(chain)).toMatchObject({ value: { id: 0 } })
@@ -250,7 +250,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '2.0.0', code: code(NEW) })
   })
 
-  it('in one proposal must start in ascending order', async () => {
+  it('must have ascending activation heights within one proposal', async () => {
     const at = (from: number) => approval(NEW, from)
     expect(() => decide(start(OLD, NEW), at(50), at(50))).toThrow('governance/bad-version')
     expect(() => decide(start(OLD, NEW), at(0), at(1))).toThrow('governance/bad-version')
@@ -280,7 +280,7 @@ describe('contract versions', () => {
     expect(() => chain.block()).toThrow('dial 2.0.0')
   })
 
-  it('of a new contract need votes, and earlier headers do not depend on the release', () => {
+  it('of a new contract take effect only after a vote, and do not change the contract set hash before that', () => {
     const added = { ...OLD, byVotes: true } as const
     const [without, chain] = [start(), start(added)]
     expect(chain.runtime.contractSetHash).toBe(without.runtime.contractSetHash)
@@ -291,7 +291,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it('contribute only their first version to the initial contract set', () => {
+  it('after the first one do not contribute to the genesis state', () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))
@@ -323,7 +323,7 @@ describe('the proposal limit', () => {
     return chain.send('governance.propose', { from, args, authentication }).code
   }
 
-  it("reserves room for voters, regardless of other organizations' proposals", () => {
+  it('reserves capacity for voting organizations, however many proposals the other organizations open', () => {
     const chain = admitted(8)
     const roles = [{ kind: 'roles', organization: 'grid', roles: ['utility'] }]
     const four = (from: string) => Array.from({ length: 4 }, () => propose(chain, from, roles))
@@ -393,7 +393,7 @@ describe('a rotated key', () => {
   })
 })
 
-it('the runtime asserts that contracts declare any foreign state that they write', () => {
+it("a contract faults if it writes to another contract's state without declaring it", () => {
   const thief: Contract = {
     ...OLD,
     methods: {

@@ -114,7 +114,7 @@ describe('an attested result', () => {
     expect(bench.recordSigned(5).value).toMatchObject({ signed: { counter: 5, gap: 1 } })
   })
 
-  it('is logged as an attempt if its version is not in force, and uses no counter', () => {
+  it('is logged as an attempt if its version is not in effect, and does not use up a counter', () => {
     const bench = new ProgramBench().withProgram()
     const attempt = bench.recordSigned(1, { version: '9.0.0', attested: undefined })
     expect(attempt.events).toMatchObject([{ name: 'measuring/version-refused', data: { inputHash: INPUT_HASH } }])
@@ -123,7 +123,7 @@ describe('an attested result', () => {
     expect(bench.record().value).toMatchObject({ outcome: 'refused-version', reason: 'withdrawn' })
   })
 
-  it('cannot be replaced by a method that takes raw data', () => {
+  it('is required for a program: methods that take raw data are refused', () => {
     const bench = new ProgramBench().withProgram()
     const signed = bench.signedHash(1)
     const results = [
@@ -169,7 +169,7 @@ describe('the files of a program', () => {
     expect(bench.uploadFile(new Uint8Array()).code).toBe('')
   })
 
-  it('are retained and counted once, starting from their approval', async () => {
+  it('are retained only once they are approved, and count only once toward the quota', async () => {
     const bench = new DeviceBench().switchTo('1.2.0')
     const proposed = bench.proposeProgram()
     bench.evictFiles()
@@ -194,7 +194,7 @@ describe('the files of a program', () => {
     expect(bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 })).code).toBe('measuring/too-much-code')
   })
 
-  it('do not run if they were approved under an earlier version, which does not store them', () => {
+  it('do not run if they were approved under an earlier contract version, which did not store them', () => {
     const bench = new ProgramBench()
     bench.proposeProgram()
     bench.register('flat', 'heat')
@@ -203,7 +203,7 @@ describe('the files of a program', () => {
     expect(bench.record().value).toMatchObject({ outcome: 'refused-version', reason: 'code-changed' })
   })
 
-  it('may be a built algorithm', () => {
+  it('may contain a built JavaScript algorithm as the program', () => {
     const bench = new ProgramBench()
     expect(bench.proposeProgram({}, utf8(NET)).events).toMatchObject([{ data: { algorithm: 'program:js' } }])
     expect(bench.value('software/heat/1.0.0')).toMatchObject({ sourceHash: hashOf(''), vectors: [{ result: RESULT }] })

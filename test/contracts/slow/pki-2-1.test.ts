@@ -74,16 +74,19 @@ describe('the comparison of consecutive records', () => {
     return records.map(([page, readings]) => chain.findings(page, readings).join())
   }
 
-  it.each(['1-0:1.8.0', '1-0:1.8.0*198', '01-00:98.08.00.FF', undefined])('lets the register %s restart', (code) => {
-    const second = of(code, ...session(300, '0.000', '3'))
-    const records = [
-      ['T1', of(code, ...session(60, '0', '12.5'))],
-      ['T2', second.slice(0, 1)],
-      ['T3', second.slice(1)],
-      ['T5', of(code, { at: 500, value: '1', reason: 'E' })],
-    ] as const
-    expect(findingsOf(...records)).toEqual(['', '', '', 'counter-gap,begin-missing'])
-  })
+  it.each(['1-0:1.8.0', '1-0:1.8.0*198', '01-00:98.08.00.FF', undefined])(
+    'allows the register %s to restart from zero',
+    (code) => {
+      const second = of(code, ...session(300, '0.000', '3'))
+      const records = [
+        ['T1', of(code, ...session(60, '0', '12.5'))],
+        ['T2', second.slice(0, 1)],
+        ['T3', second.slice(1)],
+        ['T5', of(code, { at: 500, value: '1', reason: 'E' })],
+      ] as const
+      expect(findingsOf(...records)).toEqual(['', '', '', 'counter-gap,begin-missing'])
+    },
+  )
 
   it('reports a decrease within a transaction, even for a register that restarts', () => {
     const records = [
@@ -94,7 +97,7 @@ describe('the comparison of consecutive records', () => {
     expect(findingsOf(...records.map((it, i) => [`T${i + 1}`, [it]] as const))).toEqual(['', '', 'value-decreasing'])
   })
 
-  it('reports a total that was reset, or turned back after its first transaction', () => {
+  it('reports a cumulative register that was reset, or that decreased after its first transaction', () => {
     expect(findingsOf(['T1', session(60, '100', '101')], ['T2', session(300, '0', '1')])).toEqual([
       '',
       'value-decreasing',
@@ -213,7 +216,7 @@ describe('pki 2.1.0 with meters in the field', () => {
     expect(anchor(chain, 'pcdf', pcdfRecord(strong)).code).toBe('pki/counter-replayed')
   })
 
-  it('counts both readings in a Mennekes record', () => {
+  it('checks the counters of both readings in a Mennekes record', () => {
     const chain = chainWith(weak)
     const next = (...rest: [number, [number, number], number, number]) =>
       findings(anchor(chain, 'mennekes', mennekesXml(weak, ...rest))).filter((it) => it.startsWith('counter'))

@@ -55,7 +55,7 @@ describe.each(VERSIONS)('between records, pki %s', (version) => {
     expect(chain.findings('T4', [{ at: 240, value: '95.0', reason: 'E' }])).toEqual([])
   })
 
-  it('lets the registers of a transaction begin at zero', () => {
+  it('allows per-transaction registers to start at zero', () => {
     const chain = new StationChain(version)
     const register = (it: Given): Given => ({ ...it, more: { RI: '1-0:B2.8.0'.replace('B2', '178') } })
     expect(chain.findings('T1', [{ ...BEGIN, value: '0.0' }, END].map(register))).toEqual([])

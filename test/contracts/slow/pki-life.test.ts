@@ -66,7 +66,7 @@ describe('keys on every curve', () => {
 })
 
 describe('type approval', () => {
-  it('is checked at the registration of an instrument, not later', async () => {
+  it('is checked only when an instrument is registered', async () => {
     const chain = new MeterChain()
     expect(chain.approveType('DE-26-M-0001', { validUntilMs: chain.timeMs + 10_000 }).code).toBe('')
     expect(chain.register('meter', one, { approval: 'DE-26-M-0001', type: 'gas meter' }).code).toBe(

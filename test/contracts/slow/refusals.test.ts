@@ -344,7 +344,7 @@ describe('the refusal suite', () => {
     expect(await produce(new Chain([...BUILT_IN_CONTRACTS, faulty]))).toBe(name)
   })
 
-  it('produces no result, no events and no changes for a refused transaction', () => {
+  it('finds no result, no events and no changes for a refused transaction', () => {
     const chain = new Chain()
     chain.propose('meter', one)
     const { receipt } = chain.propose('meter', two)

@@ -63,7 +63,7 @@ it('the generator produces results that are attested in several views, and a rep
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('the generator produces a successful single call for each program method', async () => {
+it('the generator calls each program method successfully, and causes no contract fault', async () => {
   const tally = new Tally()
   await generate(new World(await start(1, [], tally), 100), { measuring: 1, governance: 0.2 }, 1_500)
   expect([...tally.reached]).toEqual(

@@ -141,7 +141,7 @@ describe('the histories', () => {
     expect(new Set(eventsOf('fuel@1.0.0', 'fuel/refuelled').map(({ counting }) => counting)).size).toBe(10)
   })
 
-  it('cover every station verdict and result standing, including before an inspection', () => {
+  it('cover every station verdict and result standing, including `before-inspection`', () => {
     const valuesOf = (event: string, member: string) => new Set(eventsOf('fuel@1.1.0', event).map((it) => it[member]))
     expect(valuesOf('fuel/station-judged', 'stationVerdict')).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
     expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))

@@ -22,7 +22,7 @@ async function search(seeds: number, [from, to]: readonly [string, string] = [''
   }
 }
 
-it('generated contracts stop no replica, and have the same outcomes on all', async () => {
+it('generated contracts never halt a replica, and have the same outcomes on all replicas', async () => {
   const { endings } = await search(shortOrLong(3, 200))
   const limits = shortOrLong(['fuel', 'depth'], ['fuel', 'depth', 'memory']).map((limit) => `ran out of ${limit}`)
   expect(Object.keys(endings)).toEqual(expect.arrayContaining(['done', 'threw', ...limits]))

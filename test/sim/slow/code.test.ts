@@ -61,7 +61,7 @@ it('the final check detects a header that names contracts that were not active',
   expect(violations[0]?.detail).toMatch(/^block \d+ names contracts that were not in force$/)
 })
 
-it('a query exposes a sandbox that keeps a variable between calls', async () => {
+it("the checker's query detects a sandbox that leaks a variable between calls", async () => {
   const { restore } = Memory.prototype
   const images = new Map<Memory, unknown>()
   vi.spyOn(Memory.prototype, 'restore').mockImplementation(function (this: Memory, image) {

@@ -33,7 +33,7 @@ describe('simulated time', () => {
     expect(scheduler.nowMs).toBe(10)
   })
 
-  it('stops for a paused process, and ends for a dead one', async () => {
+  it("defers a paused process's timers, and cancels those of a killed process", async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const process = newProcess(scheduler, (error) => seen.push(String(error)))
@@ -53,7 +53,7 @@ describe('simulated time', () => {
 })
 
 describe('a slow event loop', () => {
-  it('delays incoming events until its next turn, in order, but not events of the same turn', async () => {
+  it('delays incoming events until its next turn and keeps their order, but does not delay events scheduled within a turn', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const process = newProcess(scheduler)
@@ -220,7 +220,7 @@ describe('a simulated database', () => {
     return { scheduler, store, database: store.mount(newProcess(scheduler)) }
   }
 
-  it('keeps synced batches after a power failure, and keeps either a prefix of the other writes or all but a damaged part', async () => {
+  it('keeps synced batches after a power failure, but may lose the end of the unsynced writes or a damaged part of them', async () => {
     const kept = new Map<string, number>()
     for (let round = 0; round < 120; round++) {
       const { scheduler, store, database } = open(round)

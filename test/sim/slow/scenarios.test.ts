@@ -33,7 +33,7 @@ it('R7: two successive colluding leaders among seven replicas cannot replace a v
   expect(counts.get('coalition.syncs')).toBeGreaterThan(0)
 })
 
-it('V3: the view changes while its leader votes on both sides of the change', async () => {
+it('V3: a view change is safe even if the leader votes in both the old and the new view', async () => {
   const adversaries = [{ target: 1, strategy: 'straddle-views' as const }]
   const { violations, counts } = await run({ organizations: 5, changePauseMs: 500, adversaries })
   expect(violations).toEqual([])
@@ -44,14 +44,14 @@ it('V3: the view changes while its leader votes on both sides of the change', as
 describe('T3: a recovery that leaves final blocks behind', () => {
   const leftBehind = { survivor: 0, receipts: 4, overlooked: 2, returnsEarly: false, isPublished: true }
 
-  it('halts the replica that has them, and the SDK reads its own writes at the lower heights', async () => {
+  it('halts the replica that holds those blocks, and the SDK still reads its own writes at the lower heights', async () => {
     const { violations, counts } = await run({}, { leftBehind })
     expect(violations).toEqual([])
     expect(counts.get('left-behind.blocks')).toBeGreaterThanOrEqual(leftBehind.receipts)
     expect(counts.get('halts.replica/left-behind')).toBe(1)
   })
 
-  it('exposes a client that still accepts receipts from those blocks', async () => {
+  it('causes a violation if a client still accepts receipts from those blocks', async () => {
     vi.spyOn(LightClient.prototype, 'headerProblem').mockReturnValue(undefined)
     const { violations } = await run({}, { leftBehind })
     expect(violations[0]).toMatchObject({ kind: 'client', detail: 'the SDK accepts a receipt that was left behind' })

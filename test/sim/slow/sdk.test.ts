@@ -40,7 +40,7 @@ describe('the checker', () => {
     return undefined
   }
 
-  it('catches a client that takes a missing receipt as evidence', async () => {
+  it('catches a client that treats a missing receipt as proof that the transaction was not executed', async () => {
     class Credulous extends EtalonClient {
       override outcome(transaction: EncodedTransaction) {
         return this.receipt(transaction.id).catch((error: EtalonError) =>

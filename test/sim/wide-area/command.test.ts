@@ -11,7 +11,7 @@ async function wideArea(line: string, ...more: string[]) {
   return { status, out: out.join('\n'), errors: errors.join('\n') }
 }
 
-it('sweeps lists, writes the same labelled files every time, and overwrites no results', async () => {
+it('sweeps over lists of parameter values, writes identical labelled files on every run, and never overwrites results', async () => {
   const root = mkdtempSync(join(tmpdir(), 'etalon-wide-area-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   const sweep = (name: string) =>

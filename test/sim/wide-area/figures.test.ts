@@ -6,7 +6,7 @@ import { settingsOf } from '../../../src/sim/wide-area/settings.js'
 
 const call = (state: Call['state'], sentMs: number, endMs = Infinity): Call => ({ state, sentMs, endMs })
 
-it('does not count a drained backlog as served, and does not exclude open or expired calls from the latency', () => {
+it('does not count the warm-up backlog toward the served share, and includes open and expired calls in the latency', () => {
   const warmUp = [call('final', 0, 500), call('final', 0, 1_100), call('refused', 0, 0)]
   const measured = [
     call('final', 1_200, 1_300),

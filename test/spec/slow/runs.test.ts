@@ -134,14 +134,14 @@ class Run {
 }
 
 describe('the specification', () => {
-  it('has axioms that a concrete system satisfies, unless two quorums share only a Byzantine node', () => {
+  it('has axioms that hold in a concrete system, and fail if two quorums share only a Byzantine node', () => {
     const run = new Run()
     expect(run.broken(AXIOMS)).toEqual([])
     run.now = { ...run.now, meanings: { ...run.now.meanings, correct: (node) => node !== 3 && node !== 0 } }
     expect(run.broken(AXIOMS)).toEqual(['intersection'])
   })
 
-  it('has a run that takes every action, through a leader change, a lost disk and a view change', () => {
+  it('has a valid run that exercises every action, including a leader change, a lost disk and a view change', () => {
     const run = new Run()
     run.changeLeader()
     run.take('lose the disk', { n: 2 })

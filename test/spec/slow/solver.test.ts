@@ -38,7 +38,7 @@ describe.each([loseDisk, prune])('the durability proof for $name', (action) => {
     expect(await refuted(action, eraseEverywhere)).toEqual([`${action.name}: blocksStored`])
   })
 
-  it('fails even if the step also exempts every node', async () => {
+  it('fails even if the erasing step also exempts every node from keeping the block', async () => {
     const excuseAll = assign(s.discarded, (n, h) => or(next(action, s.discarded(n, h)), isErased(h)))
     expect(await refuted(action, eraseEverywhere, excuseAll)).toEqual([`${action.name}: excuses no other node`])
   })
@@ -53,12 +53,12 @@ describe('the removal of a guard', () => {
     },
   )
 
-  it('finds a small counterexample where Z3 gives up on the general question', async () => {
+  it('yields a small counterexample when Z3 cannot decide the general case', async () => {
     const finding = await judgeGuard(solver, write, 'N2: the height is in the window')
     expect(finding).toEqual({ kind: 'needed', obligation: 'write: writes', isSmall: true })
   })
 
-  it('reports a guard that the proof does not need', async () => {
+  it('reports the guard as unneeded if the proof holds without it', async () => {
     const padded = { ...sendStop, guards: { ...sendStop.guards, extra: s.entered(parameterOf(sendStop, 'n', Node)) } }
     expect(await judgeGuard(solver, padded, 'extra')).toEqual({ kind: 'unneeded' })
   })

@@ -10,7 +10,7 @@ describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
   const at = copy(release)
   const calculation = release === '5a07349' ? 2 : 3
 
-  it("gets the same pool from its members' files", async () => {
+  it("gets the same pooled data when its members' files are pooled again", async () => {
     // The release was given relative paths.
     const printed = textOf(at('printed/pool.json')).replaceAll('"club/members', `"${at('club/members')}`)
     const { exit, json } = await etalon(at, 'fuel pool /club/members --register /club/register.csv --out /again.csv')

@@ -29,14 +29,14 @@ describe.each(OPENED)('the files of %s', (release) => {
   const genesis = parseGenesis(textOf(at('network/genesis.json')))
   const receipts = readdirSync(at('receipts'))
 
-  it('show the genesis as the release did', async () => {
+  it('include a genesis that `etalon genesis` prints as the release did', async () => {
     const { exit, json } = await etalon(at, 'genesis /network/genesis.json')
     expect(exit).toBe(0)
     expect(json).toMatchObject(jsonOf(at('printed/genesis.json')))
     expect(json.release).toBe(release === '138621a' ? release : undefined)
   })
 
-  it.each(receipts)('verify the receipt %s as the release did', async (name) => {
+  it.each(receipts)('include the receipt %s, which verifies as it did in the release', async (name) => {
     const { exit, json } = await etalon(at, `verify /receipts/${name} G`)
     expect(exit).toBe(0)
     expect(json).toMatchObject({ ...jsonOf(at(`printed/receipt-${name}`)), valid: true, reformatted: false })
@@ -51,16 +51,19 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(light.newestView).toBe(1)
   })
 
-  it.each(['logbook', 'pki'])('fail to verify the receipt of %s if any value is changed', (contract) => {
-    const text = textOf(at(`receipts/${contract}.json`))
-    const starts = [...text.matchAll(/(?<=: "?|^ +")[0-9A-Za-z](?![^\n]*":)/gm)].map(({ index }) => index)
-    expect(starts.length).toBeGreaterThan(30)
-    const accepted = starts.filter((index) => {
-      const changed = text.slice(0, index) + (text[index] === '1' ? '2' : '1') + text.slice(index + 1)
-      return 'proven' in new LightClient(genesis).readReceipt(changed)
-    })
-    expect(accepted).toEqual([])
-  })
+  it.each(['logbook', 'pki'])(
+    'include the receipt of %s, which fails to verify if any value is changed',
+    (contract) => {
+      const text = textOf(at(`receipts/${contract}.json`))
+      const starts = [...text.matchAll(/(?<=: "?|^ +")[0-9A-Za-z](?![^\n]*":)/gm)].map(({ index }) => index)
+      expect(starts.length).toBeGreaterThan(30)
+      const accepted = starts.filter((index) => {
+        const changed = text.slice(0, index) + (text[index] === '1' ? '2' : '1') + text.slice(index + 1)
+        return 'proven' in new LightClient(genesis).readReceipt(changed)
+      })
+      expect(accepted).toEqual([])
+    },
+  )
 
   it('prove the state of a key, and its absence', async () => {
     const read = (name: string) =>
@@ -91,7 +94,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect((await etalon(at, 'log verify-export /files/log-export.json G')).exit).toBe(0)
   })
 
-  it('open an envelope, and disclose a field as the release did', async () => {
+  it('include an envelope that still opens, and gives the same field disclosure as in the release', async () => {
     const secret = String(jsonOf(at('files/recipient.key.json')).secretKey)
     const { fields } = openEnvelope(
       toHex(new LightClient(genesis).networkId),
@@ -106,7 +109,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(jsonOf(at('shown.json'))).toEqual(jsonOf(at('files/disclosure.json')))
   })
 
-  it('open keys and configs', async () => {
+  it('include keys and configs that can still be read', async () => {
     const config = readStoredConfig(at('network/nmi/config.json'))
     expect(config).toMatchObject({ replica: 0, data: at('network/nmi/data'), genesisDocument: genesis })
     expect((await etalon(at, 'config show --config /network/nmi/config.json')).exit).toBe(0)
@@ -120,21 +123,24 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(admin?.signer.publicKey).toBe(genesis.organizations[0]?.members[0]?.publicKey)
   })
 
-  it("found a new network from a founder's public file", async () => {
+  it("include a founder's public file that can still be used to create a network", async () => {
     const { exit, json } = await etalon(at, 'init genesis --network next --out /next.json /files/lab/public.json')
     expect([exit, json]).toMatchObject([0, { organizations: [{ id: 'lab', replica: 9 }] }])
     expect(json).not.toHaveProperty('release')
   })
 
-  it.each(ORGANIZATIONS)('verify the ledger of %s as the release did, and leave it unchanged', async (name) => {
-    const before = describeFolder(at('network'))
-    const { exit, json } = await etalon(at, `ledger verify --config /network/${name}/config.json`)
-    expect(exit).toBe(0)
-    expect(json).toMatchObject({ ...jsonOf(at(`printed/ledger-${name}.json`)), holds: true })
-    expect(describeFolder(at('network'))).toEqual(before)
-  })
+  it.each(ORGANIZATIONS)(
+    'include the ledger of %s, which verifies as it did in the release and is left unchanged',
+    async (name) => {
+      const before = describeFolder(at('network'))
+      const { exit, json } = await etalon(at, `ledger verify --config /network/${name}/config.json`)
+      expect(exit).toBe(0)
+      expect(json).toMatchObject({ ...jsonOf(at(`printed/ledger-${name}.json`)), holds: true })
+      expect(describeFolder(at('network'))).toEqual(before)
+    },
+  )
 
-  it('begin with the block that the library computes from the genesis', () => {
+  it('include a first block whose parent hash matches the genesis hash that the library computes', () => {
     const read = new LightClient(genesis).readReceipt(textOf(at('receipts/identity.json')))
     expect(read).toMatchObject({ proven: { sealed: { header: { height: 1, previous: genesisHashOf(genesis) } } } })
   })

@@ -173,7 +173,7 @@ describe('an export of a ledger from the format-2 release', () => {
     expect((await etalon(at, 'export verify /export.jsonl G')).json).toMatchObject({ valid: true, to, state: null })
   })
 
-  it('proves a block that has no certificate with the next block, and omits a tip that is not final', async () => {
+  it('uses the next block to prove a block that has no certificate, and omits a tip that is not final', async () => {
     const at = copy('138621a')
     for (const height of [2, TIP]) await forgeRow(at(LEDGER), row('f', height), remove)
     expect((await etalon(at, VERIFY)).json).toMatchObject({ holds: true, blocks: TIP, finalized: TIP - 1 })
@@ -239,7 +239,7 @@ describe('a network from the format-2 release', () => {
     expect(describeFolder(at('.'))).toEqual(before)
   })
 
-  it('keeps its ledger unchanged if a later network names it as its data folder', async () => {
+  it("has its ledger left unchanged if a newer network's config points to its data folder", async () => {
     const at = copy('1e5742b')
     rmSync(at('network/nmi/data'), { recursive: true })
     cpSync(copy('138621a')('network/nmi/data'), at('network/nmi/data'), { recursive: true })
@@ -277,7 +277,7 @@ describe('the rules of the format-2 release', () => {
     expect(() => lightOf({ ...laterGenesis, parameters })).toThrow('genesis/parameters/proposalCostMax must be')
   })
 
-  it('accept the genesis files that only that release accepted', () => {
+  it('still accept genesis files that later releases would reject', () => {
     const parameters = { ...(oldGenesis.parameters as object), clockDriftMsMax: 100 }
     const replicas = (oldGenesis.replicas as readonly object[]).map((replica, i) => ({
       ...replica,

@@ -55,7 +55,7 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
     expect(describeFolder(at('network'))).toEqual(before)
   })
 
-  it('is not exported where it is pruned or forged', async () => {
+  it('cannot be exported if the requested blocks are pruned or forged', async () => {
     const at = copy(release)
     const pruned = await etalon(at, 'export --config /network/maker/config.json --from 1 --out /pruned.jsonl')
     expect(pruned.json).toMatchObject({ error: { code: 'block/pruned' } })
@@ -96,7 +96,7 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
 })
 
 it.each(releasesSince('f2da1a4'))(
-  "an exchanged meter's proof from %s shows it as entitled until the exchange",
+  'the proof for an exchanged meter from %s shows the meter as active until the exchange',
   async (release) => {
     const at = copy(release)
     const { sinceMs } = jsonOf(at('receipts/pki-exchange.json')).result as { sinceMs: number }
@@ -168,7 +168,7 @@ describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, cr
     await expectReplay(at, 'crashed', height)
   })
 
-  it('starts a ledger from its snapshot', async () => {
+  it('has a snapshot from which a new ledger can be started', async () => {
     const at = copy(release)
     rmSync(at('network/utility/data'), { recursive: true })
     const imported = await etalon(at, 'snapshot import /files/snapshot.bin --config /network/utility/config.json')

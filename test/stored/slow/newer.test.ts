@@ -93,7 +93,7 @@ describe('a file from a newer release', () => {
     expect(() => pendingTransaction('1')).toThrow(NEWER)
   })
 
-  it('is recognized for every format that the source names', () => {
+  it('can be recognized for every file format that appears in the source code', () => {
     const sources = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
     const text = sources.map((file) => textOf(join('src', file))).join('\n')
     const names = [...text.matchAll(/'etalon-([a-z-]+)-([0-9]+)'/g)]

@@ -43,7 +43,7 @@ describe.each(RELEASES)('the tables of %s', (release) => {
     expect(await tablesIn(at(`tables/${format}`))).toEqual(await freshTables(at))
   })
 
-  it('gain the tables that were added later without a new block, even after a crash before the manifest is written', async () => {
+  it('gain newly introduced tables even if there is no new block, and even after a crash before the manifest is written', async () => {
     const at = copy(release)
     const manifest = textOf(at('tables/parquet/tables.json'))
     const { to } = JSON.parse(manifest)

@@ -53,7 +53,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
     expect(jsonOf(`${out}/tables.json`)).toMatchObject({ tables: counts })
   }
 
-  it('is filled once, skipping the pruned blocks, and no finished part changes', async () => {
+  it('is backfilled once, skipping pruned blocks and leaving finished parts unchanged', async () => {
     const out = copy('upgrades/tables')(format)
     const parts = pathsIn(out).filter((path) => path.endsWith(`.${format}`))
     const contents = (): unknown => parts.map((path) => readFileSync(path, 'hex'))
@@ -64,7 +64,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
     expect(contents()).toEqual(before)
   })
 
-  it('is filled even if each run is killed after one file', async () => {
+  it('is backfilled even if each run is killed after one file', async () => {
     const out = copy('upgrades/tables')(format)
     const { write } = Parts.prototype
     const spy = vi.spyOn(Parts.prototype, 'write')
@@ -116,7 +116,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     return tables
   }
 
-  it('is filled once, skipping the pruned blocks', async () => {
+  it('is backfilled once, skipping pruned blocks', async () => {
     await restore('once')
     const log = await run('once', chainOf(BLOCKS, NEWEST))
     expect(log).toEqual(['started backfilling the new tables', 'finished backfilling the new tables'])
@@ -124,7 +124,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     expect(await tablesIn('once')).toEqual(tablesOf(BLOCKS))
   })
 
-  it('is filled incrementally after an earlier release wrote concurrently, even if two feeds resume the work', async () => {
+  it('is backfilled incrementally after an earlier release wrote concurrently, even if two feeds resume the work', async () => {
     const listing = BLOCKS[NEWEST - 1]?.transactions[0] as ProvenBlockDocument['transactions'][number]
     const blocks = BLOCKS.map((block, index) =>
       index < 3 ? { ...block, transactions: [{ ...listing, events: Array(2_100).fill(listing.events[0]) }] } : block,

@@ -35,8 +35,8 @@ afterEach(async () => {
   network = undefined
 })
 
-describe('L6: a transport that drops messages', () => {
-  it('delays the network only while all messages of one kind are lost', () => {
+describe('L6: on a transport that drops messages', () => {
+  it('the network is delayed only while all messages of one kind are being lost', () => {
     for (const kind of ['propose', 'write', 'accept'] as const) {
       // The timeouts of leaders are long: lost messages must be repeated without a change.
       const cluster = new Cluster(4, 6, { timings: { ...DEFAULT_TIMINGS, turnMs: 20_000, finishMs: 20_000 } })
@@ -50,7 +50,7 @@ describe('L6: a transport that drops messages', () => {
     }
   })
 
-  it('delays a regency change only while its messages are being lost', () => {
+  it('a regency change is delayed only while its messages are being lost', () => {
     for (const kind of ['stop', 'stop-data', 'sync'] as const) {
       const cluster = new Cluster(4, 6)
       cluster.crash(1)
@@ -64,7 +64,7 @@ describe('L6: a transport that drops messages', () => {
     }
   })
 
-  it('loses in-flight messages on broken connections between full replicas, but all data still arrives', async () => {
+  it('full replicas finalize every transaction, even if broken connections lose in-flight messages', async () => {
     network = await InProcessNetwork.start(4)
     const { network: links } = network
     const pending = []
@@ -156,8 +156,8 @@ describe('executed transactions are known after a state transfer', () => {
   })
 })
 
-describe('N2: a replica that was paused catches up, and its memory is bounded', () => {
-  it('votes for any number of instances and regencies open at most two windows', () => {
+describe('N2: a paused replica catches up with bounded memory', () => {
+  it('a replica keeps at most two windows of instances open, however many heights and regencies it receives votes for', () => {
     const replica = new OneReplica(2)
     for (let height = 1; height <= 500; height++) {
       const { digest } = replica.value(height)
@@ -169,7 +169,7 @@ describe('N2: a replica that was paused catches up, and its memory is bounded', 
     expect(replica.core.durableRecords().length).toBeLessThanOrEqual(3 + replica.options.window)
   })
 
-  it('it catches up over many windows of blocks after being disconnected under load', () => {
+  it('a replica catches up across many windows of blocks after being disconnected under load', () => {
     const cluster = new Cluster(4, 9)
     const paused = 3
     const digests: string[] = []
@@ -191,7 +191,7 @@ describe('N2: a replica that was paused catches up, and its memory is bounded', 
     expect(cluster.run(10_000, finalEverywhere(cluster, [cluster.submit(1)], [1, 2, 3])), situation(cluster)).toBe(true)
   })
 
-  it('with full replicas, the others continue without it and keep at most two windows for it', async () => {
+  it('full replicas continue without a paused peer, and keep at most two windows of instances open', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const paused = 3
@@ -271,7 +271,7 @@ describe('L4: timeouts back off, and reads delay nothing', () => {
     expect(Math.floor(replica.waitFor('stop', 60_000) / 1_000)).toBeLessThanOrEqual(30)
   })
 
-  it('hundreds of reads at one replica neither delay transactions nor involve other replicas', async () => {
+  it('hundreds of reads at one replica do not block transactions, and need no other replica', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const url = await running.serve(0)

@@ -34,7 +34,7 @@ describe('quorums', () => {
     }
   })
 
-  it('intersect any n - f STOPDATA in f + 1 replicas (exhaustive for small n)', () => {
+  it('intersect any set of n - f STOPDATA senders in f + 1 replicas (exhaustive for small n)', () => {
     for (const { n, f, votes, stopData } of everyN.slice(0, 8)) {
       const gathered = subsets(n, stopData)
       for (const one of subsets(n, votes)) {
@@ -192,7 +192,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R7: re-proposes a decided value whenever the replicas that decided it report', () => {
+  it('R7: re-proposes a decided value whenever a replica that accepted it is among the reporters', () => {
     // A decision in a regency, with all heights below. Every replica that accepted it has a lock for each height below,
     // and nothing else is prepared later.
     const decided = worlds.chain((world) =>
@@ -305,7 +305,7 @@ describe('a vote table', () => {
     expect(made).toBeGreaterThan(100)
   })
 
-  it('allows only one encoding of a certificate: repeated, unordered, too few or foreign signers are invalid', () => {
+  it('accepts a certificate only if its signers are a quorum of distinct members in ascending order', () => {
     const good = prepared(1, 1)
     const indexes = fc.array(fc.nat(N + 1), { maxLength: N + 2 })
     fc.assert(

@@ -95,7 +95,7 @@ describe('verdicts', () => {
     }
   })
 
-  it('do not apply a reference to dispensers that no vehicle links to it', () => {
+  it('do not use a reference dispenser to judge dispensers that are not linked to it by any vehicle', () => {
     const island = crowd(4, 5, 100, { 3: -105_361 }).map((row) => ({
       ...row,
       vehicle: row.vehicle + 5_000,
@@ -107,12 +107,12 @@ describe('verdicts', () => {
     for (const { reasons } of judgement.findings.slice(25)) expect(reasons).toEqual(['no-anchor'])
   })
 
-  it('use reference dispensers to detect that all others are short, which differences alone cannot show', () => {
+  it('use reference dispensers to detect that all other dispensers deliver short measure, which differences alone cannot show', () => {
     const errors = Object.fromEntries(Array.from({ length: 27 }, (_, i) => [i + 3, -30_459]))
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
 
-  it("use an anchor's inspected error, and outvote an anchor that was honest only during its inspection", () => {
+  it('detect a reference dispenser that was honest only during its inspection, and are not skewed by it', () => {
     const errors = { 0: -105_361, 9: -51_293 }
     const five = [0, 1, 2, 3, 4].map((dispenser) => ({ dispenser, errorPpm: 0, uncertaintyPpm: 500 }))
     const { findings } = judged(crowd(7, DISPENSERS, 600, errors), five)
@@ -177,7 +177,7 @@ describe('organizations that collude', () => {
     expect(finding?.conformingPpm).toBeLessThan(100_000)
   })
 
-  it('cannot multiply the votes of one vehicle', () => {
+  it('cannot gain weight by submitting many readings from one vehicle', () => {
     const stuffed = Array.from({ length: 300 }, () => ({
       vehicle: 20_000,
       organization: 1,

@@ -72,7 +72,7 @@ describe('a refuel: commit, declare, reveal', () => {
     expect(field.refuel(open).value).toMatchObject({ counting: 'counted' })
   })
 
-  it('has a limited number of votes per vehicle and window', () => {
+  it('does not count once the vehicle has reached its visit limit for the window', () => {
     const ids = Array.from({ length: VISITS_MAX + 1 }, (_, i) => `p${i}`)
     const field = new Forecourt(ids)
     field.enrol('car')
@@ -81,7 +81,7 @@ describe('a refuel: commit, declare, reveal', () => {
     expect(countings.at(-1)).toBe('many-visits')
   })
 
-  it('does not count if it was committed in an older window than the last vote', () => {
+  it("does not count if it was committed in an earlier window than the vehicle's last counted refuel", () => {
     const field = ready()
     const old = field.plan({ ...open, dispenser: 'd2' })
     field.timeMs = Math.trunc(field.timeMs / SETTINGS.windowMs + 1) * SETTINGS.windowMs - 3_000
@@ -235,7 +235,7 @@ describe('a refuel step', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('is refused if too many refuels are pending, while expired refuels are dropped and counted as withheld', async () => {
+  it('is refused if too many refuels are pending, until they expire and are counted as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')

@@ -60,7 +60,7 @@ describe('simulated worlds for surveys', () => {
     vehicles: 50,
   })
 
-  it('find the short stations despite a lying fleet, which can create only leads', async () => {
+  it('find the stations that deliver short measure, and one lying fleet can make an honest station a lead at most', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])

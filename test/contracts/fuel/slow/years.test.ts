@@ -65,7 +65,7 @@ describe('an inspection', () => {
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
   })
 
-  it('that a station fails keeps it in the ranking until it passes another inspection', async () => {
+  it('keeps a failed station in the ranking until the station passes another inspection', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
@@ -78,7 +78,7 @@ describe('an inspection', () => {
 })
 
 describe('an earlier accusation', () => {
-  it('outlasts clean reports and a second inspection, but not withdrawals', async () => {
+  it('survives clean reports and a second inspection, but ends when its results are withdrawn', async () => {
     const chain = accused()
     inspect(chain, { note: 'first' })
     chain.timeMs = at('2026-11-02')
@@ -115,7 +115,7 @@ describe('an earlier accusation', () => {
     expect((await chain.verdict('a')).earlier?.finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
   })
 
-  it('becomes a lead when only one of its results has not expired', async () => {
+  it('is downgraded to a lead once all but one of its results have expired', async () => {
     const chain = accused(['bus'])
     chain.report('cab', [own('cab', 'a', -10)], { to: '2026-03' })
     inspect(chain)
@@ -125,7 +125,7 @@ describe('an earlier accusation', () => {
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it('expires with its own results, and no third fleet can end it sooner', async () => {
+  it("expires together with the results that support it, and a third fleet's result cannot end it sooner", async () => {
     const chain = accused()
     chain.report('van', [result('a', 0)], { from: '2025-06', to: '2025-08' })
     inspect(chain)
@@ -136,10 +136,10 @@ describe('an earlier accusation', () => {
   })
 })
 
-describe('a new owner', () => {
+describe('when a station changes owner', () => {
   const sell = (chain: SurveyChain, name: string, taxId: string) => chain.list(['a'], { name, taxId })
 
-  it('inherits no accusation, which stays ranked under the former name, even after a second sale', async () => {
+  it('the new owner inherits no accusation, which stays ranked under the former name even after a second sale', async () => {
     const chain = accused()
     sell(chain, 'Second', '22222222000122')
     sell(chain, 'Third', '33333333000133')
@@ -149,7 +149,7 @@ describe('a new owner', () => {
     expect((await chain.verdict('a')).former?.finding?.stationVerdict).toBe('lead')
   })
 
-  it('is accountable only for periods that start after the sale, while the former owner is accountable only for those that end before it', async () => {
+  it('the new owner is accountable only for periods that start after the sale, and the former owner only for periods that end before it', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 0 })
@@ -162,7 +162,7 @@ describe('a new owner', () => {
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 1 })
   })
 
-  it('does not make the former owner accountable for months before that owner bought the station', async () => {
+  it('the former owner is not accountable for the months before it bought the station', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     chain.timeMs = at('2026-11-02')
@@ -173,7 +173,7 @@ describe('a new owner', () => {
     expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: AUTUMN })
   })
 
-  it('is not assumed when a station gets its first tax number', async () => {
+  it("a station's first tax number is not mistaken for a sale", async () => {
     const chain = accused([])
     chain.report('bus', [result('b', -10)])
     chain.list(['b'], { taxId: '22222222000122' })
@@ -185,11 +185,14 @@ describe('a new owner', () => {
     [{ name: 'Renamed' }, 'suspect'],
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
-  ])('is inferred only from a real change: after the listing %j, the station is %s', async (changes, verdict) => {
-    const chain = accused()
-    chain.list(['a'], changes)
-    expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
-  })
+  ])(
+    'the sale is inferred only from a real change: after the listing %j, the station is %s',
+    async (changes, verdict) => {
+      const chain = accused()
+      chain.list(['a'], changes)
+      expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
+    },
+  )
 })
 
 describe("a fleet's additional result", () => {
@@ -211,12 +214,15 @@ describe("a fleet's additional result", () => {
   it.each([
     [10_000, 'counts'],
     [10_001, 'thinner'],
-  ])('may be at most a quarter less sensitive: %i ppm', (uncertaintyPpm, standing) => {
-    const chain = accused([])
-    // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
-    chain.report('bus', [result('a', 0, { method: 'odometer', uncertaintyPpm: 6_000 })])
-    expect(standingOf(chain, 'bus', result('a', 0, { method: 'odometer', uncertaintyPpm }))).toBe(standing)
-  })
+  ])(
+    'counts only if its smallest detectable shortage is at most a quarter larger (uncertainty: %i ppm)',
+    (uncertaintyPpm, standing) => {
+      const chain = accused([])
+      // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
+      chain.report('bus', [result('a', 0, { method: 'odometer', uncertaintyPpm: 6_000 })])
+      expect(standingOf(chain, 'bus', result('a', 0, { method: 'odometer', uncertaintyPpm }))).toBe(standing)
+    },
+  )
 
   it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused with the period %j', (period) => {
     const chain = accused([])
@@ -232,7 +238,7 @@ it('identical figures from two reporters count once, and still count after one r
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
 })
 
-it('of two results with the same overall figures but different recent months, the stronger one counts', async () => {
+it('the stronger result counts if two results have the same overall figures but differ in their recent months', async () => {
   const chain = accused([])
   chain.report('bus', [result('a', -1)])
   chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])

@@ -70,7 +70,7 @@ describe('a file with all built-in replacements', () => {
     expect(members.length).toBeGreaterThan(700)
   })
 
-  it('agrees with Node on operators, dates, streams, collation, ties and clones, and rarely throws on them', () => {
+  it('agrees with Node on operators, dates, streams, collation, ties and clones, and does not throw too often', () => {
     const count = (name: string): number => CALLS_PER_MEMBER * (OPERATORS.includes(name) ? 6 : 20)
     const named = Object.entries(FOCUSED).flatMap(([name, generate]) =>
       Array.from({ length: count(name) }, () => [name, generate(pick)] as const),
@@ -82,7 +82,7 @@ describe('a file with all built-in replacements', () => {
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 
-  it('leaves no divergent built-in reachable through a computed name', async () => {
+  it('has no built-in that silently differs from Node when it is accessed through a computed name', async () => {
     const bare = sandboxWith(await built(contract))
     const isReplaced = /Date|Locale|locale|[sS]ort|"escape"|WeakRef|Text|Clone|"grow"/
     const members = membersToCompare(sandbox).filter((it) => it.isFunction && isReplaced.test(nameOf(it)))

@@ -148,7 +148,7 @@ describe('a lying voter that poses as the sole founder', () => {
     expect(client.clockAheadMs).toBeGreaterThanOrEqual(0)
   })
 
-  it('cannot deny a transaction from the first view', async () => {
+  it('cannot make a client believe that a transaction from the first view was never executed', async () => {
     const [first, second] = await Promise.all([1, 2].map((height) => network.client(urls[0]).block(height)))
     const validUntilMs = Date.parse(second.time) - 1
     const status = () => Response.json({ view: 0, finalized: 2, timeMs: Date.now() })
@@ -254,7 +254,7 @@ describe('a block above the usual size limit', () => {
   it('is read from the only replica that has it, even if a lying replica denies that it exists', () =>
     CALLS.block(clientAt(behind, pruned, pruned, long)))
 
-  it("still proves the chain's height", () => CALLS.height(clientAt(long, long)))
+  it("can still be used to prove the chain's height", () => CALLS.height(clientAt(long, long)))
 
   it('is not read from a lying replica if the others do not have it yet', async () => {
     const read = { bytes: 0 }

@@ -72,13 +72,13 @@ it.each<[string, RequestListener]>([
   ['lies', refuses],
   ['sends the costliest status', (_, response) => response.end(costliest)],
   ...shortOrLong<[string, RequestListener][]>([], [['stalls', () => undefined]]),
-])('reports a voter that %s in the periodic check', async (_, listener) => {
+])('the periodic check reports a voter that %s', async (_, listener) => {
   const parse = vi.spyOn(JSON, 'parse')
   expect(await checkVoter(await serve(listener), network.genesis.network)).toHaveProperty('problem')
   expect(parse.mock.calls.filter(([text]) => text === costliest).length).toBe(0)
 })
 
-it("does not parse maximally expensive view links on a voter's channel", () => {
+it("a replica does not parse maximally expensive view links that arrive on a voter's channel", () => {
   const parse = vi.spyOn(JSON, 'parse')
   const reply = encodeWire(wire.ChannelReply, { views: Buffer.from(costliest) })
   expect(decodeChannelAnswer(nativeSuite.sha256, reply)).toBeUndefined()

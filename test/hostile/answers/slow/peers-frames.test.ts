@@ -157,7 +157,7 @@ describe('a voter that is up to date', () => {
   )
 })
 
-it('N8: a replica compares a block with the next peer if a peer sends a different header or nothing', () => {
+it('N8: a diverged replica asks the next peer for the block if a peer sends an uncertified header or does not respond', () => {
   const { replica, ledger, counters } = site.network.get(1)
   const [own = expect.fail(), certified = expect.fail()] = [ledger.header(1), ledger.header(2)]
   const send = vi.fn((_to: number) => true)

@@ -140,7 +140,7 @@ describe('V5: an address hint', () => {
     expect(sim.search.whereabouts().addresses).toContain(at(2))
   })
 
-  it('cannot be crowded out by a lying peer, even one that reported it first', () => {
+  it('cannot be crowded out by a lying peer, even if that peer was the first to report the hint', () => {
     for (const id of [0, 1]) sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(id) })
     for (const address of many(10)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(0) })
     expect(sim.hintsOf(2)).toHaveLength(3)

@@ -120,7 +120,7 @@ describe('P4: a request for view links', () => {
   })
 })
 
-it('does not mistake a lying, stalling or flooding peer for a duplicate process or another network', async () => {
+it('a replica does not mistake a lying, stalling or flooding peer for a duplicate process or another network', async () => {
   const [liar, peer] = await Promise.all([open(0, { networkId: 'other' }), open(1)])
   const flood = Buffer.alloc(shortOrLong(MIB, 64 * MIB), 0x7f)
   const addresses = [liar.address, await listen(() => undefined), await listen((socket) => socket.write(flood))]
