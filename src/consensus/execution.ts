@@ -27,8 +27,8 @@ function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Ins
 }
 
 /**
- * How many heights execution may run ahead of the ledger, in addition to the window. This equals one ledger write (rule
- * N7). Without the limit, a slow disk would let blocks pile up in memory.
+ * How many heights execution may run ahead of the ledger, in addition to the window. It equals the maximum number of
+ * blocks in one ledger write (rule N7). Without the limit, a slow disk would let blocks pile up in memory.
  */
 export const UNWRITTEN_MAX = 64
 

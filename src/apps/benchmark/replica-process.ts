@@ -12,7 +12,7 @@ import { type ProcessUsage, processUsage } from './process-usage.js'
 export const START_TIMEOUT_MS = 180_000
 const LAST_WORDS_BYTES = 1_000
 /**
- * Log of one replica that `etalon bench run --keep` saves.
+ * Size of the log that `etalon bench run --keep` saves for each replica.
  * @limit bytes: Only the end is saved, below a line that says so.
  */
 const KEPT_LOG_BYTES_MAX = 16 * MIB

@@ -88,7 +88,7 @@ export interface Figures {
    */
   readonly observerLagP99Ms?: number | null
   // The remaining fields are absent in results from release 0.6.0.
-  /** Fraction of the done transactions that the contract refused, from 0 to 1. */
+  /** Among the transactions that got a receipt (`done`), the fraction that the contract refused, from 0 to 1. */
   readonly refusedByContract?: number
   /**
    * Bytes sent to peers per transaction: by the correct replica that leads at the end, and on average by the other

@@ -12,7 +12,7 @@ const AT_TIP: ReadonlySet<string> = new Set([
   '/v1/views',
 ])
 
-/** Errors that may only occur because this replica lacks newer blocks. */
+/** Errors whose cause may simply be that this replica lacks newer blocks. */
 const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
   'block/unknown',
   'read/behind',

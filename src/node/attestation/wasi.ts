@@ -329,7 +329,7 @@ class Host {
     return event
   }
 
-  /** Waits for the first subscription, and reports those that are ready by then. */
+  /** Advances the clock until the earliest subscription is ready, and reports all that are ready at that time. */
   #poll(listAt: number, eventsAt: number, count: number, doneAt: number): number {
     const all: Subscription[] = []
     for (let i = 0; i < count; i++) all.push(this.#subscription(listAt, i))

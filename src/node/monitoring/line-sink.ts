@@ -13,7 +13,7 @@ const LINE_FEED = 0x0a
 const WARN = 40
 
 /**
- * Writes some bytes without waiting, and returns their number.
+ * Writes as many bytes as it can without blocking, and returns how many it wrote.
  * @throws an error with the code `EAGAIN` if the reader is slow, or with another one if the output is full or closed
  */
 export type WriteSome = (bytes: Uint8Array) => number

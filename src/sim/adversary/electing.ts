@@ -87,7 +87,7 @@ type Forge = (sync: Sync) => Sync | undefined
 
 /**
  * Withholds its ACCEPTs, so that decisions depend on the others and few replicas know of them. When it leads a new
- * regency, it forges its SYNC, and proposes other values for the instances that this frees.
+ * regency, it forges its SYNC, and proposes different values at the heights that the forged SYNC leaves unbound.
  */
 class Usurper {
   readonly #tools: Tools

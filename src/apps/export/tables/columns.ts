@@ -12,7 +12,7 @@ export interface Column {
 }
 
 export interface Table {
-  /** Markdown for the reference. */
+  /** The table's description in the reference documentation, in Markdown. */
   readonly about: string
   readonly columns: readonly Column[]
   /** The primary key. Its columns are never null. */

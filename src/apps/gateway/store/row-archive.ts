@@ -244,8 +244,8 @@ export class RowArchive implements ArchiveStore {
     let records = 0
     const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
-      // Keep only the held runs that are still in the index. An interrupted attempt may have removed a run from it, and
-      // a later hold does not restore that run.
+      // Keep a run that is under a hold only if it is still in the index. An interrupted `expire` may already have
+      // removed it from the index, and a hold that was placed afterwards does not bring it back.
       const isOfHold = ({ instrument }: Pick<Run, 'instrument'>): boolean =>
         held.has(instrument) || chained.has(instrument)
       const ofHolds = keys.filter((key) => isOfHold(runOfKey(key)))

@@ -18,7 +18,7 @@ export interface Delivery {
   readonly instrument?: string | undefined
   /** The public key that a container gave for the record. It is untrusted: anyone could have written it. */
   readonly publicKey?: string | undefined
-  /** If the input could not store the text, this holds the reason. */
+  /** Why the delivery could not be read, if that failed on arrival. */
   readonly problem?: string | undefined
   /** Identifies the HTTP request that is waiting for the outcome. */
   readonly ticket?: string | undefined

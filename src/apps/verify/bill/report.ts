@@ -145,7 +145,7 @@ export const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row
   bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
 
 /**
- * Findings with the same code listed in a series' text and pages.
+ * Number of findings per code that the report on a series lists.
  * @limit findings: The others are only counted. `--json` lists all.
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10

@@ -6,7 +6,7 @@ import type { Estimate } from './level.js'
  * natural logarithms in thousandths. Shortages are positive: a shortage of 30,000 ppm is an error of -30,000 ppm.
  */
 
-/** The shortages that the tests look for, as log ratios in ppm. They range from 1.2 % to 25 %. */
+/** The shortages that the tests look for, as log ratios in ppm. They range from 1.2 % to 20 % of the volume. */
 export const SHORTAGES_PPM = [12_000, 20_000, 30_000, 50_000, 80_000, 125_000, 225_000] as const
 
 /** ln(a / b) in thousandths. */

@@ -96,8 +96,8 @@ export const currentSinceCounter = (state: StateView, system: SystemRecord): num
   Math.max(0, ...timelinesOf(state, system).map(([, timeline]) => timeline.at(-1)?.fromCounter ?? 0))
 
 /**
- * Returns the values that apply to a counter, for those of a version's parameters that have been set. An entry is
- * `undefined` if the counter predates the oldest value that is kept.
+ * Returns the value that each of a version's device parameters had at a counter. Parameters that were never set are
+ * omitted. A value is `undefined` if the counter predates the oldest value that is kept.
  * @param counter the instrument's counter, or `undefined` for unsigned raw data, which gets the newest values
  */
 export function valuesAt(

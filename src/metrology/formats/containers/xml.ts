@@ -24,8 +24,8 @@ export function xmlRecords(xml: string): Found | Problem {
 }
 
 /**
- * Normalizes line breaks to line feeds, as XML requires, even inside a signed payload. If CR LF occurs only inside
- * payloads, the document's line endings were not converted, so it is left unchanged.
+ * Normalizes line breaks to line feeds, as XML requires, even inside a signed payload. If no tag is followed by a
+ * CR, the file's line endings were never converted. Any CR LF then belongs to a payload, so the text is left unchanged.
  */
 const withLineFeeds = (xml: string): string => (/>\r/.test(xml) ? xml.replaceAll(/\r\n?/g, '\n') : xml)
 

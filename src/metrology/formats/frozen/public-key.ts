@@ -62,7 +62,7 @@ const JWK_CURVES: ReadonlyMap<unknown, KeyCurve> = new Map([
   ['Ed25519', 'ed25519'],
 ])
 
-/** Each curve's multicodec prefix, as a varint in hexadecimal. The other curves have none. */
+/** Multicodec prefixes by curve, as varints in hexadecimal. Curves that are not listed have no prefix. */
 const MULTICODEC = [
   ['ed25519', 'ed01'],
   ['secp256k1', 'e701'],
