@@ -49,7 +49,7 @@ describe('verification with only a public key', () => {
     expect([nonsense.exit, lastJson(nonsense)]).toMatchObject([1, { cryptographic: { verdict: 'malformed' } }])
   })
 
-  it('accepts a JWS with a fractional timestamp, and reports no subject', async () => {
+  it('accepts a JWS with a fractional timestamp, and does not check its subject', async () => {
     const jws = jwsOf('ES256', key, '{"sub":"meter","iat":1767225600.25,"counter":4}')
     const { exit, stdout } = await verify(jws, '--format', 'jws', '--json')
     expect([exit, JSON.parse(stdout)]).toMatchObject([0, { counter: 4, quality: { timeMs: 1767225600250 } }])

@@ -34,7 +34,7 @@ describe('D4: a graceful shutdown does not lift a voting bar', () => {
   it.each([
     ['it only knows of', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
-  ])('on the basis of a height that %s', (_, pass) => {
+  ])('when the replica is past the bar only by a block that %s', (_, pass) => {
     const one = barred()
     pass(one)
     one.stopAndRestart(0)

@@ -16,7 +16,7 @@ const callOf = (file: string) => {
 /** Runs the body of a function, and gives its result to the host. */
 const returning = (body: string) => callOf(handWritten(`return JSON.stringify(['done', (() => { ${body} })()])`))
 
-describe('code that reaches a limit', () => {
+describe('sandboxed code', () => {
   it.each([
     ['fuel', 'for (;;) try { for (;;); } catch {}'],
     ['fuel', 'return /(a+)+$/.test("a".repeat(60) + "b")'],

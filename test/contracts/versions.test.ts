@@ -223,7 +223,7 @@ describe('the versions in a genesis', () => {
       expect(pkiOf([found])?.version).toBe('2.0.0')
     })
 
-    it('and replace one with a modified copy', () => {
+    it('or replace a built-in contract with a modified copy', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
     })
 

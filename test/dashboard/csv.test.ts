@@ -17,7 +17,7 @@ describe('a CSV download', () => {
     expect(csvText([[cell]])).toBe(`"'${cell}"`)
   })
 
-  it.each([';', '\t', '\r', '\n'])('marks a formula after %j, where a spreadsheet may start a cell', (separator) => {
+  it.each([';', '\t', '\r', '\n'])('escapes a formula after %j, which may start a new cell', (separator) => {
     expect(csvText([[`a${separator}=1+1`]])).toBe(`"a${separator}'=1+1"`)
   })
 

@@ -290,7 +290,7 @@ describe.each(WAYS)('the package %s', (way) => {
   if (!isCampaign) return
 
   // The releases from 1e5742b to 26fc2e1 have the same code for these.
-  describe('with the other examples of the releases', () => {
+  describe('with the remaining example programs from earlier releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 
     beforeAll(() => cpSync(join(at('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))

@@ -206,7 +206,7 @@ describe('P2: batches with costly signatures', () => {
     return { ...batch, transactions: batch.transactions.map((it) => ({ ...it, authentication })) }
   }
 
-  it('are verified in sequence from the start of a lane, even if the core has no batch from that lane yet and a batch is resent', () => {
+  it('are verified once each, in order, up to the first gap, even if the core has no batch from their lane yet', () => {
     const { begun, give } = intake()
     for (const number of [1, 2, 1, 3, 5, 6]) void give(signed(number))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3])

@@ -131,7 +131,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('keeps asking until it is cancelled, but skips releases that cannot respond', async () => {
+  it('keeps asking until it is cancelled, but skips peers whose release is too old to respond', async () => {
     const { reads, begin, wait, answer, sent, peers } = reader()
     peers.note(3, statusOf({ final: 5, release: { version: '0.6.0', contracts: [] } }), 0)
     const read = begin()

@@ -203,7 +203,7 @@ it.each([
   },
 )
 
-it('lists the damaged heights and files when it verifies a ledger', async () => {
+it('ledger verification lists the damaged heights and files', async () => {
   const { path, table } = copy()
   flip((bytes) => offsetOf(bytes, 80))(table)
   truncateSync(table, offsetOf(readFileSync(table), 140))

@@ -78,7 +78,7 @@ describe('verdicts', () => {
     expect(conforming.length).toBeGreaterThan(10)
   })
 
-  it("do not depend on vehicle biases, and each vehicle's noise is estimated and removed", () => {
+  it('come with separate estimates of the reading noise and the spread of vehicle biases', () => {
     const { readingNoisePpm, vehicleNoisePpm } = judged(crowd(2, DISPENSERS, 400))
     expect(Math.abs(readingNoisePpm - 50_000)).toBeLessThan(2_500)
     expect(Math.abs(vehicleNoisePpm - 30_000)).toBeLessThan(4_000)

@@ -6,7 +6,7 @@ it.each(Object.entries(WIDE_AREA_SCENARIOS))('meets the targets of %s', async (_
   expect(missesOf(await runExperiment(scenario.settings), scenario)).toEqual([])
 })
 
-it('refuses a long overload instead of letting transactions expire', async () => {
+it('under sustained overload, replicas refuse transactions instead of letting them expire', async () => {
   const figures = await runExperiment({ uplinkMbit: 1, rate: 200, payloadBytes: 4_000, seconds: 100 })
   expect(figures).toMatchObject({ expired: 0, leaderChanges: 0, violation: undefined })
   expect(figures.refused).toBeGreaterThan(0)
