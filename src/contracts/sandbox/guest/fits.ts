@@ -22,7 +22,7 @@ function textCheck({ minLength = 0, maxLength = 0, pattern }: Schema): Check {
   const expression = pattern === undefined ? undefined : new RegExp(pattern, 'u')
   return (value) => {
     if (typeof value !== 'string') return false
-    // A code point is one or two UTF-16 units, so `length` usually settles the check without counting code points.
+    // A code point has one or two units, so most texts need not be counted.
     const isSure = value.length <= maxLength && value.length >= 2 * minLength
     const length = isSure ? value.length : [...value].length
     return length >= minLength && length <= maxLength && expression?.test(value) !== false

@@ -4,7 +4,7 @@ export type HostFunction = (request: string) => string
 /** The function `etalon` of a file of code. */
 export type Entry = (request: string, host: HostFunction) => string
 
-/** Maximum nesting depth. The host rejects deeper values anyway, and the limit stops the recursion on a cycle. */
+/** The host takes no deeper value, and the limit ends the check of a circular one. */
 const DEPTH_MAX = 40
 const { getPrototypeOf, prototype: PLAIN, values } = Object
 const { isArray } = Array
@@ -43,7 +43,7 @@ function lossIn(value: unknown, depth: number): Loss | undefined {
     const item = items[i]
     // Most items are texts or numbers, and a call for each would double the fuel.
     if (typeof item === 'string' || (typeof item === 'number' && item - item === 0)) continue
-    // JSON drops an `undefined` property, which is harmless. In an array, it would turn `undefined` into `null`.
+    // An object without the member reads the same. A list would get `null`.
     const loss = item === undefined && !isList ? undefined : lossIn(item, depth + 1)
     if (loss === undefined) continue
     loss.path.unshift(isList ? i : Object.keys(members)[i])

@@ -6,7 +6,7 @@ const LATIN_1_LABELS = ['latin1', 'iso-8859-1', 'ascii', 'us-ascii', 'windows-12
 /** A multi-byte sequence, or as much of its beginning as is valid, or else one stray byte. See table 3-7 of Unicode. */
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]?|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{0,2}|[\x80-\xff]/g
-/** Bytes passed to `String.fromCharCode` per call, because engines limit the number of arguments. */
+/** A function takes only so many arguments. */
 const BYTES_PER_CALL = 4_096
 
 /** Returns a string with one character for each byte. */
