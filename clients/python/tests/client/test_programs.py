@@ -137,7 +137,7 @@ def test_the_async_client_records_non_ascii_text_that_an_instrument_signed(netwo
 
     event = next(it for it in utility.events("measuring", start=receipt.height) if it.name == "measuring/measured")
     before = utility.state("pki/instruments/hm-7", min_height=event.position.height)
-    revoked = notified.pki.revoke(instrument="hm-7", reason="key was read out", invalid_since_ms=event.time_ms)
+    revoked = maker.pki.revoke(instrument="hm-7", reason="key was read out", invalid_since_ms=event.time_ms)
     after = utility.state("pki/instruments/hm-7", min_height=revoked.height)
     assert [judge_anchored(state, event).verdict for state in (before, after)] == ["entitled", "not-entitled"]
 
