@@ -206,7 +206,8 @@ it("extra data in a voter's view links reaches neither a state file nor an expor
     timeoutMs: 200_000,
   })
   await reader.blocks(late.height, late.height).next()
-  expect(reader.links(0, 3)).toEqual((await (await fetch(`${urls[0]}/v1/views`)).json()).links)
+  // Another replica's certificates may hold a different quorum of signatures.
+  expect(reader.links(0, 3)).toEqual((await (await fetch(`${urls[3]}/v1/views`)).json()).links)
 })
 
 describe('a gateway', () => {
