@@ -21,8 +21,8 @@ const ANSWERS_MS = 2_000
 const DISK_LOSS_REASONS: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
- * Returns whether `reached` is in this view and more than two windows above `height`. It defaults to the highest final
- * height that has been executed. Having only the certificate is not enough, because statuses report only executed
+ * Returns whether `reached` is in this view and more than two windows above `height`. `reached` defaults to the highest
+ * final height that has been executed. Having only the certificate is not enough, because statuses report only executed
  * heights.
  */
 function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
@@ -80,8 +80,8 @@ export function mayPromise(state: CoreState, regency: Regency): boolean {
   const { asking, barredIn, lost, twin } = state.abstaining
   if (!state.options.votes || twin || asking !== undefined) return false
   if (barredIn !== undefined && regency <= barredIn) return false
-  // After a graceful restart, this replica may already have an ACCEPT in this regency. It must then have passed the
-  // STOPDATA phase before, and must not send a second one.
+  // After a graceful restart, this replica may already have an ACCEPT in this regency. In that case it has already
+  // passed the regency's STOPDATA phase, and must not send a second STOPDATA.
   for (const { ownAccept } of state.instances.values())
     if (ownAccept !== undefined && ownAccept.regency >= regency) return false
   if (lost === undefined) return true
@@ -140,8 +140,8 @@ export function concludeAnswers(state: CoreState, out: Effect[]): void {
   const { answers, answersSinceMs } = abstaining
   if (!abstaining.lacksBounds() || answers.size < quorum.votes || answersSinceMs === undefined) return
   if (answers.size < quorum.n - 1 && nowMs - answersSinceMs < ANSWERS_MS) return
-  // Any quorum of responses is enough, so discard those with the highest regencies. Otherwise a single false claim
-  // could keep this replica from voting forever.
+  // Any quorum of responses is enough, so discard the extra responses, choosing those that claim the highest regencies.
+  // Otherwise a single false claim could keep this replica from voting forever.
   const counted = [...answers.values()].sort((a, b) => a.requested - b.requested).slice(0, quorum.votes)
   const bounds: LostBounds = {
     view: options.view.id,

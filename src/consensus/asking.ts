@@ -13,7 +13,7 @@ import { type CoreState, others } from './state/index.js'
  * The signature is proof enough, whichever peer returns the message. WRITE and STOP messages are not checked.
  */
 
-/** Asks all members that have not answered yet. */
+/** Asks the members that have not responded yet for this replica's earlier votes, at most once per `resendMs`. */
 export function askOthers(state: CoreState, out: Effect[]): void {
   const { asking } = state.abstaining
   if (asking === undefined || state.time.nowMs - asking.sentMs < state.options.timings.resendMs) return

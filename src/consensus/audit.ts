@@ -75,7 +75,8 @@ function auditMessage(state: CoreState, { message }: Extract<Effect, { kind: 'se
 
 /** The next leader must learn of everything that this replica has accepted (rule R4). */
 function auditStopData(state: CoreState, message: StopData): void {
-  // If the base was decided in this very regency, its SYNC already exists, and the STOPDATA only serves to request it.
+  // If the STOPDATA's base height was decided in the same regency, the leader has already sent its SYNC. The STOPDATA
+  // then only serves to request that SYNC, and need not be well-formed.
   const isLate = message.base.regency === message.regency
   assert(isLate || stopDataProblem(message, state.options) === undefined, 'a STOPDATA is well-formed')
   assert(state.regency.isLogged || state.regency.number <= state.abstaining.begun.regency, 'a promise is in the log')

@@ -56,8 +56,8 @@ function resendRegencyProof(
 }
 
 /**
- * Requests blocks from peers when this replica cannot catch up through votes. The effect is repeated until it has
- * caught up, and lists every possible source. The runtime splits the range among them, and skips blocks already in
+ * Requests blocks from peers when this replica cannot catch up through votes. The effect is repeated until the replica
+ * has caught up, and lists every possible source. The runtime splits the range among them, and skips blocks already in
  * flight.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
@@ -83,7 +83,8 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   if (!heights.followsVotes && claimed > top) return true
   if (heights.followsVotes && awaitsBatches(state)) return false
   if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true
-  // Require a certificate or f + 1 members, so that one liar cannot make an up-to-date voter download every block.
+  // Require a certificate above the window, or f + 1 members that claim a final height there. Otherwise one liar could
+  // make an up-to-date voter download every block.
   const ahead = [...state.peers.statuses].filter(([id, { final }]) => final > top && state.members.has(id))
   return heights.final > top || ahead.length > state.quorum.f
 }
@@ -110,8 +111,8 @@ function peersWith(state: CoreState, height: Height): readonly ReplicaId[] {
   const offering = [...state.peers.statuses]
     .filter(([, { final, oldest = 1 }]) => final >= height && oldest <= height)
     .map(([id]) => id)
-  // Prefer members if at least f + 1 have the block, since one of them is correct. Non-members give no such guarantee:
-  // they may all belong to one organization.
+  // Prefer members if at least f + 1 have the block, since at least one of those is correct. Non-members give no such
+  // guarantee: they may all belong to one organization.
   const members = offering.filter((id) => state.members.has(id))
   if (members.length <= state.quorum.f) return offering
   // Include the voters of later views. A network that has grown tolerates more faults, so all of these members could be

@@ -56,7 +56,10 @@ export function isLeaderOffline(state: CoreState): boolean {
 export const resendAfterMs = (state: CoreState): number =>
   Math.max(state.options.timings.resendMs, 2 * state.peers.roundTripMs)
 
-/** Returns whether a proposal is due: there is work that this regency has not proposed yet, and the window has room. */
+/**
+ * Returns whether a proposal is due: there is work that the current leader has not proposed yet, and the window has
+ * room.
+ */
 function isLeadersTurn(state: CoreState): boolean {
   if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state) || isFullOfCode(state)) return false
   const isViewToEnd = state.heights.last !== undefined
@@ -83,7 +86,7 @@ function lowestOpen(state: CoreState): number | undefined {
   return isOwn || eligibleDigest(state, instance) !== undefined ? height : undefined
 }
 
-/** Updates the clocks. Called with every tick. */
+/** Updates the leader's turn and finish clocks, and its accumulated lateness. Called on every tick. */
 export function updateClocks(state: CoreState): void {
   const { time, watch } = state
   watch.wind(isLeadersTurn(state), lowestOpen(state), time.patienceMs)

@@ -21,7 +21,7 @@ export interface CoreStatus {
   readonly finalized: Height
   /** Why the replica abstains. Absent while it votes. */
   readonly silent?: Abstention
-  /** The final height above which it votes again; 0 if unknown. */
+  /** The final height above which the replica votes again; 0 if that is unknown, or if it is not abstaining. */
   readonly silentUntil: Height
   /** Number of batches that wait to be ordered. */
   readonly pendingBatches: number

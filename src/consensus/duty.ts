@@ -23,13 +23,14 @@ export function beginDuties(state: CoreState): void {
 }
 
 /**
- * Updates the duties for a final block: ends them for the lanes that it served, and counts a missed proposal for the
- * others.
+ * Updates the duties after a block becomes final. Ends the leader's duty to each lane that the block served, and counts
+ * a missed proposal for the remaining lanes.
  */
 export function countServed(state: CoreState, { height, heads }: ExecutedHeight): void {
   for (const { lane } of heads) state.watch.endDuty(lane)
   if (state.regency.phase !== 'normal' || height <= state.regency.binding.top) return
-  // Allow a grace period, in which the leader may forward a batch that its author sent to too few replicas (rule L5).
+  // The block does not count as a miss for a duty that began less than `punctualMs` ago. The leader may need that time
+  // to forward a batch that its author sent to too few replicas (rule L5).
   state.watch.countProposal(state.time.patienceMs, punctualMs(state))
 }
 

@@ -3,8 +3,8 @@ import type { Effect, Input } from './interface.js'
 import { type CoreState, leader } from './state/index.js'
 
 /**
- * Returns whether two messages from one replica prove equivocation (rule R10). Two STOPDATA never do, and neither does
- * a repeat of the same PROPOSE.
+ * Returns whether two messages from one replica prove equivocation (rule R10). Two STOPDATA messages never prove it,
+ * and neither does a repeat of the same PROPOSE.
  */
 export function contradicts(a: Message, b: Message): boolean {
   if (a.kind === 'write' && b.kind === 'write') return samePlace(a, b) && a.digest !== b.digest

@@ -18,8 +18,8 @@ function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Ins
   const { final } = state.heights
   const { phase, number: regency } = state.regency
   if (certificate !== undefined) return certificate.digest
-  // A certificate for a higher height covers this one, so its signers had locked a value here. Assume that it is the
-  // one that this replica locked. If it is not, the headers will differ.
+  // A certificate for a higher height covers this one, so its signers had locked a value here. Assume that they locked
+  // the same value as this replica. If they did not, the computed header will not match the certified one.
   if (height < final && lock !== undefined) return lock.digest
   if (phase !== 'normal') return undefined
   if (lock?.regency === regency) return lock.digest
@@ -100,7 +100,10 @@ export const acceptRecord = ({ lock, header, previous }: OwnAccept, value: Uint8
   ...(previous === undefined ? {} : { previous }),
 })
 
-/** Returns the ACCEPT to send again, if execution still produces its header. */
+/**
+ * Returns this replica's ACCEPT for an instance, or `undefined` if it has none or execution no longer produces the
+ * accepted header.
+ */
 export function acceptMessage({ height, ownAccept, executed }: Instance): Accept | undefined {
   if (ownAccept === undefined || executed?.header !== ownAccept.header) return undefined
   const { regency, digest, header } = ownAccept

@@ -34,8 +34,8 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
     run.push(instance.executed)
     if (instance.certificate === undefined) continue
     if (instance.certificate.header !== instance.executed.header) {
-      // The same value with a different header means that an earlier block differs. Only the certified blocks can show
-      // which one.
+      // The certificate has the same value but a different header, so an earlier block must differ from the one
+      // executed here. Only downloading the certified blocks can show which.
       if (instance.certificate.digest === instance.executed.digest) state.heights.contradict()
       break
     }
@@ -48,7 +48,7 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
   out.push({ kind: 'final', certificate })
 }
 
-/** Applies the effects of blocks that became final. */
+/** Updates the heights, the leader watch and the proposer for blocks that have become final. */
 function makeFinal(state: CoreState, blocks: readonly ExecutedHeight[]): void {
   state.heights.advance(blocks, state.time.nowMs)
   state.watch.noteFinal(blocks.length)

@@ -9,7 +9,7 @@ import { repairRound } from './repair-turn.js'
 import { holds, lacking } from './standing.js'
 import { type CoreState, leader, others } from './state/index.js'
 
-/** Maximum number of batches per lane and peer that are sent at once. */
+/** Maximum number of batches per lane that one call to `handOver` resends. */
 const BATCHES_MAX = 8
 
 /**

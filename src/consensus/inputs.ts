@@ -169,7 +169,8 @@ function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>,
 }
 
 function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
-  // Always keep this replica's own batches. Its lane is limited elsewhere, and no peer could fill a gap in it.
+  // Always keep this replica's own batches. The runtime already limits how many it creates, and no peer could fill a
+  // gap in this replica's lane.
   const wanted = (digest: Digest): boolean => isNamed(state, digest)
   const kept = (digest: Digest): boolean => batch.lane === state.options.self || wanted(digest)
   const isTaken = state.pool.add(batch, costs, state.time.nowMs, headOf(state, batch.lane), kept)

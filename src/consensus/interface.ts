@@ -43,7 +43,7 @@ export interface ExecutedHeight {
   /** Digest of the value. */
   readonly digest: Digest
   readonly header: Digest
-  /** New heads of the lanes that it advanced. */
+  /** New heads of the lanes that the block advanced. */
   readonly heads: readonly HeldLane[]
   /** The view's last height, if this block schedules a view change. */
   readonly lastHeight?: Height
@@ -88,7 +88,7 @@ export type Input =
   /** STOPs of a quorum, forwarded by a replica that installed the regency. */
   | { readonly kind: 'installation'; readonly stops: readonly Verified<Signed<Stop>>[] }
   | { readonly kind: 'evidence'; readonly first: Verified<Signed<Message>>; readonly second: Verified<Signed<Message>> }
-  /** A peer's status. @param finality proves `status.final`, if the peer sent a certificate */
+  /** Reports a peer's status. @param finality the certificate that proves `status.final`, if the peer sent one */
   | {
       readonly kind: 'status'
       readonly from: ReplicaId
@@ -200,9 +200,9 @@ export type Effect =
 /** A height for which this replica now computes a different header than the one it accepted. */
 export interface ChangedExecution {
   readonly height: Height
-  /** The accepted header. */
+  /** Hash of the header that this replica accepted earlier. */
   readonly accepted: Digest
-  /** The header that it computes now. */
+  /** Hash of the header that this replica's execution produces now. */
   readonly executed: Digest
   /** Number of other replicas that accepted the new header in the current regency. */
   readonly supporters: number
@@ -255,7 +255,7 @@ export interface BatchCosts {
    * Default: `cost`.
    */
   readonly expectedCost?: number
-  /** The part of `expectedCost` that is due to deployed code. Default: 0. */
+  /** The part of `expectedCost` that comes from calls to deployed code. Default: 0. */
   readonly codeCost?: number
 }
 

@@ -14,7 +14,7 @@ import { periods } from './rest.js'
 import type { CoreState } from './state/index.js'
 import { sendStopData, trySync } from './stop-data.js'
 
-/** Interval at which STOPDATA is sent again, in resend periods. */
+/** Minimum interval between resends of a STOPDATA, in resend periods. */
 const STOP_DATA_PERIODS = 4
 
 export function onTimeout(state: CoreState, timer: Timer, out: Effect[]): void {

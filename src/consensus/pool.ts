@@ -7,7 +7,7 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   readonly digest: Digest
   readonly lane: ReplicaId
   readonly transactions: number
-  /** Encoded size. */
+  /** Size of the encoded batch, in bytes. */
   readonly bytes: number
   readonly receivedMs: number
   /** The newest regency in which the batch is known to have been proposed, or 0. */
@@ -130,8 +130,8 @@ export class BatchPool {
   }
 
   /**
-   * Returns the batches that exceed a lane's limit. They were admitted because a proposal referred to them, but none
-   * does now.
+   * Returns the batches that exceed a lane's limit. They were admitted because a proposal referred to them, but no
+   * proposal refers to them any longer.
    */
   surplus(lane: ReplicaId, head: LanePlace, wanted: (digest: Digest) => boolean): readonly PooledBatch[] {
     const batches = this.#lanes.get(lane)?.batches
@@ -154,8 +154,8 @@ export class BatchPool {
     const lane = this.#lanes.get(batch.lane)
     if (lane === undefined) return
     lane.batches.delete(batch)
-    // If another batch has the same position, index that one instead. Nobody would resend it, since it is already in
-    // the pool.
+    // If another pooled batch has the same position, index it in place of the removed one. Otherwise it would stay
+    // unindexed, because adding a batch that is already in the pool has no effect.
     const heir = [...lane.batches].find(
       ({ incarnation, number }) => number === batch.number && incarnation === batch.incarnation,
     )
@@ -206,7 +206,7 @@ export class BatchPool {
     return this.lanes().map((lane) => ({ lane, ...this.held(lane, heads.get(lane) ?? NO_PLACE) }))
   }
 
-  /** Returns the batches at or below the heads. */
+  /** Returns the batches at or below their lane's head, which can no longer be ordered. */
   behind(heads: Heads): readonly PooledBatch[] {
     return [...this.#batches.values()].filter((batch) => isBehind(heads.get(batch.lane) ?? NO_PLACE, batch))
   }

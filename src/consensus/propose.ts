@@ -93,8 +93,8 @@ function isEmptyBlockDue(state: CoreState): boolean {
 }
 
 /**
- * Records that a peer abstains until height `until` is final, so that the leader can reach it with empty blocks. The
- * number of such blocks per peer is limited.
+ * Records that a peer abstains until height `until` is final, so that the leader can advance the chain to that height
+ * with empty blocks. The number of such blocks per peer is limited.
  */
 export function noteAbstainingPeer(state: CoreState, from: ReplicaId, until: number): void {
   const { options } = state

@@ -54,7 +54,10 @@ export function stopDataProblem(
   return undefined
 }
 
-/** Returns whether a certificate proves the base. Two certificates of one header are equivalent. */
+/**
+ * Returns whether a certificate proves a STOPDATA's base. The certificate's regency is ignored, because any two
+ * certificates for the same header are equivalent.
+ */
 export const provesBase = (certificate: Certificate, { height, digest, header }: Base): boolean =>
   certificate.kind === 'accept' &&
   certificate.cid === height &&
@@ -78,7 +81,8 @@ export function isProven({ base, locks }: StopData, proofs: readonly Certificate
 /**
  * Computes what the new regency must propose, from well-formed STOPDATA.
  * @param proofs certificates with verified signatures
- * @returns the problem instead if a required certificate is missing, which makes the SYNC invalid
+ * @returns the choice, or a description of the problem if a required certificate is missing, which makes the SYNC
+ * invalid
  */
 export function chooseForRegency(
   stopData: readonly StopData[],

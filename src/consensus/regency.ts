@@ -41,7 +41,7 @@ export function reviewRequest(state: CoreState, out: Effect[]): void {
 }
 
 function wanted(state: CoreState): RegencyRequest | undefined {
-  // A later STOP with another reason would withdraw the resignation.
+  // Keep resigning once started, because a later STOP with another reason would withdraw the resignation.
   if (state.requests.resigns && leads(state)) return { regency: state.regency.number + 1, cause: 'resign' }
   const cause = causeToStop(state)
   const abstention = abstentionOf(state)
@@ -129,7 +129,8 @@ const isGranted = (state: CoreState, { sender }: Signed<Stop>): boolean =>
 
 /**
  * Returns whether the current leader has served for at least `GRANTED_MS`. A single replica's request is granted only
- * after that. Otherwise faulty members could use their grants to skip every correct leader.
+ * after that. Otherwise faulty members could use such requests to replace every correct leader as soon as it takes
+ * over.
  */
 const hasServedMinimumTerm = ({ regency, time }: CoreState): boolean =>
   regency.phase === 'normal' && time.patienceMs - regency.phaseSinceMs >= GRANTED_MS

@@ -29,8 +29,8 @@ export function reviewLinks(state: CoreState): readonly BrokenLink[] {
 }
 
 /**
- * Records the relay request in a member's status. Only one is honoured per member, so a liar can add at most one lane's
- * traffic to this replica's uplink.
+ * Records the relay request in a member's status. Only one request is honoured per member, so a liar can add at most
+ * one lane's traffic to this replica's uplink.
  */
 export function noteLinks(state: CoreState, from: ReplicaId, status: PeerStatus): void {
   const { self, view } = state.options

@@ -109,8 +109,7 @@ export class ReplicaCore {
   }
 
   /**
-   * Returns whether the batch can still be ordered, or is part of a proposal. The runtime does not verify other
-   * batches.
+   * Returns whether the batch can still be ordered, or is part of a proposal. If not, the runtime skips verifying it.
    */
   wantsBatch(batch: Batch): boolean {
     return !isBehind(headOf(this.#state, batch.lane), batch) || isNamed(this.#state, batch.digest)

@@ -15,7 +15,10 @@ import { type CoreState, leads, others } from './state/index.js'
  * proposing them.
  */
 
-/** Counts a member's fetches of batches that this leader proposed in the current regency. */
+/**
+ * Records that a member had to fetch batches that this leader proposed in the current regency. A batch's lane gets a
+ * strike once f + 1 members have fetched the batch.
+ */
 export function onFetched(state: CoreState, from: ReplicaId, batches: readonly Digest[]): void {
   const { members, options, pool } = state
   const regency = state.regency.number

@@ -57,8 +57,8 @@ function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): 
 }
 
 /**
- * Handles STOPDATA as the new leader. It sends SYNC once it has n - f of them whose claims are proven and whose data it
- * holds.
+ * Handles STOPDATA as the new leader. The leader sends SYNC once it has n - f STOPDATA whose claims are proven, and
+ * holds the values and batches of all their locks.
  */
 export function onStopData(state: CoreState, signed: Signed<StopData>, out: Effect[]): void {
   const { message, sender, proofs = [] } = signed
@@ -86,8 +86,8 @@ export function wantedLocks(state: CoreState): readonly Lock[] {
 }
 
 function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
-  // A lock at or below the durable height needs no data. The SYNC always includes the leader's own STOPDATA, so its
-  // base is at least that high.
+  // A lock at or below the durable height needs no data. The SYNC always includes the leader's own STOPDATA, so the
+  // SYNC's base is at least that high.
   if (height <= state.heights.durable) return true
   const instance: Instance | undefined = state.instances.get(height)
   return isHeld(state, instance?.values.get(digest))

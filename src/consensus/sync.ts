@@ -26,7 +26,7 @@ function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): Regenc
 /**
  * Handles SYNC. Every replica computes the outcome itself (rule R7). A SYNC also helps a replica that missed the STOPs:
  * its n - f STOPDATA prove that correct replicas installed the regency.
- * @returns whether the regency is open now
+ * @returns whether this SYNC started normal operation in its regency
  */
 export function onSync(state: CoreState, signed: Signed<Sync>, out: Effect[]): boolean {
   const { message, sender } = signed

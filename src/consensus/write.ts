@@ -14,7 +14,7 @@ import { type Choice, certificateOf } from './votes.js'
 export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): void {
   const { number: regency, phase } = state.regency
   const { height, ownWrite, certificate } = instance
-  // The SYNC of this regency may still bind another value (rule N2a).
+  // Wait for this regency's SYNC, because it may bind another value at this height (rule N2a).
   if (phase !== 'normal') return
   // A final height needs no vote, and one above the window may belong to the next view (rule N2).
   if (height <= state.heights.final || height > windowTop(state)) return
@@ -33,7 +33,7 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
     state.regency.blame(state.regency.leaderAtFault ?? 'refused')
     return
   }
-  // A WRITE promises that others can fetch the value and its batches from here.
+  // A WRITE promises that peers can fetch the value and its batches from this replica, so get them first.
   if (!isHeld(state, value)) {
     scheduleFetch(state, out)
     return
@@ -90,7 +90,10 @@ export function tryPrepare(state: CoreState, instance: Instance, choice: Choice)
   return true
 }
 
-/** Locks values whose WRITEs arrived before the window or the SYNC permitted it. */
+/**
+ * Locks a value whose quorum of WRITEs arrived too early to form a lock: before the regency's SYNC, or while the height
+ * was still above the window.
+ */
 export function prepareEarly(state: CoreState, instance: Instance): void {
   if (instance.lock !== undefined && instance.lock.regency >= state.regency.number) return
   for (const choice of instance.writes.choices(state.regency.number)) {
@@ -98,7 +101,10 @@ export function prepareEarly(state: CoreState, instance: Instance): void {
   }
 }
 
-/** The batches of a proposal often arrive shortly after it, so they are fetched only after a delay. */
+/**
+ * Sets the fetch timer, unless it is already pending. The batches of a proposal often arrive shortly after it, so
+ * missing data is fetched only after a delay.
+ */
 export function scheduleFetch(state: CoreState, out: Effect[]): void {
   if (!state.fetches.setTimer()) return
   out.push({ kind: 'set-timer', timer: 'fetch', afterMs: state.options.timings.fetchAfterMs })

@@ -3,7 +3,7 @@ import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 
 /** Retry state for one missing batch or value. */
 interface Search {
-  /** When the batch was first found missing, on the patience clock. */
+  /** When the batch or value was first found missing, on the patience clock. */
   readonly sinceMs: number
   /** The peers asked so far, in the order in which they were first asked. */
   readonly asked: Set<ReplicaId>
@@ -37,7 +37,10 @@ export class Fetches {
     return !wasSet
   }
 
-  /** Notes that the timer has fired, and which batches are still missing. */
+  /**
+   * Records that the fetch timer has fired, and drops the retry state of every batch or value that is no longer
+   * missing.
+   */
   noteTimeout(missing: readonly Digest[]): void {
     this.#isTimerSet = false
     for (const digest of this.#searches.keys()) if (!missing.includes(digest)) this.#searches.delete(digest)

@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 import type { CoreOptions, ExecutedHeight, Restored } from '../interface.js'
 
-/** How many windows of recent heights `finalMs` keeps. */
+/** Number of recent heights that `finalMs` keeps, as a multiple of the window. */
 const TIMES_KEPT_WINDOWS = 4
 
 /** Returns the height just before the view's first. It is final for every member and needs no proof. */

@@ -53,7 +53,7 @@ export type Instance = Shared<OpenInstance>
  */
 export class OpenInstance {
   readonly height: Height
-  /** The first proposal of each regency. */
+  /** The first proposal received for this height in each regency. */
   readonly proposals = new Map<Regency, Proposal>()
   /** Values by digest: proposed, fetched or restored. */
   readonly values = new Map<Digest, Value>()
@@ -66,7 +66,9 @@ export class OpenInstance {
   readonly accepts = new VoteTable<Accept>()
   ownWrite: OwnWrite | undefined
   ownAccept: OwnAccept | undefined
-  /** The prepared certificate of the highest regency. */
+  /**
+   * The prepared certificate (a quorum of WRITEs) from the highest regency in which this replica locked this height.
+   */
   lock: PreparedCertificate | undefined
   /** The finality certificate, which decides this height and all earlier ones. */
   certificate: FinalityCertificate | undefined

@@ -22,7 +22,10 @@ export class Peers {
   readonly statuses = new Map<ReplicaId, PeerStatus>()
   /** The peers in `statuses` that are voters only in a later view. */
   readonly laterVoters = new Set<ReplicaId>()
-  /** This replica's measured round-trip time to a quorum, and its time to process a full proposal (rule L4). */
+  /**
+   * This replica's measured round-trip time to a quorum (`ownRoundTripMs`), and the time that it needs to process a
+   * full proposal (`proposalMs`). See rule L4.
+   */
   ownRoundTripMs = 0
   proposalMs = 0
   /** This replica's send window per peer (rule L9). */
@@ -56,8 +59,8 @@ export class Peers {
   }
 
   /**
-   * Drops all non-members' statuses when the table is full. Every candidate has a new id, so they would accumulate
-   * otherwise. Peers that still exist will soon send another status.
+   * Drops all non-members' statuses when the table is full. Each candidate for membership has a new id, so such
+   * statuses would otherwise accumulate. Peers that still exist will soon send another status.
    */
   #forgetOutsiders(): void {
     if (this.statuses.size < this.#statusesMax()) return

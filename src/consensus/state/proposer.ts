@@ -21,8 +21,8 @@ export class Proposer {
   /** Moving average of the time from the arrival of a batch to its finality, in ms. */
   latencyMs = 0
   /**
-   * For each abstaining peer, the height that the chain must pass before it can vote again. The leader gets there with
-   * empty blocks.
+   * For each abstaining peer, the height that the chain must pass before the peer can vote again, and when that request
+   * was granted. The leader proposes empty blocks to get past the height.
    */
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
   /** Height at which a scheduled contract change takes effect. The leader proposes empty blocks up to it. */

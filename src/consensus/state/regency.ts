@@ -32,8 +32,8 @@ const nothingAbove = (base: Height): Binding => ({ base, top: base, digests: new
  *
  * Invariants:
  * - `number` never decreases, so this replica never votes in an older regency again (rule R1).
- * - Except in regency 1, the phase is `normal` only once the SYNC has arrived. It binds every height above its base, up
- *   to its top.
+ * - Except in regency 1, the phase is `normal` only once the SYNC has arrived. The SYNC binds a value at every height
+ *   above `binding.base`, up to `binding.top`.
  * - `installedBy` is a quorum of STOPs for this regency or a higher one, or empty if they are unknown.
  * - `stopData` holds no message for an older regency.
  * - `mark` is cleared as soon as a regency is logged (rule D4).
@@ -48,7 +48,7 @@ export class CurrentRegency {
   /** The previous run's clean-shutdown record. It is kept until this run logs a regency (rule D4). */
   mark: Mark | undefined
   installedBy: readonly Signed<Stop>[] = []
-  /** STOPDATA for a regency that this replica leads. */
+  /** The latest STOPDATA from each member, kept only for regencies that this replica leads. */
   readonly stopData = new Map<ReplicaId, Signed<StopData>>()
   /** Time at which this replica last sent its own STOPDATA. */
   stopDataSentMs = Number.NEGATIVE_INFINITY

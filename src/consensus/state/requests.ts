@@ -7,7 +7,7 @@ export interface RegencyRequest {
   readonly cause: RequestCause
 }
 
-/** A STOP of another replica, with its time of arrival. */
+/** A member's STOP, with its time of arrival. */
 export interface HeardStop {
   readonly signed: Signed<Stop>
   readonly atMs: number
@@ -30,7 +30,7 @@ export class Requests {
   highest: Regency
   /** Whether this replica has resigned as leader ahead of a graceful shutdown (rule D4). */
   resigns = false
-  /** Time of the last STOP of this replica. */
+  /** When this replica last sent a STOP. */
   sentMs = Number.NEGATIVE_INFINITY
   readonly heard = new Map<ReplicaId, HeardStop>()
   /** When each replica was last granted a regency change so that it could vote again (rule T2). */

@@ -1,11 +1,11 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Number of strikes at which a lane loses its standing. A batch that peers had to fetch adds a strike, and any other
- * batch removes one.
+ * Number of strikes at which a lane loses its standing. A batch that peers had to fetch adds a strike, and a proposed
+ * batch that arrived without such fetches removes one.
  */
 const STRIKES_MAX = 3
-/** How long a lane loses its standing the first time, in ms. */
+/** Duration of a lane's first loss of standing, in ms. */
 const LOST_MS = 60_000
 /** Maximum number of times that `LOST_MS` doubles for a repeat offender. */
 const LOST_DOUBLINGS_MAX = 3
