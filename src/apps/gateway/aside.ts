@@ -10,7 +10,7 @@ import type { Change, Store } from './store/store.js'
  * discarded or deleted by `--keep`.
  */
 
-/** Number of entries read at once. It is small because each can be as large as a whole delivery. */
+/** Number of set-aside entries read at once. It is small because each entry can be as large as a whole delivery. */
 const ASIDE_PAGE_SIZE = 16
 
 /**

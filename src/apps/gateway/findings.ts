@@ -15,12 +15,12 @@ import {
 import type { Change } from './store/store.js'
 
 /**
- * Open counter gaps tracked per key.
+ * Number of open counter gaps that a gateway tracks per key.
  * @limit gaps: The oldest stays in the list even if it is filled, and conflicts below it show only in a series.
  */
 const GAPS_MAX = 256
 /**
- * Registers per key whose last value a gateway remembers.
+ * Number of registers per key whose last value a gateway remembers.
  * @limit registers: A decrease in any other register shows only in a series.
  */
 const WATCHED_REGISTERS_MAX = 16
@@ -99,8 +99,8 @@ export class FindingTracker {
     const found: FindingCode[] = []
     let { ranges, exactFrom } = seen
     if (containsCounter(ranges, counter)) {
-      // The counter may have been seen in this same record, if the network refused the record earlier or a recovery
-      // discarded its block. That is not a conflict.
+      // The counter may be known from an earlier arrival of this same record, which the network refused or whose block
+      // a recovery discarded. That is not a conflict.
       if (this.#change.get(KEYS.noted(id)) !== undefined) {
         this.#change.delete(KEYS.noted(id))
         return NONE

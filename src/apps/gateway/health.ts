@@ -42,7 +42,10 @@ const isOfDatabase = (error: unknown): boolean =>
 
 /** Keeps the current problems and the recent warnings of a gateway. It logs each change, but not each failed retry. */
 export class Health {
-  /** Indexed by the component that ran into the problem. `part` is the one at fault, which may be the database. */
+  /**
+   * The current problems, keyed by the component that reported each. `part` is the component at fault: either the
+   * reporter or the database.
+   */
   readonly #problems = new Map<Part, { readonly part: Part; readonly problem: string }>()
   readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()
   readonly #logger: Logger

@@ -7,7 +7,10 @@ import { KEYS } from './store/keys.js'
 import type { Accepted, Delivery, Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
-/** Maximum number of deliveries in one queue row. Once this many have arrived, they are written without waiting. */
+/**
+ * Maximum number of deliveries in one queue row. Once this many have arrived, they are written without waiting for
+ * `LINGER_MS`.
+ */
 export const GROUP_SIZE = 256
 /** A queue row is also full once the texts of its deliveries total this many characters. */
 const GROUP_LENGTH = 256 * 1024
@@ -18,12 +21,12 @@ const RECHECK_MS = 250
 /** Delay before retrying a failed database write. */
 const RETRY_MS = 1_000
 /**
- * Free disk space on a gateway.
+ * Minimum free disk space on a gateway.
  * @limit bytes: Below this, inputs are paused: `gateway/busy`.
  */
 const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
 /**
- * Incoming message or request body.
+ * Size of an incoming message or request body.
  * @limit bytes: A request gets `api/too-large`. A message is listed as set aside, without its content.
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024

@@ -23,7 +23,7 @@ export type AskLeader = <D extends keyof LeaderRequests>(
   ...args: Parameters<LeaderRequests[D]>
 ) => Promise<Awaited<ReturnType<LeaderRequests[D]>>>
 
-/** The leader, whether it is in this process or in another one. */
+/** Access to the leader, which may run in this process or in another gateway. */
 export interface Leadership {
   /**
    * Whether the leader's directory has caught up with the ledger, both since it became the leader and since the last

@@ -7,7 +7,10 @@ import type { Inbox } from './inbox.js'
 import type { FindingCode } from './store/rows.js'
 import type { Store } from './store/store.js'
 
-/** Totals since the start. They are plain numbers, because a labelled Prometheus counter is too slow to update per record. */
+/**
+ * Event counts since the gateway started. They are plain numbers, because a labelled Prometheus counter is too slow to
+ * update per record.
+ */
 export class Totals {
   readonly records = { accepted: 0, duplicate: 0, anchored: 0, erased: 0 }
   /** Number of records and deliveries set aside, per error code. */
@@ -24,7 +27,7 @@ export class Totals {
   }
 }
 
-/** The modules that all parts of a gateway use. Its health route and its metrics read them too. */
+/** The modules that all parts of a gateway use, including the health route and the metrics. */
 export interface CommonModules {
   readonly store: Store
   readonly inbox: Inbox

@@ -81,7 +81,10 @@ export class Pipeline implements PipelineStatus {
   #refreshedMs = Number.NEGATIVE_INFINITY
   /** Pages below this number are anchored without waiting for a full batch. */
   #flushBelowPage = 0
-  /** Single records received by `receivedByMs` may be anchored once all inbox rows below `inbox` are sorted. */
+  /**
+   * The pending round of single records. Those received by `receivedByMs` may be anchored once all inbox rows numbered
+   * below `inbox` have been sorted.
+   */
   #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
   #trimming: Promise<void> | undefined
   #hasEnded = false
@@ -94,7 +97,8 @@ export class Pipeline implements PipelineStatus {
     this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = networkClockOf(network)
-    // Create both regardless of the mode, because a previous run in the other mode may have left records waiting.
+    // Create `Singles` and `Batches` whichever anchoring mode is configured, because a previous run in the other mode
+    // may have left records waiting.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
     this.#budget = new BudgetWait(modules.health, BACKOFF_PASSES * this.#passMs)

@@ -9,7 +9,7 @@ import { closedRecords } from './store/runs.js'
 import { need, type Rows, type Store } from './store/store.js'
 
 /**
- * Records listed per instrument and counter.
+ * Number of records that a gateway lists for one instrument and counter.
  * @limit records: Further ones are found only by their id.
  */
 const SAME_COUNTER_MAX = 64

@@ -10,9 +10,9 @@ import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 
 /**
- * Records per delivery.
+ * Number of records per delivery.
  *
- * A delivery of the maximum size cannot hold this many signed records.
+ * A delivery of the maximum size cannot hold this many signed records, so valid input never reaches the limit.
  * @limit records: It is set aside as `gateway/unreadable`.
  */
 const DELIVERY_RECORDS_MAX = 32_768

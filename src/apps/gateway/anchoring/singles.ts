@@ -14,7 +14,7 @@ import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js
 import { addPages } from './batches.js'
 
 /**
- * Instruments with a single record in flight.
+ * Number of instruments that can each have an individually anchored record in flight at the same time.
  * @limit instruments: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256
@@ -53,7 +53,10 @@ export class Singles {
   readonly #store: Store
   readonly #network: Network
   readonly #events: AnchoringEvents
-  /** The key after which the next round begins, so that the rounds reach every instrument. */
+  /**
+   * The store key after which the next round starts reading. It advances with each round, so that every instrument gets
+   * a turn.
+   */
   #after = RANGES.waitingSingles.gt
 
   constructor(store: Store, network: Network, events: AnchoringEvents) {
@@ -64,7 +67,7 @@ export class Singles {
 
   /**
    * Runs one round.
-   * @param receivedByMs records received after this time wait, because one with a lower counter may still arrive
+   * @param receivedByMs records received after this time wait, because a record with a lower counter may still arrive
    * @returns whether another round may find work
    * @throws the first failure, if the round anchored nothing
    */
@@ -162,7 +165,8 @@ function storeResult(change: Change, { waitingKey, single }: Submission, result:
   const { code, detail } = result.reason
   const isOvertaken = code === 'pki/counter-replayed'
   if (isOvertaken && isAgain === true) {
-    // A later record reached the recovered network first, so this one can only get a proof as part of a batch.
+    // A later record was anchored first after the network's recovery, so the contract refuses this record's counter.
+    // The record can only get a proof as part of a batch.
     addPages(change, [unsent], 1)
     return undefined
   }

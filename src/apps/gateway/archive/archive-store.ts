@@ -23,7 +23,7 @@ export interface ArchivedRecord {
   readonly place?: readonly [page: number, index: number] | undefined
 }
 
-/** The part of an erased record that is kept, so that its chain can still be verified. */
+/** What remains of an erased record: its time and its leaf hash. That is enough to verify the instrument's chain. */
 export interface Erased {
   readonly timeMs: TimeMs
   readonly leaf: Digest
@@ -89,17 +89,19 @@ export interface Closing extends Pick<PendingClosing, 'anchoredMs'> {
 export interface ArchiveState {
   /** Id of the archive on the ledger. `null` until one is chosen. */
   readonly id: Digest | null
-  /** Number of the archive on the ledger that this one is allowed to replace, or 0 for none. */
+  /** Number of the archive on the ledger that this store's archive may replace, or 0 for none. */
   readonly replaces: number
-  /** Closings with a sequence number up to this one belong to earlier archives. */
+  /** Sequence number of the last closing that belongs to an earlier archive, or 0 if there is none. */
   readonly before: number
-  /** The newest closing. */
+  /** Sequence number of the newest committed closing. */
   readonly closed: number
-  /** In the closings up to this one, `--keep` has deleted all records except those protected by a hold. */
+  /**
+   * The last closing that `--keep` has fully processed. Up to this closing, only records protected by a hold remain.
+   */
   readonly expired: number
   /** The newest closing whose records `--keep` has begun to delete. Unlike `expired`, it never decreases. */
   readonly trimmed?: number
-  /** The trees of all closings before this one have been deleted. */
+  /** The last closing that has been dropped (see `drop`). The trees of all closings before it have been deleted. */
   readonly dropped: number
   /**
    * The network time at which the last closing began. Before the first closing, it is the time at which the store

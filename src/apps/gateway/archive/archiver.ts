@@ -11,11 +11,11 @@ import { isAgainstHold } from './holds.js'
 import { currentArchive, newArchiveId, publish } from './publish.js'
 
 /**
- * Periods exempt from `--keep`.
+ * Number of holds. A hold exempts an instrument's records in one period from deletion by `--keep`.
  * @limit holds: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096
-/** Number of passes between two comparisons of the archive with the ledger. */
+/** Number of passes of the archiver's loop between two comparisons of the archive with the ledger. */
 const CHECK_PASSES = 60
 /** Delay before retrying after a failure that may be temporary, in passes. */
 const RETRY_PASSES = 8
@@ -173,7 +173,8 @@ export class Archiver {
   async #dueAt(pipeline: PipelineStatus): Promise<TimeMs | undefined> {
     const { closeEveryMs = 0 } = this.#options
     const { closed, sinceMs } = await this.#store.state()
-    // A gateway that has never anchored a record must not claim its organization's archive.
+    // A gateway that has never anchored a record must not open an archive, because an organization has only one current
+    // archive.
     if (closeEveryMs === 0 || (closed === 0 && this.#modules.store.counts.done.next === 0)) return undefined
     const nowMs = await pipeline.networkTime()
     if (sinceMs === null) await this.exclusively(() => this.#store.saveState({ sinceMs: nowMs }))

@@ -29,8 +29,8 @@ const SHARD_SIZE = 16_384
 /** Caps the number of shards, because a store may need one file per shard. */
 const SHARD_BITS_MAX = 10
 /**
- * Maximum number of entries in a run, and roughly the number per write. It keeps writes short, so that the inputs can
- * write in between.
+ * Maximum number of entries in a run, and roughly the number of entries per store write. Short writes let the inputs
+ * store deliveries while a closing is being built.
  */
 const RUN_ENTRIES = 1_024
 const BUCKETS_AT_ONCE = 32

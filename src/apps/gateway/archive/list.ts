@@ -10,7 +10,8 @@ import {
 } from './archive-store.js'
 
 /**
- * Records per page of an instrument's list, plus any with the same time as the last.
+ * Number of records per page when listing an instrument's records. A page also includes any further records that have
+ * the same time as its last record.
  * @limit records: Request the next page.
  */
 const RECORDS_LISTED_MAX = 5_000

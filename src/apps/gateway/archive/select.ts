@@ -83,9 +83,9 @@ function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[],
 
 const NOTHING_FOUND = { firstMs: Number.NEGATIVE_INFINITY, lastMs: Number.POSITIVE_INFINITY } as const
 
-/** A meter that signs each register separately produces all records of one readout within this time. */
+/** Maximum duration of one readout by a meter that signs each register in a separate record. */
 const SAME_MOMENT_MS = 60_000
-/** Maximum number of records in one such readout. */
+/** Maximum number of records in one readout by a meter that signs each register in a separate record. */
 const SAME_MOMENT_RECORDS_MAX = 16
 
 /**
@@ -135,7 +135,8 @@ function contradicts(record: ArchivedRecord, others: readonly ArchivedRecord[]):
   const ofStream = others.filter(({ stream, key }) => stream === record.stream && key === record.key)
   const rivals = ofStream.filter(({ counter }) => counter !== null && counter === record.counter)
   if (rivals.length < ofStream.length || rivals.length === 0) return rivals.length > 0
-  // All counters are equal, so compare the charges instead. Only the nearest ones can overlap this record.
+  // The meter's counter never changes, so check instead that the charging sessions follow one another. Only the
+  // sessions just before and after this record can overlap it.
   const own = signedOf(record)
   const before = rivals.filter(({ timeMs }) => timeMs <= record.timeMs).at(-1)
   const after = rivals.find(({ timeMs }) => timeMs > record.timeMs)

@@ -36,7 +36,7 @@ import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 /** Writes series. It reads only the runs and buckets of one instrument and period, never the whole archive. */
 
 /**
- * Runs searched on each side of a period for its boundary records. A run covers about a day.
+ * Number of runs searched on each side of a period for its boundary records. A run covers about a day.
  * @limit runs: The series is not complete.
  */
 const NEIGHBOURS_MAX = 64
@@ -170,7 +170,8 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   for (; base > beforeArchiveOf(last) && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
     if (closing.final.timeMs + HOUR_MS < earliestMs) break
-    // Stop at a run that `--keep` has deleted, because the series cannot begin before it.
+    // Do not move the base back past a run that `--keep` has deleted, because the series would have to include that
+    // run.
     const before = closing.closing === 1 ? EMPTY_HASH : await chain.link(await finalOf(store, base - 1))
     const hasRun = summaries.some(({ sequence }) => sequence === base)
     if (before === undefined) break

@@ -16,7 +16,7 @@ import { idName, namesOf, putInstrument } from './names.js'
 const BLOCKS_AT_ONCE = 8
 /** The follower saves its position whenever the height is a multiple of this number, and at the newest block. */
 const BLOCKS_PER_WRITE = 32
-/** Up to this many missed blocks are always read one by one, because that is cheap enough. */
+/** If at most this many blocks were missed, the follower always reads them instead of listing all instruments again. */
 const FEW_BLOCKS = 100
 /** Number of directory rows deleted per write. */
 const ROWS_AT_ONCE = 4_096
@@ -27,8 +27,8 @@ const hasCode = (error: unknown, code: string): boolean => error instanceof Etal
 
 /**
  * Keeps the directory, the gateway's copy of the instruments on the ledger, up to date. It lists all instruments once.
- * After that, it rereads only those named in each block's proven events, so the cost does not depend on the size of the
- * fleet.
+ * After that, it rereads only the instruments that each block's proven events name, so the cost does not depend on the
+ * size of the fleet.
  */
 export class Follower {
   readonly #store: Store

@@ -13,7 +13,7 @@ import type { ReadRecord } from '../unpack.js'
  */
 
 /**
- * Instruments with the same serial number or key in a gateway's directory.
+ * Number of instruments that a gateway's directory lists under one serial number or key.
  * @limit instruments: Further ones are found only by another name, such as their id.
  */
 const SAME_NAME_MAX = 32

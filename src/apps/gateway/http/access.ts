@@ -3,7 +3,7 @@ import type { FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { isLoopback } from '../../../node/checkup/open-reads.js'
 
-/** A gateway's bearer tokens. Without an operator token, it serves only programs on its own machine. */
+/** A gateway's bearer tokens. Without an operator token, the gateway serves only programs on its own machine. */
 export interface Tokens {
   /** Grants access to all routes. */
   readonly operator?: string | undefined
@@ -18,7 +18,8 @@ export function demandAccess({ operator, sender }: Tokens, request: FastifyReque
   const { method, headers, hostname, routeOptions } = request
   if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
   if (operator === undefined) {
-    // A web page can make a browser on this machine send requests, even under its own host name (DNS rebinding).
+    // Reject browser requests too. Any web page can make a browser on this machine send requests to the gateway, even
+    // under the page's own host name (DNS rebinding).
     if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return
     throw new EtalonError(
       'gateway/unauthorized',

@@ -9,7 +9,7 @@ import type { AskLeader } from '../leader.js'
 import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
 
 /**
- * Instruments per page of the erasure list.
+ * Number of instruments per page of the erasure list.
  * @limit instruments: Request the next page.
  */
 const ERASURES_LISTED_MAX = 1_000

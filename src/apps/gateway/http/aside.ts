@@ -7,7 +7,7 @@ import type { Aside } from '../store/rows.js'
 import { demandOnly, isoTime, wholeNumber } from './values.js'
 
 /**
- * Entries per page of a gateway's set-aside list.
+ * Number of entries per page of a gateway's set-aside list.
  * @limit entries: Request the next page.
  */
 const LISTED_MAX = 100

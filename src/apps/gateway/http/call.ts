@@ -9,7 +9,7 @@ import { parseJson } from '../../../metrology/formats/containers/json-span.js'
  */
 export const GATEWAY_CALL_MS_MAX = 300_000
 /**
- * A gateway's response to a command.
+ * Size of a gateway's response to a command.
  * @limit bytes: `gateway/no-answer`
  */
 export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864

@@ -6,7 +6,7 @@ import type { InputModules } from '../inputs/input.js'
 import type { Outcome } from '../sorting/placer.js'
 
 /**
- * Time a gateway holds a request, once its body is safely stored, to report each record's outcome.
+ * Time a gateway waits to report each record's outcome, after it has safely stored the request body.
  * @limit ms: It answers 202 without these outcomes.
  */
 const OUTCOME_WAIT_MS_MAX = 5_000

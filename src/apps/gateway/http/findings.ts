@@ -7,7 +7,7 @@ import type { Store } from '../store/store.js'
 import { demandOnly, isoTime } from './values.js'
 
 /**
- * Entries per page of a gateway's findings.
+ * Number of findings per page of a gateway's findings list.
  * @limit findings: Request the next page.
  */
 const FINDINGS_LISTED_MAX = 1_000

@@ -16,8 +16,8 @@ import {
 import { FINDING_CODES } from '../store/rows.js'
 
 /**
- * The OpenAPI description of a gateway's routes. It is not used to validate requests or responses at run time, but a
- * test checks it against both.
+ * The OpenAPI description of a gateway's routes. It is not used to validate requests or responses at run time, so only
+ * the tests keep it in step with the routes.
  */
 
 const TAGS = {

@@ -12,7 +12,7 @@ import { DELIVERY_BYTES_MAX } from '../inbox.js'
 import { demandAccess, type Tokens } from './access.js'
 
 /**
- * Connections to a gateway. One address may use half.
+ * Number of open connections to a gateway. One client address may use half of them.
  * @limit connections: Further ones are closed.
  */
 const CONNECTIONS_MAX = 1_024

@@ -4,12 +4,13 @@ import type { DataFolder } from '../store/open-store.js'
 import type { SessionNote } from '../store/rows.js'
 
 /**
- * Time after first connecting during which a new gateway yields to another with the same default client id.
+ * Time after its first connection during which a new gateway switches to another default client id if a second gateway
+ * uses the same one.
  * @limit ms: It keeps the id, and both gateways report the conflict.
  */
 const PROVISIONAL_MS = 30_000
 /**
- * Gateways with identical options that each get their own default client id.
+ * Number of gateways with identical options that can each get their own default client id.
  * @limit gateways: Further ones need `--mqtt-client-id`.
  */
 const SIDE_BY_SIDE_MAX = 16

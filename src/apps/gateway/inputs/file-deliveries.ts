@@ -7,7 +7,7 @@ import { split } from '../split.js'
 import type { Delivery } from '../store/rows.js'
 
 /**
- * Input file. One that is larger than a delivery is stored record by record.
+ * Size of an input file. A file that exceeds the size limit for one delivery is stored record by record.
  * @limit bytes: It is listed as set aside, and moves to `taken` unread.
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024
@@ -18,8 +18,8 @@ export async function fileDeliveries(path: Buffer, source: string, size: number)
   const bytes = await readFile(path)
   const text = recordFileText(bytes)
   if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
-  // Text that is longer than the file means a binary file, which `recordFileText` has converted to hexadecimal.
-  // Searching that text would need many times the file's size in memory.
+  // If the text is longer than the file, the file is binary and `recordFileText` has converted it to hexadecimal. Do
+  // not search such a text for records, which would need many times the file's size in memory.
   const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
   return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
 }

@@ -19,7 +19,7 @@ const SETTLED_MS = 2_000
  */
 const WATCHED_MS = 600_000
 /**
- * Files per folder scan, oldest first.
+ * Number of files read per folder scan, oldest first.
  * @limit files: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
@@ -110,7 +110,8 @@ export class FolderInput implements Input {
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
-    // A previous run may have left files unread, so single records must wait for the first scan.
+    // A previous run may have left files unread, and those may contain lower counters. Marking files as waiting delays
+    // the anchoring of single records until the first scan is done.
     modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input
@@ -183,8 +184,8 @@ export class FolderInput implements Input {
 
   /**
    * Returns whether a file has been unchanged for at least `ms`. It uses `ctime`, because a file that was just copied
-   * can have its original's old `mtime`. A time far in the future counts as old too, because a network share's clock
-   * may be ahead.
+   * can have its original's old `mtime`. A `ctime` at least `ms` in the future counts as old too, because a network
+   * share's clock may be ahead.
    */
   #isOlder({ stats }: File, ms: number): boolean {
     return Math.abs(Date.now() - stats.ctimeMs) >= ms

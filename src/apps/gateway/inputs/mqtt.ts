@@ -8,7 +8,7 @@ import { SESSION_NEVER_EXPIRES, Session } from './session.js'
 import type { Topics } from './topics.js'
 
 /**
- * Unacknowledged MQTT messages.
+ * Number of MQTT messages that a gateway has received but not yet acknowledged.
  * @limit messages: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024

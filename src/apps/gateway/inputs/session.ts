@@ -51,7 +51,7 @@ export class Session {
   #isSubscribed = false
   /**
    * Whether subscribing has ever succeeded. A broker may refuse a subscription by closing the connection. That looks
-   * like a client id conflict, but another id would not help.
+   * like a client id conflict, but switching to another client id would not help.
    */
   #wasSubscribed = false
   #shortConnections = 0
@@ -185,7 +185,7 @@ export class Session {
 
   /**
    * Unsubscribes from a filter. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also removes this
-   * gateway's equivalent filters. This method therefore subscribes to those again.
+   * gateway's equivalent filters. This method therefore subscribes to the equivalent filters again.
    */
   async #unsubscribe(filter: string, missing: Set<string>, signal: AbortSignal): Promise<void> {
     try {

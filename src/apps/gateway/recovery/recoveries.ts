@@ -20,7 +20,10 @@ export class Recoveries {
   #learning: Promise<void> | undefined
   /** Monotonic time from which `learnIfStale` asks the replicas again. */
   #staleMs = 0
-  /** If the client rejected the views of every replica that responded last time, this holds the reason. */
+  /**
+   * Why the client rejected the replicas' views in the last `learn`. Set only if it rejected those of every replica
+   * that responded.
+   */
   #conflict: string | undefined
 
   /** @param freshMs how long `learnIfStale` relies on the last responses */

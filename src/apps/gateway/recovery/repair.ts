@@ -125,7 +125,9 @@ function requeueRecords(change: Change, records: readonly Accepted[], again: Mod
   enqueue(change, 'retries', deliveries)
 }
 
-/** Deletes a page, and queues its records again. @returns the size of the page, including erased records */
+/**
+ * Deletes a page, and queues its records again. @returns the number of records in the page, including erased records
+ */
 function requeuePage(change: Change, page: number): number {
   const records = need(change, KEYS.page(page))
   const remaining = records.filter((it) => it !== null)
@@ -141,8 +143,8 @@ function requeueBatch(change: Change, { firstPage, lastPage }: Batch): void {
 }
 
 /**
- * Requeues the records of the last page that is waiting for a batch, because a discarded block may have been what
- * entitled their keys. Pages in a sealed batch are left alone, since that batch may already be anchored.
+ * Requeues the records of the last page that is waiting for a batch, so that they are judged again: their keys may have
+ * been approved in a discarded block. Pages in a sealed batch are left alone, since that batch may already be anchored.
  * @returns whether there was such a page
  */
 function requeueWaitingPage(change: Change): boolean {

@@ -7,7 +7,7 @@ import type { ForwardedRequest, Sharing } from '../store/counts.js'
 import type { Term } from './term.js'
 
 /**
- * Unanswered closings, erasures and holds that other gateways have forwarded to their leader.
+ * Number of unanswered requests (closings, erasures and holds) that other gateways have forwarded to their leader.
  * @limit requests: `gateway/busy`
  */
 const FORWARDED_REQUESTS_MAX = 64

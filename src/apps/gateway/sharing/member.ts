@@ -11,12 +11,12 @@ import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
 /**
- * Heartbeats, one per second, during which another gateway writes nothing to the shared database.
+ * Number of heartbeats, one per second, for which a gateway may write nothing to the shared database.
  * @limit heartbeats: The others take over its work.
  */
 const SILENT_BEATS_MAX = 10
 /**
- * Heartbeats during which the leading gateway cannot use the replicas.
+ * Number of consecutive heartbeats for which the leading gateway may fail to use the replicas.
  * @limit heartbeats: It steps down, since other gateways may reach them.
  */
 const FAILING_BEATS_MAX = 30

@@ -13,11 +13,11 @@ export function keepOfArchive(ownMs: number, { keeps = {}, disputedKeep }: Shari
 }
 
 /**
- * Stores a member's `--keep`. If the members' values differ, the longest one is recorded with the number of gateways
- * involved, and applies until that many gateways agree. Otherwise the shorter time would win whenever the gateway with
- * the longer one is down.
- * @param running the members known to be running. A crashed member stays listed for a while, but cannot start a
- * disagreement
+ * Stores a member's `--keep`. If the members' values differ, the longest value is recorded along with the number of
+ * gateways involved. It stays in effect until that many gateways run with the same value. Otherwise a shorter retention
+ * time would apply whenever the gateway with the longest one is down.
+ * @param running the members known to be running. A crashed member stays listed for a while, but its value does not
+ * count as a disagreement
  */
 export function noteKeep(sharing: Sharing, member: string, ownMs: number, running: readonly string[]): void {
   const listed = Object.entries({ ...sharing.keeps, [member]: ownMs }).filter(([id]) => id in sharing.members)

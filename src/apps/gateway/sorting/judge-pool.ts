@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { type Judged, type Judging, judgeAll } from './judge.js'
 
 /**
- * Cache of imported keys (about 36,000) in each gateway thread that checks signatures.
+ * Size of the cache of imported public keys in each gateway thread that checks signatures. It holds about 36,000 keys.
  * @limit bytes: Other instruments' keys are imported for every record, which costs more than checking its signature.
  */
 export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024

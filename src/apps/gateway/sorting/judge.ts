@@ -43,7 +43,10 @@ export interface Approved {
 
 export interface Refused {
   readonly reason: Reason
-  /** The directory names (ids, serial numbers and keys) for which a change could alter the judgement. */
+  /**
+   * The directory names (ids, serial numbers and keys) that the record depends on. If the directory entry for one of
+   * them changes, the judgement may change too.
+   */
   readonly awaits: readonly string[]
   /** The directory rows that the refusal is based on, as JSON. If one has changed, the record is judged again. */
   readonly basis: readonly (readonly [key: string, value: string | null])[]
@@ -51,7 +54,7 @@ export interface Refused {
 
 /**
  * The verdict on one record. `objected` has one entry for each key that signed the record but is not currently allowed
- * to anchor it. If the store accepted the record earlier under such a key, it is a duplicate.
+ * to anchor it. If the store accepted the record earlier under such a key, the record counts as a duplicate.
  */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 
@@ -184,8 +187,8 @@ function unsigned(names: readonly string[], found: readonly string[]): Reason {
 
 /** Returns the instrument's key that signed a record, or `undefined` if none did. Tries the newest key first. */
 function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadRecord): Signer | undefined {
-  // Only these formats must be parsed again for each key. In the others, the signed bytes depend on neither the
-  // instrument nor the curve.
+  // Only the contract formats other than OCMF must be parsed again for each key. In the remaining formats, the signed
+  // bytes depend on neither the instrument nor the curve.
   const isBound = record.format !== 'ocmf' && CONTRACT_FORMATS.some((format) => format === record.format)
   for (const key of instrument.keys.toReversed()) {
     const signed = isBound ? readCorrectedRecord(key.curve, { ...record, instrument: instrument.instrument }) : first
@@ -224,7 +227,8 @@ function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, 
  * of `pki.anchor`, which are applied again when the proof of a batched record is verified.
  */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // Use the later of the two times, because the network time may lag behind the block that activated the key.
+  // Use the later of the network time and the time of the instrument's last history entry, because the network time may
+  // lag behind the block that activated the key.
   const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)

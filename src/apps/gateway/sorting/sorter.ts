@@ -13,7 +13,7 @@ import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.js'
  * gateway can run ahead of another.
  */
 const ROUND_ROWS = 256
-/** Number of rows read at once. It is small because each can be as large as a whole delivery. */
+/** Number of queue rows read at once. It is small because each row can be as large as a whole delivery. */
 const ROWS_AT_ONCE = 8
 /** Rows are collected into one job, which is judged and written as a unit, until they total this many characters. */
 const JOB_LENGTH = 192 * 1024

@@ -88,8 +88,8 @@ export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & {
 /** Deletes a record, and keeps only what is needed to refuse it if it arrives again. */
 export function trimRecord(change: Change, accepted: Accepted): void {
   const { counts } = change
-  // Earlier releases did not store the times of the records they trimmed. Those records arrived before this one, which
-  // gives an upper bound on their times.
+  // Earlier releases did not store the times of the records they trimmed. Those records arrived before this one, so
+  // this record's arrival time gives an upper bound on their times.
   if (counts.trimmedUntilMs === null && counts.isTrimmed) counts.hasUntimedFloors = true
   counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
   counts.isTrimmed = true

@@ -4,9 +4,12 @@ import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.js'
 
 /** The `counts` row of the store, which is written with every commit. */
 
-/** For each queue, the rows below this number may be judged, because the directory was refreshed after they arrived. */
+/**
+ * How far the queues have been released for sorting. In each queue, the rows numbered below the given value may be
+ * judged, because the directory was refreshed after they arrived.
+ */
 export interface Admitted extends Readonly<Record<Queue, number>> {
-  /** The network time at which to judge them. */
+  /** The network time at which the released rows are judged. */
   readonly nowMs: TimeMs
 }
 
@@ -75,7 +78,7 @@ export interface Counts {
   paged: number
   aside: number
   nextAside: number
-  /** The set-aside entries below this number have an `AsideDate`. */
+  /** The set-aside entries numbered below this value have been given a timestamp (an `AsideDate`). */
   datedAside: number
   instruments: number
   /** The directory is up to date at least as of this height. `null` until it is first filled. */
@@ -83,7 +86,10 @@ export interface Counts {
   /** Progress of a full listing of the instruments, or `null` if none is in progress. */
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
-  /** The newest plausible time of any trimmed record. `null` if nothing was trimmed, or only by an earlier release. */
+  /**
+   * The newest plausible time of any trimmed record. `null` if nothing was trimmed, or if only an earlier release
+   * trimmed records.
+   */
   trimmedUntilMs: TimeMs | null
   /**
    * Whether release 0.2.0 or 0.3.0 has trimmed records. Those releases kept only the counter, even for a record without
@@ -114,8 +120,9 @@ export interface Counts {
   /** The key up to which an `etalon-gateway-1` store has been converted, or `null` if nothing is left to convert. */
   migrated: string | null
   /**
-   * The closing up to which the run index is complete, covering every time under which a record can be looked up.
-   * Release 0.3.0 indexed only one time per record, and its runs cannot be distinguished from those of 0.4.0.
+   * Sequence number of the last closing whose runs are fully indexed, that is, under every time by which a record can
+   * be looked up. Release 0.3.0 indexed only one time per record, and its runs cannot be distinguished from those of
+   * 0.4.0.
    */
   indexed: number
   sharing: Sharing

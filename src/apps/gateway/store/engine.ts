@@ -37,8 +37,8 @@ export interface Engine {
   readonly failed: Promise<EtalonError>
   read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T>
   /**
-   * Runs a task with exclusive write access, and resolves when the rows that it returns are durable. If it rejects, the
-   * rows may still have been written.
+   * Runs a task with exclusive write access, and resolves when the rows that it returns are durable. If the promise
+   * rejects, the rows may still have been written.
    */
   write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T>
   /** Deletes the runs or the tree of one closing, except for the keys in `kept`. */

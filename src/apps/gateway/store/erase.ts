@@ -28,12 +28,12 @@ import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
 import { type Change, need, type Rows, type Store } from './store.js'
 
 /**
- * Erases records from the store. The first write records the erasure as in progress, so that an interrupted one is
+ * Erases records from the store. The first write records the erasure as in progress, so that an interrupted erasure is
  * completed at the next start.
  */
 
 /**
- * Separate erased periods per instrument.
+ * Number of separate erased periods per instrument.
  * @limit periods: `gateway/invalid-request`. Erase a period that spans several of them.
  */
 const ERASED_PERIODS_MAX = 4_096
@@ -152,8 +152,8 @@ function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, 
 }
 
 /**
- * Deletes an instrument's runs that are no longer in the index. `--keep` removes a run from the index before it deletes
- * it, and a database dump can delay that deletion.
+ * Deletes an instrument's runs that are no longer in the index. `--keep` removes a run from the index before deleting
+ * the run's row, and a database dump can delay that deletion.
  */
 async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
   const { dropped, closed } = store.counts.books

@@ -98,7 +98,7 @@ export const KEYS = {
   closedDone: (sequence: number): Key<number> => `closed-done/${sorted(sequence)}`,
   /**
    * A run of records. The key starts with the closing, so that new runs sort last and do not make LevelDB rewrite old
-   * ones.
+   * runs.
    */
   run: (sequence: number, instrument: string, part: number): Key<Uint8Array> =>
     `run/${sorted(sequence)} ${instrument} ${part}`,

@@ -31,7 +31,10 @@ export class LevelEngine implements Engine, Transaction {
   readonly getSync: NonNullable<Transaction['getSync']> = (key) =>
     isBinary(key) ? this.#level.getSync<string, Uint8Array>(key, AS_BYTES) : this.#level.getSync(key)
 
-  /** LevelDB's `getMany` runs in another thread, which is worth the overhead only for several keys. */
+  /**
+   * Reads a single key synchronously, because LevelDB's `getMany` uses another thread and pays off only for several
+   * keys. Binary rows are read synchronously too.
+   */
   readonly getMany: Transaction['getMany'] = async (keys) =>
     keys.length <= 1 || keys.some(isBinary) ? keys.map(this.getSync) : this.#lock.read(this.#level.getMany([...keys]))
 
@@ -93,8 +96,8 @@ export class LevelEngine implements Engine, Transaction {
   async purge(ranges: readonly Range<unknown>[]): Promise<void> {
     const counts = { gt: KEYS.counts, lt: KEYS.counts }
     // A compaction first flushes the log into a table, which can land on the lowest level with erased values still in
-    // it. LevelDB rewrites such a table only if a newer one overlaps it. The empty write creates that overlap, because
-    // every write includes the counts row.
+    // it. LevelDB rewrites that table only if a newer table overlaps it. So flush first, then create the overlap with
+    // an empty write, which like every write includes the counts row, and compact again.
     await this.compact([counts])
     await this.#delete([])
     await this.compact([counts, ...ranges])

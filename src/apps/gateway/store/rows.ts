@@ -99,7 +99,10 @@ export interface Seen {
 export const FINDING_CODES = ['counter-conflict', 'counter-gap', 'value-decreasing'] as const
 export type FindingCode = (typeof FINDING_CODES)[number]
 
-/** An irregularity, with the times of the record that revealed it. For a gap, `counter` is the first of `count` missing ones. */
+/**
+ * An irregularity, with the times of the record that revealed it. For a gap, `counter` is the first missing counter,
+ * and `count` is the number of missing counters.
+ */
 export interface Finding extends Pick<ArchivedRecord, 'instrument' | 'key' | 'stream' | 'timeMs' | 'receivedMs'> {
   readonly code: FindingCode
   readonly counter: number
@@ -114,23 +117,23 @@ export interface PageLeaves {
   readonly leaves: string
 }
 
-/** Consecutive pages under one root. */
+/** Consecutive pages that are anchored under one Merkle root. */
 export interface Batch {
   readonly firstPage: number
   readonly lastPage: number
   readonly count: number
   readonly root: string
-  /** Organization that submitted it first. */
+  /** The organization that first submitted the batch. */
   readonly organization: string
 }
 
-/** Consecutive pages that are anchored under one Merkle root. */
+/** Why a record or delivery was refused: an error code, and a message for the operator. */
 export interface Reason {
   readonly code: string
   readonly detail: string
 }
 
-/** The organization that first submitted the batch. */
+/** An entry of the set-aside list: a delivery that could not be anchored, with the reason. */
 export interface Aside extends Reason {
   readonly number: number
   readonly asideMs: TimeMs
@@ -140,15 +143,15 @@ export interface Aside extends Reason {
 }
 
 /**
- * Records that all set-aside entries numbered below `before` already existed before the block with time `timeMs`.
- * `--keep` measures their age from that time.
+ * A timestamp for set-aside entries. All entries numbered below `before` existed before the block with time `timeMs`,
+ * and `--keep` measures their age from that time.
  */
 export interface AsideDate {
   readonly before: number
   readonly timeMs: TimeMs
 }
 
-/** A network recovery. `height` is that of its base block, the last one that it keeps. */
+/** A network recovery. `height` is that of its base block, the last block that the recovered network keeps. */
 export type Recovery = Pick<ProvenRecovery, 'view' | 'height' | 'timeMs'>
 
 /** The stored state of a broker session: its client id, and every topic filter that it may still be subscribed to. */

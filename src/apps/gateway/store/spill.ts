@@ -48,7 +48,10 @@ export class Spill {
     this.#length = 0
   }
 
-  /** The file is unlinked at once, so that a crash leaves no records where an erasure would miss them. */
+  /**
+   * Opens a temporary file and unlinks it at once, so that a crash leaves behind no copies of records that an erasure
+   * would miss.
+   */
   #open(prefix: number): number {
     const path = join(this.#folder, `.etalon-closing-${randomUUID()}`)
     const file = openSync(path, 'ax+', 0o600)

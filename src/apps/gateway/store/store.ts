@@ -46,8 +46,8 @@ export class Change implements Rows, Written {
 
 /**
  * Runs a synchronous task against rows that may have to be fetched asynchronously. A row that has not been loaded
- * appears absent at first. All such rows are then loaded together, and the task runs again unless they really are
- * absent.
+ * appears absent to the task. After the task has run, all rows that it missed are loaded together. If any of them
+ * exists, the task runs again.
  */
 async function run<T>(
   transaction: Transaction,

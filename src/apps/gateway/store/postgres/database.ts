@@ -18,7 +18,7 @@ import {
 } from './schema.js'
 
 /**
- * A gateway's PostgreSQL connections for reading. It has one more for writing.
+ * Number of PostgreSQL connections that a gateway uses for reading. It has one more for writing.
  * @limit connections: Further reads wait.
  */
 const READERS_MAX = 4
@@ -32,7 +32,7 @@ const TRANSACTION_MS_MAX = 60_000
  * @limit ms: The transaction is rolled back, so a paused gateway cannot block the others.
  */
 const LOCK_MS_MAX = 10_000
-/** Only tables below this size are reindexed, so that the lock is held briefly. */
+/** Only tables below this size are reindexed, so that the table lock is held only briefly. */
 const REINDEXED_BYTES = 32 * 1024 * 1024
 /** The longest delay that timers support, used in place of no timeout. */
 const UNBOUNDED_MS = 2 ** 31 - 1
@@ -94,7 +94,8 @@ export class Database {
         await client.query('COMMIT')
         return { result }
       } catch (error) {
-        // If the rollback succeeds, the connection still works, so the error came from the task itself.
+        // If the rollback succeeds, the connection still works and the error came from the task itself. Return that
+        // error as a value, so that it is not reported as a database failure.
         if (error instanceof pg.DatabaseError) throw error
         return await client.query('ROLLBACK').then(
           () => ({ error }),
@@ -130,7 +131,8 @@ export class Database {
 
   /**
    * Terminates a writer that holds the lock and has stalled in the middle of a message, which no PostgreSQL timeout
-   * covers. A commit that is waiting for a standby is left alone, because terminating it would make it visible.
+   * covers. A commit that is waiting for a standby is left alone, because terminating its session would make the commit
+   * visible before the standby has it.
    */
   async #endSilentWriter(): Promise<void> {
     const end = `SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)

@@ -12,8 +12,9 @@ export const LOCK_CLASS = 0x65746177
  * The table for frequently updated rows.
  *
  * PostgreSQL keeps all versions of a row while an old snapshot is open, and a lookup by key would read all of them. So
- * the index also includes a `generation`, which grows with the row's `writes`, and lookups start at the newest
- * generation. For the same reason, a deleted row stays in the table, with NULL as its value.
+ * the index also includes a `generation`, which grows with the row's `writes`. A lookup starts at the newest
+ * generation, and skips the versions in older ones. For the same reason, a deleted row stays in the table, with NULL as
+ * its value.
  */
 export const CURRENT = 'current'
 
@@ -168,8 +169,8 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
   if (owner.network !== undefined && network !== owner.network) {
     throw new EtalonError('gateway/other-network', `the database belongs to network ${network}, not ${owner.network}`)
   }
-  // Reject another organization. The contract deduplicates roots per organization, so two organizations could each
-  // anchor the same batch.
+  // Reject another organization. The contract rejects a repeated root only within one organization, so two
+  // organizations that shared an archive could each anchor the same batch.
   if (organization !== null && organization !== (owner.organization ?? organization)) {
     const remedy = `Use a key of ${organization}, or another database or --schema.`
     throw refused(`the archive belongs to ${organization}, and the key to ${owner.organization}`, remedy)

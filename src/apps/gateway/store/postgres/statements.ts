@@ -52,7 +52,7 @@ const closingOf = (key: string): string => key.slice(0, key.indexOf(' ') + 1)
 export const relationOf = (key: string): string =>
   isBinary(key) ? `${tableOf(key)}_${Number(closingOf(key).split('/')[1])}` : tableOf(key)
 
-/** The statements of one transaction. Each works on a set of rows. */
+/** Runs the SQL statements of one transaction. Each statement reads or writes many rows at once. */
 export class Statements implements Transaction {
   readonly counts: Counts
   readonly #client: pg.Client
