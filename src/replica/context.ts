@@ -28,7 +28,7 @@ export interface ReplicaModules {
   readonly workers?: TaskWorkers | undefined
   /** Forwards an observer's transactions to the voters. If absent, the observer only serves reads. */
   readonly forwarder?: Forwarder | undefined
-  /** The search for the current voters. `problem` explains why none is reachable. */
+  /** Status of the search for the current voters. `problem` explains why none of them is reachable. */
   readonly search?: { readonly problem: string | undefined }
   readonly disk: Disk
   readonly wal: WriteAheadLog

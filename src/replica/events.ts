@@ -29,7 +29,7 @@ export type ReplicaEvent =
   /** The core has returned these effects. None has been performed yet. */
   | { readonly kind: 'decided'; readonly core: ReplicaCore; readonly effects: readonly Effect[] }
   | { readonly kind: 'effect'; readonly effect: ForwardedEffect }
-  /** The lane of this replica packed a batch. */
+  /** This replica packed a new batch for its own lane. */
   | { readonly kind: 'batch-packed'; readonly batch: Batch }
   | { readonly kind: 'batch-verified'; readonly batch: Verified<Batch>; readonly from?: ReplicaId }
   /** A block became final. Reported in order of height, before the block is written. */

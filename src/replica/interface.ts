@@ -30,7 +30,7 @@ export interface Refusal {
   readonly retryAfterMs?: number
   /** Set if an observer is relaying the voters' answer. */
   readonly forwarded?: boolean
-  /** Fewer than f + 1 voters gave this forwarded refusal. */
+  /** Set if fewer than f + 1 voters gave this forwarded refusal, so it may have come only from faulty voters. */
   readonly unconfirmed?: boolean
 }
 
@@ -57,7 +57,10 @@ export interface Submitter {
    * timestamp. If none exists yet, the transaction is ordered anyway, to make an idle network produce one.
    */
   readonly settles?: boolean
-  /** The submitter is an observer. Its transactions are not forwarded again, so they cannot loop. */
+  /**
+   * Set if the submitter is an observer that forwards the transaction. Such a transaction is not forwarded again, so
+   * that it cannot loop between observers.
+   */
   readonly forwarded?: boolean
   /**
    * The client's network address. If it is given, an overloaded replica queues the transaction instead of refusing it at
@@ -104,7 +107,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly waiting: number
   /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
   readonly queued?: number
-  /** Whether the uplink is the bottleneck. Absent up to release 0.7.0. */
+  /** Statistics on the uplink, including whether it is the bottleneck. Absent up to release 0.7.0. */
   readonly uplink?: UplinkStatus
   /**
    * Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute.
@@ -116,7 +119,9 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly heldBatches: number
   /** Encoded size of the batches in memory. */
   readonly heldBytes: number
-  /** First height from which every block is held. Older ones may be held below a gap. */
+  /**
+   * Lowest height from which this replica holds every block up to its tip. It may also hold older blocks, below a gap.
+   */
   readonly oldest: Height
   /** This replica's gaps, and the replicas that claim to hold every block. Absent up to release 0.6.0. */
   readonly history?: HistoryStatus

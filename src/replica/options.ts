@@ -22,7 +22,7 @@ export interface ReplicaOptions {
   readonly probeSecret?: string
   /** The peer id of this replica's transport key. Governance votes identify observers by it. */
   readonly peerId?: string
-  /** Present if its operator runs it as an observer. It has no effect while the replica votes. */
+  /** Present if the operator has configured this replica as an observer. It has no effect while the replica votes. */
   readonly observer?: { readonly allowSnapshots?: boolean } | undefined
   /** Where an observer saves evidence of a divergence. If absent, it still halts, but saves nothing. */
   readonly divergence?: DivergenceStore
@@ -32,11 +32,14 @@ export interface ReplicaOptions {
   readonly ignoresOwnVotes?: boolean
   /** Checks all invariants of the core after every step. For the simulator and for tests. */
   readonly audits?: boolean
-  /** Earlier votes of this replica's key are lost. It abstains until none of them can matter (rule T2). */
+  /**
+   * Set if the record of earlier votes with this replica's key is lost. The replica then abstains until none of those
+   * votes can matter (rule T2).
+   */
   readonly abstains?: boolean
   /**
-   * Whether there is no record of an earlier start with this key. If so, existing blocks may have been seeded, and do
-   * not imply lost votes (rule T2).
+   * Whether there is no record of an earlier start with this key. If so, any existing blocks may have been copied from
+   * another replica, and do not imply lost votes (rule T2).
    */
   readonly firstStart?: boolean
   /** A header that this replica accepted, but that its operator has declared abandoned (rule D3). */
@@ -69,7 +72,7 @@ export interface LaneOptions {
   readonly gatherMs: number
   /** Maximum number of pending batches. Further transactions are buffered. */
   readonly batchesInFlightMax: number
-  /** Maximum number of buffered transactions. Further clients must retry. */
+  /** Maximum number of buffered transactions. Beyond it, clients are refused and must retry. */
   readonly gatheredMax: number
 }
 
@@ -85,7 +88,7 @@ export type FrameClass = (typeof FRAME_CLASSES)[number]
 
 /** An amount of resources: either what a peer has used, or its budget per second. */
 export interface Spending {
-  /** Signature checks. */
+  /** Number of signature checks. */
   readonly checks: number
   /** Bytes read from the peer, or sent to it in answer to a fetch. */
   readonly bytes: number

@@ -162,7 +162,7 @@ export class Replica implements ReplicaInterface {
     this.#parts.chain.flush()
   }
 
-  /** Returns the highest view that a peer's last status claims. */
+  /** Returns the highest view id that any peer claims in its latest status. Read-only peers are ignored. */
   claimedView(): ViewId {
     const { peers, roles } = this.#parts
     return Math.max(0, ...[...peers.all].map(([id, { status }]) => (roles.onlyReads(id) ? 0 : status.view)))
@@ -189,7 +189,7 @@ export class Replica implements ReplicaInterface {
     return this.#parts.chain.final
   }
 
-  /** Cheaper than `status().observer`. */
+  /** Returns whether this replica is an observer. Cheaper than `status().observer`. */
   isObserver(): boolean {
     return this.#parts.observing.isObserver
   }
@@ -227,7 +227,7 @@ export class Replica implements ReplicaInterface {
     return peersOf(this.#parts)
   }
 
-  /** Returns the contracts of this replica, and the members that lack a proposed or approved version. */
+  /** Returns this replica's contract versions, and the members that lack a proposed or approved version. */
   releases(): Releases {
     return releasesOf(this.#parts)
   }
@@ -289,7 +289,7 @@ export class Replica implements ReplicaInterface {
       case 'failed':
         this.#halt(event.error)
         break
-      // Only the `observe` callback needs these.
+      // Only the `observe` callback needs the following events.
       case 'decided':
       case 'adopted':
       case 'closing':
@@ -325,7 +325,7 @@ export class Replica implements ReplicaInterface {
         chain.makeFinal(effect.certificate)
         break
       case 'drop-batches':
-        // Keeps the batch if it arrived again in the meantime.
+        // Keep any batch that the core has received again since it requested the drop.
         store.drop(effect.digests.filter((digest) => !cores.core.holdsBatch(digest)))
         break
       case 'regency-installed':

@@ -87,7 +87,8 @@ export class Auditor {
       if (ledger.locate(id) !== undefined) duplicates.add(id)
       return duplicates.has(id)
     }
-    // The signed blocks are worth saving even without the state.
+    // If re-execution fails, save the evidence anyway. The signed blocks are useful even without the state that they
+    // read.
     await executeAgain(this.#context, store.newRuntime(), { base, blocks, state, isDuplicate }).catch((error) =>
       logger.warn({ problem: String(error) }, 'the evidence lacks a part of the state'),
     )

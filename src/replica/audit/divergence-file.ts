@@ -15,11 +15,9 @@ export interface DivergenceDocument {
   /** The observer's last final header, and then the headers up to the certified one. */
   readonly headers: readonly string[]
   readonly certificate: CertificateDocument
-  /**
-   * Present if the chain forked. It is the certificate of the first header, which the second header does not extend.
-   */
+  /** Present if the chain forked. It certifies `headers[0]`, which `headers[1]` does not extend. */
   readonly rival?: CertificateDocument
-  /** The block bodies from the second header up to the disputed one. */
+  /** The bodies of the blocks from `headers[1]` up to the disputed block. */
   readonly bodies: readonly string[]
   readonly duplicates: readonly Digest[]
   readonly preimages: readonly string[]

@@ -56,7 +56,9 @@ export class PartialState implements StateReader {
     return { root: toHex(root) }
   }
 
-  /** Returns the hash of a subtree after the leaf of a key was replaced. An empty leaf removes the key. */
+  /**
+   * Replaces a key's leaf in the subtree `hash`, and returns the subtree's new hash. An empty `leaf` removes the key.
+   */
   #put(hash: Uint8Array, depth: number, keyHash: Uint8Array, leaf: Uint8Array): Uint8Array {
     if (isEmpty(hash)) return leaf
     const { isLeaf, halves } = this.#node(hash, keyHash)

@@ -20,7 +20,7 @@ export function addedBytes(view: View, batches: readonly Batch[], executed: Exec
   const add = (organization: string, bytes: number): void => {
     added.set(organization, (added.get(organization) ?? 0) + bytes)
   }
-  // The executed transactions are in the order of the batches.
+  // The executed transactions are in the same order as in the batches, so a single cursor can match them up.
   let index = 0
   for (const batch of batches) {
     let ofReplica = batch.bytes.length
@@ -43,8 +43,9 @@ export function addedBytes(view: View, batches: readonly Batch[], executed: Exec
 }
 
 /**
- * Returns the bytes charged to each organization's daily budget. Only transactions that ran for one of its members
- * count. Duplicates do not, because outsiders can make its replica pack them. Deleting state earns no credit.
+ * Returns the bytes charged to each organization's daily budget. Only transactions that ran for one of the
+ * organization's members count. Duplicates do not count, because outsiders can make the organization's replica pack
+ * them. Deleting state earns no credit.
  */
 export function ownBytes({ transactions, receipts, stateGrowth }: Executed): ReadonlyMap<string, number> {
   const own = new Map<string, number>()

@@ -14,7 +14,7 @@ export interface ExecutedBlock {
   readonly transactions: readonly Digest[]
   /** Encoded receipts, in the same order. */
   readonly receipts: readonly Uint8Array[]
-  /** Absent if the block is written and its changes have left memory. */
+  /** The block's state changes. Absent if the block has been written and its changes are no longer kept in memory. */
   readonly changes?: readonly StateChange[]
 }
 
@@ -45,7 +45,10 @@ export const HEADER_FIELDS = [
   'view',
 ] as const satisfies readonly (keyof BlockHeader)[]
 
-/** Returns the hashes that a peer needs to find the difference. */
+/**
+ * Summarizes a block for a peer that compares it with its own: the header, and hashes of the receipts and state
+ * changes.
+ */
 export function summaryOf(sha256: Sha256, { sealed, receipts, changes = [] }: ExecutedBlock): ComparedBlock {
   return {
     height: sealed.header.height,

@@ -42,7 +42,10 @@ export interface Below {
   readonly sealed: SealedHeader
   readonly staged: StagedState | undefined
   readonly state: StateReader
-  /** Returns whether a transaction has been executed. Only covers transactions that may not have expired yet. */
+  /**
+   * Returns whether a transaction has been executed. The result is reliable only for transactions that have not expired
+   * yet.
+   */
   readonly isExecuted: (id: Digest) => boolean
 }
 
@@ -96,8 +99,8 @@ export async function executeBlock(
   const recovery = views.recoveryAt(height)
   const begun = recovery === undefined ? [] : recoveryChanges(below.state, recovery, views.at(height).bounds)
   const state = withChanges(below.state, begun)
-  // Read the view from the speculative state. The final state may not know it yet, because a certificate can decide a
-  // block more than a window ahead.
+  // Read the view from the speculative state. The final state may not contain this height's view yet, because a
+  // certificate can decide a block more than a window above the final one.
   const { bounds, view } = views.inState(height, state)
   const { transactions, positions, skipped } = selectTransactions(transactionsOf(taken), {
     timeMs,

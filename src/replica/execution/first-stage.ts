@@ -11,8 +11,7 @@ const CHUNKS_PER_WORKER = 4
 /** Maximum number of chunks queued for the workers. Further transactions skip the first stage. */
 const QUEUED_CHUNKS_MAX = 512
 /**
- * Total time that one block's execution may wait for the workers, in ms. After that, it runs the remaining tasks
- * inline.
+ * Total time that one block's execution may wait for the workers, in ms. After that, the remaining tasks run inline.
  */
 const WAIT_MS_MAX = 250
 

@@ -3,7 +3,7 @@ import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
 /** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
 const SLOTS_MIN = 1 << 12
-/** Number of leading hex digits stored per id. These 48 bits fit in a JavaScript number without rounding. */
+/** Number of leading hex digits stored per id. Twelve digits are 48 bits, which fit in a JavaScript number exactly. */
 const PREFIX_DIGITS = 12
 
 /**
@@ -70,7 +70,9 @@ export class RecentIds {
     this.#windowMs = windowMs
   }
 
-  /** Adds the ids of a written block. The times of such blocks never decrease. */
+  /**
+   * Adds the transaction ids of a written block. `timeMs` is the block's time, which never decreases from call to call.
+   */
   add(ids: readonly Digest[], timeMs: TimeMs): void {
     this.#sinceMs ??= timeMs
     if (timeMs - this.#sinceMs > this.#windowMs) {
@@ -78,7 +80,7 @@ export class RecentIds {
       this.#current = new PrefixSet()
       this.#sinceMs = timeMs
     }
-    // Parsing all ids first keeps this loop tight, so the CPU can overlap its cache misses.
+    // Parse all ids before inserting any. The insertion loop then stays short, so the CPU can overlap its cache misses.
     for (const prefix of ids.map(PrefixSet.of)) this.#current.add(prefix)
   }
 

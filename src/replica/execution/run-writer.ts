@@ -14,7 +14,10 @@ const RUN_BLOCKS_MAX = 64
 const RUN_BYTES_MAX = 16 * 1024 * 1024
 /** How long final blocks are buffered after a write starts, so that they can share the next write, in ms (rule N7). */
 const RUN_GATHER_MS = 200
-/** Buffering stops at this many bytes, because batches occupy their lanes until their blocks are written. */
+/**
+ * Buffering stops once the staged block bodies reach this size, because a batch counts against its lane's limit until
+ * its block is written.
+ */
 const RUN_GATHER_BYTES_MAX = 1024 * 1024
 
 export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
@@ -135,7 +138,7 @@ export class RunWriter {
     this.write()
   }
 
-  /** Returns the next blocks to write. The last one has its own certificate. */
+  /** Returns the next blocks to write. The last of them has its own certificate. */
   #nextRun(): readonly NewBlock[] {
     const run: NewBlock[] = []
     let [end, bytes] = [0, 0]

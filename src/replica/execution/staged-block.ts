@@ -9,28 +9,28 @@ export interface StagedBlock {
   readonly value: Value
   /** Encoded BlockBody. */
   readonly body: Uint8Array
-  /** Ids of its transactions, in order. */
+  /** Ids of the block's transactions, in order. */
   readonly transactions: readonly Digest[]
   /** Maps each transaction id to its index in the block. */
   readonly positions: ReadonlyMap<Digest, number>
   /** Encoded receipts, in the same order. */
   readonly receipts: readonly Uint8Array[]
-  /** Tree over the receipts. */
+  /** Merkle tree over the receipts. */
   readonly receiptTree: MerkleTree
-  /** Transactions of its batches that were not executed. */
+  /** Transactions that are in the block's batches but were not executed. */
   readonly skipped: readonly Skipped[]
   readonly changes: readonly StateChange[]
-  /** The same changes by key. */
+  /** `changes`, indexed by state key. */
   readonly changed: ReadonlyMap<string, StateChange>
   readonly staged: StagedState
-  /** New heads of the lanes that it advanced. */
+  /** New heads of the lanes that the block advanced. */
   readonly heads: readonly HeldLane[]
-  /** Bytes that it adds to the ledger, by organization. */
+  /** Bytes that the block adds to the ledger, by organization. */
   readonly added: ReadonlyMap<string, number>
   /** Bytes charged to each organization's daily budget. */
   readonly own: ReadonlyMap<string, number>
 }
 
-/** Returns the size of keys and values, in bytes. */
+/** Returns the total size of the changes' keys and values, in bytes. */
 export const bytesOf = (changes: readonly StateChange[]): number =>
   changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)

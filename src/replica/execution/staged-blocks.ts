@@ -9,7 +9,10 @@ import { bytesOf, type StagedBlock } from './staged-block.js'
 
 /** Number of written blocks whose state changes stay in memory, for comparison with other replicas (rule N8). */
 const CHANGES_KEPT_MAX = 64
-/** A block's state changes are not kept if they exceed this size. Even small transactions can rewrite large values. */
+/**
+ * A written block's state changes are not kept in memory if they exceed this size. The limit is needed because even
+ * small transactions can rewrite large values.
+ */
 const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
 
 type Modules = Pick<ReplicaModules, 'counters' | 'ledger'>
@@ -73,7 +76,7 @@ export class StagedBlocks {
     this.#final = top
   }
 
-  /** Removes and returns the oldest blocks, once they are in the ledger. */
+  /** Removes and returns the oldest `count` blocks. Called once they are in the ledger. */
   takeWritten(count: number): readonly StagedBlock[] {
     const written = this.#staged.splice(0, count)
     assert(written.length === count, 'blocks must stay staged while they are written')

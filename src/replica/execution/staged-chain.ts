@@ -126,8 +126,8 @@ export class Chain {
   }
 
   /**
-   * Queues blocks fetched from a peer for execution. If execution is paused, they are dropped instead, because they are
-   * still unverified.
+   * Queues blocks fetched from a peer for execution. If execution is paused by ledger damage, they are dropped instead,
+   * because they are still unverified and must not pile up in the queue.
    */
   adopt(run: CarriedRun): void {
     const times = run.segments.flatMap(({ blocks }) => blocks.map(({ sealed }) => sealed.header.timeMs))
@@ -155,8 +155,8 @@ export class Chain {
   }
 
   /**
-   * Returns the location of an executed transaction, final or not. Only covers transactions that may not have expired
-   * yet.
+   * Returns the location of an executed transaction, final or not. A transaction that has already expired may not be
+   * found.
    */
   locate(id: Digest): TransactionLocation | undefined {
     return this.#blocks.locate(id) ?? this.#modules.executor.locateWritten(id)
@@ -284,7 +284,7 @@ export class Chain {
     this.#writer.write()
   }
 
-  /** Executes blocks of a peer, in segments that each end with a certificate. */
+  /** Executes blocks fetched from a peer, in segments that each end with a certificate. */
   async #adopt({ segments }: CarriedRun): Promise<void> {
     const { executor, counters, ledger } = this.#modules
     for (const { blocks, certificate: carried } of segments) {

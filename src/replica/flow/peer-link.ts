@@ -23,14 +23,24 @@ export interface Transmission {
 export class PeerLink {
   /** The highest acknowledged sequence number. */
   acknowledged = 0
-  /** The latest queueing delay (the one-way delay minus the base delay), and when it was measured, in ms. */
+  /**
+   * `queuedMs` is the latest queueing delay (the one-way delay minus the base delay), and `measuredMs` is when it was
+   * measured.
+   */
   queuedMs = 0
   measuredMs = Number.NEGATIVE_INFINITY
-  /** The lowest one-way delay since the last probe, in ms. It includes the offset between the two clocks. */
+  /**
+   * The base delay: the lowest one-way delay since the last probe, in ms. It includes the offset between this replica's
+   * clock and the peer's.
+   */
   #baseMs = Number.POSITIVE_INFINITY
   readonly #inTransit = new Map<Digest, Transmission & { readonly isProbe: boolean }>()
 
-  /** @param isProbe the lane had nothing else in flight, so the batch measures the base delay */
+  /**
+   * Records that a batch was sent to the peer.
+   * @param isProbe whether the lane had nothing else in flight, so that this batch measures the base delay
+   * @param isProbe the lane had nothing else in flight, so the batch measures the base delay
+   */
   sent(batch: Digest, { sequence, sentMs }: Transmission, isProbe = false): void {
     this.#inTransit.delete(batch)
     this.#inTransit.set(batch, { sequence, sentMs, isProbe })
@@ -57,7 +67,11 @@ export class PeerLink {
     }
   }
 
-  /** @param pingMs when the answered ping was sent */
+  /**
+   * Handles a pong: batches sent before the ping are no longer in transit.
+   * @param pingMs when the answered ping was sent
+   * @param pingMs when the answered ping was sent
+   */
   pong(pingMs: number): void {
     for (const [batch, { sentMs }] of this.#inTransit) {
       if (sentMs >= pingMs) return

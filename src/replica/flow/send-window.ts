@@ -1,11 +1,11 @@
 import { assert } from '../../base/assert.js'
 import { KIB, MIB } from '../../base/units.js'
 
-/** Queueing delay that a lane may cause on the links to a quorum, in ms. */
+/** Target for the queueing delay that a lane causes on the links to a quorum, in ms. */
 const TARGET_DELAY_MS = 90
 /** The initial window, which is about 50 ms of data on a 10 Mbit/s link. */
 const INITIAL_BYTES = 64 * KIB
-/** The smallest window, and the size of a probe. */
+/** The smallest window, which is also the size of a probe: a batch that is sent alone to measure the base delay. */
 export const WINDOW_BYTES_MIN = 8 * KIB
 /** Maximum window. It exceeds what any lane can have in flight, so it never limits a fast network. */
 const WINDOW_BYTES_MAX = 1_024 * MIB
@@ -16,7 +16,7 @@ const GROWTH_MAX = 4
  * receiver's brief pause does not.
  */
 const MEMORY_MS = 400
-/** The window is halved if the load stays too light to test it for this long, in ms. */
+/** The window is halved if the load stays too light to fill it for this long, in ms. */
 const UNTESTED_MS = 10_000
 /** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
 const PROBE_INTERVAL_MS = 10_000
@@ -30,8 +30,8 @@ export interface Delivery {
   /** Bytes newly confirmed by this delivery. */
   readonly arrivedBytes: number
   /**
-   * Whether no other batch was in flight. If so, the batch's transmission time may have been absorbed into the base
-   * delay.
+   * Whether no other batch was in flight. If so, the batch's own transmission time may have been counted as part of the
+   * base delay, and not as queueing.
    */
   readonly wasAlone: boolean
   readonly roundTripMs: number
@@ -65,8 +65,8 @@ export class SendWindow {
   }
 
   /**
-   * The target batch size. A batch takes about a third of the target delay to send, which keeps the link busy while
-   * acknowledgements are pending.
+   * The target batch size, in bytes. A batch of this size takes about a third of the target delay to send, which keeps
+   * the link busy while acknowledgements are pending.
    */
   get batchBytes(): number {
     return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 3, this.bytes / 8)

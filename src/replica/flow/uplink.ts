@@ -29,7 +29,9 @@ export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters'
   readonly peers: Pick<PeerStatuses, 'withoutFlowControl'>
 }
 
-/** A batch of this replica's lane that no quorum has received yet. Sizes count the copies for all peers. */
+/**
+ * A batch of this replica's lane that a quorum is not yet known to have received. Sizes count the copies for all peers.
+ */
 interface Flight extends Transmission {
   readonly number: number
   readonly bytes: number
@@ -78,7 +80,8 @@ export class Uplink {
     const batchBytes = (isBackedUp ? this.#window.bytes / 2 : this.#window.batchBytes) / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
     const nextBytes = copies * Math.min(batchBytes, waitingBytes)
-    // Drain the lane for a probe only if the window is actually limiting it.
+    // A probe requires waiting until nothing is in flight. Do that only if transactions are already waiting for the
+    // window.
     const isDraining = isProbeDue && this.#blockedSinceMs !== undefined
     if (!isDraining && this.#flightBytes + nextBytes / 2 <= this.#window.bytes) return batchBytes
     this.#blockedSinceMs ??= nowMs
@@ -97,7 +100,8 @@ export class Uplink {
     const wasDrained = this.#isDrained()
     this.#flightBytes += bytes
     this.#flights.push({ number: batch.number, bytes, totalBytes: this.#flightBytes, ...transmission })
-    // A light load fits any window, so it needs no acknowledgements.
+    // While very few bytes are in flight, even the smallest window has room for them. Send the batch without a sequence
+    // number, so that peers do not acknowledge it.
     if (this.#isDrained()) {
       sendFrame(this.#modules, this.#others(), 'batch', { kind: 'batch', bytes: batch.bytes })
       return
@@ -172,7 +176,7 @@ export class Uplink {
     return this.#watch.roundTripMs
   }
 
-  /** The window per peer. */
+  /** The send window's share for one peer, in bytes. Infinite if this replica needs no acknowledgements. */
   get windowBytes(): number {
     return this.#acknowledgementsNeeded() <= 0 ? Number.POSITIVE_INFINITY : this.#window.bytes / this.#copies()
   }
@@ -208,7 +212,10 @@ export class Uplink {
     for (const peer of queued) this.#linkTo(peer).sent(digest, transmission, isProbe)
   }
 
-  /** Removes the batches that a quorum has received, and updates the window from the newest one's measurements. */
+  /**
+   * Removes the batches that a quorum has received, and updates the window from the measurements for the newest of
+   * those batches.
+   */
   #land(hasArrived: (flight: Flight) => boolean): void {
     const arrived = this.#flights.splice(0, this.#flights.findLastIndex(hasArrived) + 1)
     const bytes = arrived.reduce((sum, flight) => sum + flight.bytes, 0)
@@ -245,7 +252,7 @@ export class Uplink {
 
   /**
    * Returns how many peers must acknowledge a batch. Peers on a release without acknowledgements are assumed to have
-   * received it. A non-member has no lane, and needs none.
+   * received it. A replica that is not a member has no lane, so the result is 0.
    */
   #acknowledgementsNeeded(): number {
     const { self, views } = this.#context

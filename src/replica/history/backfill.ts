@@ -51,7 +51,7 @@ const TURN_MS = 20_000
  */
 const TURN_MS_MAX = 120_000
 /**
- * Separate ranges of blocks that a ledger holds.
+ * Number of separate ranges of blocks that a ledger holds.
  * @limit ranges: Backfill only extends them downwards.
  */
 const HELD_RANGES_MAX = 64
@@ -182,8 +182,8 @@ export class Backfill {
       return
     }
     const { peer, fill, blocksPerRequest } = this.#turn
-    // Do not report `running` for a peer that failed last time until it delivers, or the state would flap on every
-    // retry.
+    // If this peer failed on its last turn, do not report `running` until it delivers a block. Otherwise the state
+    // would flap on every retry.
     if (this.#state === undefined || this.#turns.get(peer)?.failure === undefined) this.#enter('running', wanted)
     this.#requests += 1
     const id = REQUEST_ID_MIN + this.#requests

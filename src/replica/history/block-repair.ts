@@ -32,7 +32,7 @@ const REPAIR_BLOCKS_MAX = 64
 const FIRST_BLOCKS = 4
 /** Initial backoff for a peer that supplied nothing useful, in ms. It doubles with each further failure. */
 const REST_MS = 500
-/** Maximum backoff for such a peer, in ms. */
+/** Maximum backoff for a peer that keeps supplying nothing useful, in ms. */
 const REPAIR_REST_MS_MAX = 8_000
 /** Time budget per tick for re-verifying blocks that are marked as damaged, in ms. */
 const RECHECK_MS = 25
@@ -54,7 +54,7 @@ export interface BlockRepairModules
  */
 interface Source {
   readonly peer: ReplicaId
-  /** Its next request begins below this height. */
+  /** The next request to this peer asks for blocks below this height. */
   below: Height
   failures: number
   dueMs: TimeMs
@@ -205,8 +205,8 @@ export class BlockRepair {
   }
 
   /**
-   * Chooses the next range to request from a peer, preferring blocks that it claims to have. It may have others too,
-   * because a status can merge several gaps into one.
+   * Chooses the next range to request from a peer, preferring blocks that it claims to have. The peer may have more
+   * blocks than it claims, because its status can merge several gaps into one.
    */
   #rangeFor({ peer, below, failures }: Source): HeightRange | undefined {
     const { peers, speeds } = this.#modules
@@ -214,7 +214,7 @@ export class BlockRepair {
     const wanted = this.#wanted()
     const claimed = status === undefined ? [] : intersection(wanted, heldBy(claimOf(status)))
     const heights = intersection(claimed, this.#modules.ledger.damaged()).length > 0 ? claimed : wanted
-    // After a failure, move on to other blocks, so that a partly received one cannot hold them up forever.
+    // After a failure, move on to other blocks, so that a partly received block cannot hold up the repair forever.
     const unfinished = failures === 0 ? this.#assembler.wanted?.toHeight : undefined
     const range = intersection(heights, heightsFrom(1, unfinished ?? below - 1)).at(-1) ?? heights.at(-1)
     const count = Math.min(speeds.countFor(peer, 'block-with-receipts') ?? FIRST_BLOCKS, REPAIR_BLOCKS_MAX)

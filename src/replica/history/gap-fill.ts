@@ -23,7 +23,7 @@ export class GapFill {
   readonly #ledger: Ledger
   readonly #lowest: Height
   readonly #descent: BlockDescent
-  /** Verified, but not written yet. The highest comes first. */
+  /** Blocks that are verified but not written yet, in descending height order. */
   #verified: WholeBlock[] = []
 
   /**

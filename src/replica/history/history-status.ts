@@ -10,7 +10,7 @@ export type BackfillState = 'running' | 'no-source' | 'disk-low' | 'fork'
 /** A replica and its operator. */
 export type HistoryHolder = OperatedReplica
 
-/** A full replica that lacks blocks which are due for pruning here. */
+/** A full replica that still lacks blocks which this replica is due to prune. */
 export interface AwaitedReplica extends HistoryHolder {
   /** The lowest height that it still needs. */
   readonly needs: Height
@@ -21,7 +21,7 @@ export interface PruneWaitStatus {
   readonly sinceMs: TimeMs
   /** After this time, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
   readonly untilMs: TimeMs
-  /** Whether blocks that these replicas lack are being pruned anyway. */
+  /** Whether the wait has ended, so that blocks are pruned even though `replicas` still lack them. */
   readonly isOver: boolean
   readonly replicas: readonly AwaitedReplica[]
 }
@@ -30,9 +30,12 @@ export interface PruneWaitStatus {
 export interface HistoryStatus {
   /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
   readonly full: boolean
-  /** The blocks below its tip that it lacks. */
+  /** The heights below this replica's tip whose blocks it lacks. */
   readonly gaps: HeightRanges
-  /** The blocks that are damaged on its disk. It does not claim them, and fetches them again. Absent if there are none. */
+  /**
+   * The heights of the blocks that are damaged on this replica's disk. It does not offer these blocks to peers, and
+   * fetches them again. Absent if there are none.
+   */
   readonly damaged?: HeightRanges
   /** `etalon ledger prune` removed the blocks below this height, so backfill leaves them out. */
   readonly floor?: Height
@@ -41,7 +44,7 @@ export interface HistoryStatus {
   readonly pruneWait?: PruneWaitStatus
   /** The replicas that claim to hold every block, including this one. Claims are not proven. */
   readonly holders: readonly HistoryHolder[]
-  /** How many organizations (f + 1) must claim the whole history for at least one claim to be true. */
+  /** Number of organizations (f + 1) that must claim to hold the whole history, so that at least one claim is true. */
   readonly needed: number
   /** Present if too few copies of the whole history are known. */
   readonly warning?: string

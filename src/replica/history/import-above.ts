@@ -49,7 +49,7 @@ export class ForwardImporter {
   }
 
   /**
-   * Imports as many blocks as it can. Those below a failure are kept.
+   * Imports as many blocks as possible. If a block fails, the certified blocks before it are kept.
    * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`, `runtime/contract-missing`
    */
   async run(): Promise<void> {

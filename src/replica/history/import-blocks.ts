@@ -36,7 +36,8 @@ export async function importBlocks(
   given.onRepaired?.(repaired)
   const before = ledger.held()
   const invalid = await importBelow(context, modules)
-  // The operator evidently wants these blocks, so lower the pruning floor and let backfill close any gaps above them.
+  // If blocks below the pruning floor were imported, the operator evidently wants to keep them. Lower the floor, so
+  // that backfill closes any gaps above them.
   const lowest: Height = nextHeight(difference(ledger.held(), before), 1)
   if (lowest < ledger.floor()) await ledger.setFloor(lowest)
   await new ForwardImporter(context, modules).run()

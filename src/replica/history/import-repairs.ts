@@ -12,8 +12,8 @@ import { openWhole } from '../transfer/snapshot-window.js'
 import { type ImportModules, offeredBlocks, sourceBlock } from './import-source.js'
 
 /**
- * Replaces the ledger's damaged blocks with the source's (rules H4 and H5). It reads every block that both have, because
- * nobody may have noticed the damage yet.
+ * Replaces the ledger's damaged blocks with the source's copies (rules H4 and H5). Checks every local block that the
+ * source also has, because nobody may have noticed the damage yet.
  * @returns the blocks that were repaired
  */
 export async function importRepairs(context: ReplicaContext, modules: ImportModules): Promise<HeightRanges> {
@@ -28,7 +28,8 @@ export async function importRepairs(context: ReplicaContext, modules: ImportModu
     for (let height = to; height >= from; height--) {
       unlessDamaged(() => [ledger.whole(height), ledger.finality(height)])
       if (!isDamaged(height)) continue
-      // The later block whose certificate covers this one may be damaged too. If so, replace it first.
+      // This block's finality may rest on the certificate of a later block, which may be damaged too. If so, replace
+      // that later block first.
       const certified = unlessDamaged(() => source.finality(height))?.certificate.cid ?? height
       if (certified > height && certified <= to && unlessDamaged(() => ledger.finality(height)) === undefined)
         await replace(context, modules, certified)

@@ -17,7 +17,11 @@ export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024
 
 /** Another copy of the ledger. Nothing in it is trusted. */
 export interface ImportSource extends Pick<Ledger, 'finality' | 'held' | 'recoveries' | 'tip'> {
-  /** @param sealed used in place of the block's header if the source has lost it */
+  /**
+   * Reads a block with its receipts.
+   * @param sealed used in place of the block's header if the source has lost that header
+   * @param sealed used in place of the block's header if the source has lost it
+   */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
 }
 

@@ -37,7 +37,8 @@ interface Notes {
  * Delays pruning while a full replica still needs the blocks (rule H3).
  *
  * Invariants:
- * - Such a block is pruned only if disk space is low, or both the wait and the block are older than `pruneWaitMs`.
+ * - A block that a full replica needs is pruned only if disk space is low, or if the wait has lasted for `pruneWaitMs`
+ *   and the block is at least that old.
  * - The start of the wait survives restarts, and is reset only once pruning has caught up.
  */
 export class PruneWait {
@@ -59,7 +60,7 @@ export class PruneWait {
     this.#saved = this.#notes
   }
 
-  /** Absent unless a full replica lacks blocks that are due for pruning. */
+  /** Returns the status of the wait, or `undefined` unless a full replica lacks blocks that are due for pruning. */
   status(): PruneWaitStatus | undefined {
     const { sinceMs } = this.#notes
     if (sinceMs === undefined || this.#awaited.length === 0) return undefined

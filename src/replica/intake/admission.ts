@@ -2,7 +2,7 @@ import type { Clock } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
- * Transactions that clients are waiting for at one replica.
+ * Number of transactions that clients are waiting for at one replica.
  * @limit transactions: `replica/busy`
  */
 export const WAITING_MAX = 32_768
@@ -17,9 +17,9 @@ const WAITING_MIN = 1_024
 const QUEUE_MS_MAX = 500
 /** Minimum interval over which throughput is measured, in ms. */
 const PERIOD_MS_MIN = 500
-/** Shortest time after which a refused client may retry, in ms. */
+/** Shortest retry delay that a refused client is given, in ms. */
 const RETRY_MS_MIN = 250
-/** Longest time after which a refused client may retry, in ms. */
+/** Longest retry delay that a refused client is given, in ms. */
 const RETRY_MS_MAX = 2_000
 
 /**
@@ -42,7 +42,7 @@ const REFUSED_MAX = 16_384
  */
 export class Admission {
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** Finished transactions per ms: a moving average. */
+  /** Moving average of the throughput, in finished transactions per ms. */
   #speed = 0
   #retryMs = RETRY_MS_MIN
   #sinceMs: number
@@ -60,8 +60,9 @@ export class Admission {
   /**
    * Updates the throughput estimate for a final block.
    * @param count the block's transactions that were submitted to this replica
-   * @param equalShare the block's transactions divided by the number of voters, used as a floor. Under overload,
-   * throughput depends on capacity, so a replica that fell behind the others would otherwise never recover
+   * @param equalShare the block's transactions divided by the number of voters, used as a floor. Under overload, a low
+   * capacity causes a low throughput, which in turn keeps the capacity low. Without the floor, a replica that fell
+   * behind the others would never recover
    */
   finished(count: number, equalShare = 0): void {
     this.#finished += count
@@ -79,7 +80,10 @@ export class Admission {
     this.#refused = 0
   }
 
-  /** Number of transactions that the replica can finish in time. */
+  /**
+   * Number of transactions that the replica can finish within `QUEUE_MS_MAX`, clamped to the range from `WAITING_MIN`
+   * to `WAITING_MAX`.
+   */
   get capacity(): number {
     return Math.min(WAITING_MAX, Math.max(WAITING_MIN, Math.ceil(this.#speed * QUEUE_MS_MAX)))
   }

@@ -5,7 +5,7 @@ import type { Certificate, ReplicaId, Signed, VoteKind } from '../../protocol/ty
 import type { ReplicaContext } from '../context.js'
 import type { ViewInForce } from '../ordering/view-schedule.js'
 
-/** Maximum number of remembered certificates. */
+/** Maximum number of valid certificates that the verification cache remembers. */
 const PROVEN_MAX = 1_024
 
 /**

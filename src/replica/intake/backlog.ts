@@ -6,12 +6,13 @@ import type { Admission } from './admission.js'
 import { FairQueue } from './fair-queue.js'
 
 /**
- * Transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may use half, and one channel a third.
+ * Total size of the transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may use
+ * half, and one channel a third.
  * @limit bytes: `replica/busy`
  */
 export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
 /**
- * Time in the overload queue, checked once a second.
+ * Time that a transaction may wait in the overload queue, checked once a second.
  * @limit ms: `replica/busy`
  */
 export const BACKLOG_MS_MAX = 4_000
@@ -141,8 +142,8 @@ export class Backlog {
   }
 
   /**
-   * Returns the remaining byte capacity. The last submission granted may overshoot it, so that even the largest is
-   * eventually admitted.
+   * Returns the remaining byte capacity. The last submission granted may overshoot it, so that even a submission larger
+   * than the capacity is eventually admitted.
    */
   #roomBytes(): number {
     return this.#modules.uplink.capacityBytes - this.#grantedBytes

@@ -17,12 +17,12 @@ import { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 const VERIFYING_MAX = 4_096
 /** Maximum number of transactions being verified for a single lane, which is two full batches. */
 const LANE_VERIFYING_MAX = 1_024
-/** Bytes of unverified batches per lane above which the connection of the author is paused (rule P2). */
+/** Bytes of unverified batches per lane at which this replica pauses reading from the lane's author (rule P2). */
 const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
 /**
  * Fraction of the CPU cost that a peer is charged for forwarding another author's batch (rule P3). The forwarder
- * charges the author the full cost, so a faulty author is throttled there before it can use up the forwarder's budget
- * here.
+ * charges the author the full cost, so it throttles a faulty author before that author can use up the forwarder's
+ * budget at this replica.
  */
 const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
@@ -80,8 +80,8 @@ export class BatchIntake {
   readonly #verdicts = new Map<Digest, boolean>()
   readonly #gaps = new LaneGaps()
   /**
-   * CPU time already charged to the author for each skipped batch, in ms. A resend adds to it, and all is refunded if
-   * the batch becomes final.
+   * CPU time already charged to the author for each skipped batch, in ms. Each resend adds to the amount, and the total
+   * is refunded if the batch becomes final.
    */
   readonly #skipped = new Map<Digest, number>()
   #verifying = 0
@@ -128,8 +128,8 @@ export class BatchIntake {
     const lane = this.#lane(batch.lane)
     const priceMs = signaturesMs(batch)
     const isSkipped = priceMs >= COSTLY_MS && this.#isBehindGap(from, batch)
-    // Always charge when verification actually happens. Otherwise an author could prepay unlimited work with skipped
-    // batches, and trigger it all at once.
+    // Charge for the signatures when a batch is first skipped, and again when it is actually verified. If the first
+    // charge were enough, an author could prepay unlimited work with skipped batches, and then trigger it all at once.
     if (!isSkipped || prepaidMs === undefined) pay(priceMs)
     if (isSkipped) return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
     this.#skipped.delete(batch.digest)
@@ -252,7 +252,8 @@ export class BatchIntake {
   }
 
   /**
-   * Drops the waiting batches of an author that signed an invalid one. Other replicas can still provide the valid ones.
+   * Drops the waiting batches of an author that signed an invalid batch. If any of the dropped batches is valid, other
+   * replicas can still provide it.
    */
   #forget(author: ReplicaId): void {
     const lane = this.#lane(author)

@@ -65,7 +65,7 @@ export class BatchStore {
     this.#decodedOf.set(lane, (this.#decodedOf.get(lane) ?? 0) + sign * transactions.length)
   }
 
-  /** Digests of the oldest batches. */
+  /** Returns the digests of the oldest batches, at most `max` of them. */
   digests(max: number): readonly Digest[] {
     return [...this.#batches.keys()].slice(0, max)
   }

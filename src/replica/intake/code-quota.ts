@@ -12,7 +12,7 @@ const WAITING_PERCENT_MAX = 25
 export class CodeQuota {
   readonly #waiting = new Map<string, number>()
 
-  /** Returns whether a call fits the quota. An organization's first pending call always does, whatever its cost. */
+  /** Returns whether a call fits the quota. An organization's first pending call always fits, whatever its cost. */
   admits(organization: string, cost: number, blockCostMax: number): boolean {
     const waiting = this.#waiting.get(organization)
     return cost === 0 || waiting === undefined || 100 * (waiting + cost) <= WAITING_PERCENT_MAX * blockCostMax

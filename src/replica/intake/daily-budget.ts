@@ -81,8 +81,8 @@ export class DailyBudget {
 
   #reserveOf(transaction: Transaction, nowMs: TimeMs): string | undefined {
     const { organization, contract, method, validUntilMs } = transaction
-    // An expired transaction only reaches this point if its client needs a newer block as proof that it was not
-    // executed.
+    // An expired transaction reaches this point only if its client needs a newer block as proof that the transaction
+    // was not executed. Such transactions get a reserve of their own.
     if (validUntilMs < nowMs) return `${organization} expired`
     if (!isExempt(transaction)) return undefined
     const { chain, runtime } = this.#modules
@@ -106,7 +106,7 @@ export class DailyBudget {
 
   /**
    * Counts a final block, and logs any new budget warning.
-   * @param own the bytes that its executed transactions add, by the caller's organization
+   * @param own the bytes that the block's executed transactions add, by the caller's organization
    */
   onFinal({ height, timeMs }: Pick<BlockHeader, 'height' | 'timeMs'>, own: ReadonlyMap<string, number>): void {
     this.#count.addBlock(height, timeMs, own)

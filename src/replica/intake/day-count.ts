@@ -1,6 +1,6 @@
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 
-/** Unix time has no leap seconds, so each multiple of this is a midnight in UTC. */
+/** Length of a day, in ms. Unix time has no leap seconds, so each multiple of this value is a midnight in UTC. */
 const DAY_MS = 86_400_000
 
 /** Returns the next midnight in UTC. */

@@ -2,8 +2,8 @@ import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import { endOfDay } from './day-count.js'
 
 /**
- * Votes, key changes or revocations that a replica accepts per day beyond an organization's budget. Each method has this
- * reserve once for the admins, and once for all other members.
+ * Size of the votes, key changes or revocations that a replica accepts per day beyond an organization's budget. Each
+ * method has one such reserve for the admins, and one for all other members.
  * @limit bytes: `identity/over-budget`
  */
 const RESERVE_BYTES_MAX = 4 * 1024 * 1024
@@ -26,7 +26,8 @@ export const isExempt = ({ contract, method }: Transaction): boolean => EXEMPT.g
 
 /**
  * Limits the exempt calls that organizations make beyond their budgets. Each method and role has its own reserve, so a
- * script that repeats one call cannot block the others, and a stolen member key cannot stop an admin from retiring it.
+ * script that repeats one call cannot block the others, and a stolen member key cannot stop an admin from retiring that
+ * key.
  *
  * Invariant: no reserve grants more than `RESERVE_BYTES_MAX` per UTC day.
  */

@@ -6,7 +6,7 @@ interface Entry<T> {
   next: Entry<T> | undefined
 }
 
-/** The entries of one connection, oldest first. */
+/** One connection's entries, as a linked list with the oldest first. */
 interface Connection<T> {
   first: Entry<T>
   last: Entry<T>
@@ -40,9 +40,9 @@ export class FairQueue<T> {
   }
 
   /**
-   * Adds an item, unless that would leave less free space than its client and its connection use, added together. One
-   * connection can therefore fill at most a third of the queue and one client at most half, which leaves room for
-   * newcomers.
+   * Adds an item, unless the remaining free space would then be less than the bytes queued by its client plus the bytes
+   * queued by its connection. One connection can therefore fill at most a third of the queue and one client at most
+   * half, which leaves room for newcomers.
    */
   push(name: string, number: number, item: T, bytes: number): boolean {
     const client: Client<T> = this.#clients.get(name) ?? { connections: new Map(), bytes: 0 }
@@ -77,7 +77,7 @@ export class FairQueue<T> {
     return items
   }
 
-  /** Removes and returns the items at the front of every connection for which a condition holds. */
+  /** From the front of each connection's queue, removes items for as long as `isDue` holds, and returns them. */
   takeWhile(isDue: (item: T) => boolean): T[] {
     const items: T[] = []
     for (const [name, { connections }] of this.#clients) {

@@ -2,7 +2,10 @@ import { type Height, LIMITS } from '../../protocol/types/index.js'
 
 /** Tracks the work that a correct peer needs only once. A peer is charged CPU time only for repeats (rule P3). */
 
-/** Snapshot parts remembered per peer: every chunk of one snapshot, and as many blocks. */
+/**
+ * Maximum number of snapshot parts remembered per peer: enough for every chunk of one snapshot, plus the same number of
+ * blocks.
+ */
 const PARTS_MAX = 2 * LIMITS.snapshotChunksMax
 
 /** Tracks the highest height that a peer has voted at or been served, to recognize repeats. It never decreases. */

@@ -137,7 +137,8 @@ export class Ingress {
   certificate(certificate: Certificate): Verified<Certificate> | undefined {
     const { views } = this.#context
     if (certificate.view !== views.current.view.id) return this.reject('wrong-view')
-    // A recovery voids everything that the old view certified above its base (rule T3).
+    // Reject a finality certificate for a height that another view orders. For example, a recovery voids everything
+    // that the old view certified above the recovery's base (rule T3).
     const isBeyond = certificate.kind === 'accept' && views.at(certificate.cid).hash !== views.current.hash
     if (isBeyond) return this.reject('wrong-view')
     if (this.#authenticity.certificateProblem(certificate, certificate.kind) !== undefined) {
@@ -159,8 +160,8 @@ export class Ingress {
 
   /**
    * Decodes a batch and verifies the signature of its author. Does not verify the transactions.
-   * @param handlers `wants` is called before the signature is verified, `forged` with the claimed author if it is
-   *   invalid
+   * @param handlers `wants` is called before the signature is verified. `forged` is called with the claimed author if
+   * the signature is invalid
    */
   openBatch(
     bytes: Uint8Array,
@@ -185,7 +186,10 @@ export class Ingress {
     return isForeign ? this.reject('foreign-vouching') : carried.batch
   }
 
-  /** Verifies the author's signature on a batch in a peer's block, because none of the block's hashes covers it. */
+  /**
+   * Verifies the author's signature on a batch in a peer's block, because none of the block's hashes covers that
+   * signature.
+   */
   batchOfBlock(carried: CarriedBatch, height: Height): Batch | undefined {
     const inForce = this.#context.views.at(height)
     if (carried.view !== inForce.view.id) return this.reject('wrong-view')
@@ -224,7 +228,7 @@ export class Ingress {
     return markVerified(batch)
   }
 
-  /** Verifies the client signatures of new transactions. Vouched ones have none. */
+  /** Verifies the client signatures of new transactions. Vouched transactions have no signature, and always pass. */
   async verifyTransactions(transactions: readonly Transaction[]): Promise<readonly boolean[]> {
     const jobs: SignatureJob[] = []
     const positions: number[] = []

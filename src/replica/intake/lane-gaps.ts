@@ -5,7 +5,8 @@ import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.js'
  * Detects batches that are behind a gap in their lane, where no leader can order them (rule P2). The core does not see
  * batches that are still being verified or were skipped, so this class tracks what each author has actually sent.
  *
- * Invariant: each lane has one entry, its author's latest run of consecutive batches, whose end only moves forward.
+ * Invariant: each lane has one entry, which is its author's latest run of consecutive batches. The end of that run only
+ * moves forward.
  */
 export class LaneGaps {
   readonly #runs = new Map<ReplicaId, { readonly first: LanePlace; readonly last: LanePlace }>()

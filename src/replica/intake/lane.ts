@@ -61,14 +61,17 @@ export class Lane {
   #flushSoon = false
   #cancelGather: (() => void) | undefined
 
-  /** @param start start counter of this replica */
+  /**
+   * @param start counter that increases each time this replica starts
+   * @param start start counter of this replica
+   */
   constructor(context: ReplicaContext, modules: LaneModules, options: LaneOptions, start: number) {
     this.#context = context
     this.#modules = modules
     this.#options = options
     // Choose an incarnation that no earlier run has used, because peers may still hold that run's batches. The second
-    // argument applies if the start counter was lost. It adds `start` rather than 1, because two runs see the same head
-    // if none of the first run's batches was executed.
+    // argument of `Math.max` applies if the start counter was lost. It adds `start` rather than 1 to the head's
+    // incarnation, because two runs see the same head if none of the first run's batches was executed.
     this.#incarnation = Math.max(start * INCARNATIONS_PER_START, this.#head().incarnation + start)
   }
 
@@ -105,7 +108,7 @@ export class Lane {
     return this.#gatheredBytes
   }
 
-  /** Continues if the lane was waiting for the uplink. */
+  /** Resumes packing if the lane was waiting for room on the uplink. */
   resume(): void {
     if (this.#isBlocked) this.#flushInThisTurn()
   }
@@ -135,7 +138,7 @@ export class Lane {
     this.#schedule()
   }
 
-  /** Starts over in a new view, where batches of the previous one are void. */
+  /** Begins a new incarnation for a new view, because batches signed for the previous view are no longer valid. */
   renew(): void {
     this.#begin(Math.max(this.#incarnation, this.#head().incarnation) + 1)
   }

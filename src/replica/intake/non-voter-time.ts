@@ -1,7 +1,7 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * CPU time of a voter's main thread for all observers, candidates and former voters together.
+ * Main-thread CPU time that a voter spends on all observers, candidates and former voters together.
  * @limit ms per second: The voter pauses reading from those that use more than their share.
  */
 export const NON_VOTERS_MS_PER_SECOND = 80
@@ -32,8 +32,8 @@ export class NonVoterTime {
   }
 
   /**
-   * Pays off debts with the budget accrued since the last call. The smallest go first, so their unused share passes to
-   * the others.
+   * Pays off debts with the budget accrued since the last call. The smallest debts are paid first, so that the part of
+   * their share that they do not need goes to the larger debts.
    */
   #pay(nowMs: number): void {
     // Paying at most once per millisecond keeps a flood of small frames from sorting the debts each time.

@@ -181,7 +181,7 @@ export class OrderedCalls {
   }
 
   /**
-   * Tries to admit a caller's first call. If that has to wait, so do all later ones.
+   * Tries to admit a caller's first call. If that call has to wait, so do the caller's later calls.
    * @returns whether the call has left the queue
    */
   #takeTurn(queue: Queue): boolean {

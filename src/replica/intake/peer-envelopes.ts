@@ -57,8 +57,8 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Returns whether this is the peer's first vote of its kind at a height, or the first that it has relayed at this
-   * replica's request. Such votes are not charged to its CPU budget (rule P3).
+   * Returns whether this is the peer's first vote of its kind at a height, or the first such vote that it has relayed
+   * at this replica's request. Such votes are not charged to its CPU budget (rule P3).
    */
   noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
     const { message, sender } = carried?.signed ?? {}
@@ -108,7 +108,8 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Bans a peer that sent an invalid signature under its own name. A peer that forwarded one is only charged for it.
+   * Returns a handler for forged messages. It bans a peer that sent an invalid signature under its own name. A peer
+   * that only forwarded the forgery is charged for it, but not banned.
    */
   #forged(from: ReplicaId): (author: ReplicaId) => void {
     return (author) => {

@@ -62,7 +62,10 @@ export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModu
   readonly peers: PeerStatuses
 }
 
-/** Budget class of each kind of frame. Envelopes are charged by their message, malformed frames by their stream. */
+/**
+ * Budget class of each kind of frame. An envelope's class depends on the message inside it, and a malformed frame's
+ * class on the stream that carried it.
+ */
 const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> = {
   batch: 'batches',
   acknowledgement: 'votes',
@@ -201,7 +204,7 @@ export class PeerFrames {
     )
   }
 
-  /** Handles all of a frame except its batches. */
+  /** Handles a frame's contents, except for its batches, which `#takeBatches` queues. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
     const { budgets, repair, comparison, health, ingress, ownVotes, recoveries, transfer } = this.#modules
@@ -297,8 +300,8 @@ export class PeerFrames {
   }
 
   /**
-   * Returns whether a peer votes in the newest proven view. Claims are counted against that view, because the ledger's
-   * older view may be too small to tolerate a liar (rule V5).
+   * Returns whether a peer votes in the newest proven view. Only those voters' claims count, because the ledger's older
+   * view may be too small to tolerate a liar (rule V5).
    */
   #isNewestVoter(peer: ReplicaId): boolean {
     return this.#context.views.newest.replicas.some(({ id }) => id === peer)
@@ -316,8 +319,8 @@ export class PeerFrames {
     if (roles.onlyReads(from)) return
     const { views } = this.#context
     if (this.#isNewestVoter(from)) twins.note(from, status, atMs)
-    // At least one of f + 1 reporters is correct, and a correct member never mistakes a restart for a second process
-    // (rule T5).
+    // Believe that another process uses this replica's key once f + 1 voters report it. At least one of them is
+    // correct, and a correct member never mistakes a restart for a second process (rule T5).
     const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
     if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)

@@ -61,7 +61,7 @@ export class PeerRequests {
 
   fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
     const serve = (bytesMax: number): number => this.#serveFetch(from, traffic, request, bytesMax)
-    // Serve a voter's request for batches and values immediately, because its vote may depend on them.
+    // Serve a voter's request for batches and values immediately, because the voter may need them before it can vote.
     if (request.fromHeight === 0 && !this.#modules.roles.onlyReads(from)) serve(0)
     else this.#modules.pacer.submit(from, 'catch-up', serve)
   }
@@ -116,8 +116,8 @@ export class PeerRequests {
 
   /**
    * Queues a snapshot request. Reading from a voter continues meanwhile, because the snapshot server limits its
-   * concurrent replies. Reading from a non-voter pauses, so that it cannot occupy all those slots before it is charged.
-   * Manifest requests never pause reading, because they can take too long.
+   * concurrent replies. Reading from a non-voter pauses, so that the non-voter cannot occupy all of the server's reply
+   * slots before it is charged. Manifest requests never pause reading, because they can take too long.
    */
   snapshot(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
     const { pacer, report, time } = this.#modules

@@ -11,7 +11,7 @@ type Work = FrameClass | 'tasks' | 'views'
 
 export const WASTE_MS_PER_SECOND = {
   /**
-   * CPU time for a peer's votes, except the first ones at each height.
+   * CPU time for a peer's votes, except its first vote of each kind at each height.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   votes: 25,
@@ -74,8 +74,8 @@ const MEASURED_MS_MAX = 50
 /** Maximum number of refundable charges tracked per account. Beyond that, the oldest is forfeited. */
 const DEPOSITS_MAX = 256
 /**
- * Number of recently finalized batches to remember, in each of two generations. One late copy of each batch is not
- * charged to its author.
+ * Number of recently finalized batches to remember, in each of two generations. The author of a remembered batch may
+ * send one late copy of it without being charged.
  */
 const FINAL_MAX = 4_096
 /** Interval at which a paused peer is checked, because a refund can end the pause at any time, in ms. */
@@ -188,8 +188,8 @@ export class PeerTime {
   }
 
   /**
-   * Charges an author for sending a batch that this replica already has. One copy of a final batch is free, or a
-   * lagging replica could never work through a busy author's backlog.
+   * Charges an author for sending a batch that this replica already has. One copy of a final batch is free. Otherwise a
+   * lagging replica would keep pausing a busy author, and could never work through that author's backlog.
    */
   chargeCopy({ lane, digest }: Batch, of: Work, ms: number): void {
     const freeCopies = this.#final.has(digest) ? this.#final : this.#finalBefore

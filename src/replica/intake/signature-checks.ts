@@ -25,7 +25,7 @@ export class SignatureChecks<T extends { readonly transaction: Transaction }> {
   readonly #onVerdict: (item: T, isValid: boolean) => void
   /** The groups whose results have not been reported yet, oldest first. */
   readonly #groups: Group<T>[] = []
-  /** The last group, while it still takes items. */
+  /** The newest group, until its verification starts. New items are added to it. */
   #open: Group<T> | undefined
   #size = 0
 

@@ -27,7 +27,7 @@ import { SignatureChecks } from './signature-checks.js'
 import { Tally } from './tally.js'
 
 /**
- * Forwarded transactions whose outcome an observer awaits.
+ * Total size of the forwarded transactions whose outcome an observer awaits.
  * @limit bytes: `replica/busy`
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
@@ -49,7 +49,7 @@ export interface SubmissionModules
   readonly uplink: Uplink
 }
 
-/** Where the outcome of one submission goes. */
+/** The callback that receives one submission's outcome, with the submission's bookkeeping. */
 interface Listener extends Pick<Submission, 'onOutcome' | 'position' | 'sinceMs'> {
   /** The queue in which the submission occupies a slot until it has an outcome. */
   readonly queue: Pick<Backlog, 'release'>
@@ -69,7 +69,7 @@ interface Waiting {
   readonly sinceMs: number
   /** The cost charged to its organization's `CodeQuota`. */
   readonly codeCost: number
-  /** The bytes reserved in the daily budget while it is pending, or 0 if this replica did not admit it. */
+  /** The bytes reserved in the daily budget while the transaction is pending, or 0 if this replica did not admit it. */
   readonly budgetBytes: number
   readonly listeners: Listener[]
   isForwarded?: boolean
@@ -203,7 +203,10 @@ export class Submissions {
     else if (!this.#admit(transaction, listener)) this.#refuse(listener, busy())
   }
 
-  /** Handles a transaction that fails the cheap checks, or that is known already. Returns whether it did. */
+  /**
+   * Handles a transaction that fails the cheap checks, or that is known already. Returns whether the transaction was
+   * handled.
+   */
   #answerEarly(transaction: Transaction, submitter: Submitter, listener: Listener): boolean {
     const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
     if (refusal === undefined) return this.#answerKnown(transaction, listener)
@@ -278,7 +281,7 @@ export class Submissions {
   }
 
   #onVerdict({ transaction, listener, settles }: Incoming, isValid: boolean): void {
-    // The replica halted or stopped during verification, and has already refused it.
+    // The replica halted or stopped during verification, and has already refused the transaction.
     if (listener.isAnswered) return
     if (!isValid) this.#refuse(listener, badSignature())
     // The transaction may have been executed while its signature was verified.
@@ -302,8 +305,8 @@ export class Submissions {
       .forward(transaction, settles, isAwaited)
       .then((refusal) => {
         if (refusal === undefined || !isAwaited()) return
-        // The client's next step is to ask this replica for a block that proves the expiry, so delay the outcome until
-        // that block has arrived.
+        // The client's next step is to ask this replica for a block that proves that the transaction expired, so delay
+        // the outcome until that block has arrived.
         if (settles && refusal.code === 'transaction/expired') return
         this.#remove(id)
         for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })

@@ -4,7 +4,7 @@ import type { Clock, Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
 /**
- * Clock difference from most peers.
+ * Difference between a replica's clock and the clocks of most of its peers.
  * @limit ms: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
  */
 export const CLOCK_WARN_MS = 1_000

@@ -11,12 +11,15 @@ export const FREE_BYTES_MIN = 256 * 1024 * 1024
 export const ROOM_CHECK_MS = 1_000
 
 /**
- * Largest disk reserve, on top of the minimum free space, that old blocks may not use. The reserve is three times the
- * minimum, and at least 64 MiB.
+ * Upper bound on the disk reserve that old blocks may not use. The reserve comes on top of the minimum free space. It
+ * is three times that minimum, and at least 64 MiB.
  * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
-/** Minimum disk space that is kept free of old blocks, on top of the minimum free space, in bytes. */
+/**
+ * Lower bound on the disk reserve that old blocks may not use, in bytes. The reserve comes on top of the minimum free
+ * space.
+ */
 const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
 
 interface DiskWatchModules {
@@ -28,7 +31,8 @@ interface DiskWatchModules {
 /**
  * Monitors free disk space, so that clients are refused before the log and the ledger run out of it (rule D5).
  *
- * Invariant: `hasRoomForHistory` has a higher threshold than `isShort`, so old blocks give way before clients do.
+ * Invariant: `hasRoomForHistory` has a higher threshold than `isShort`, so the replica stops using space for old blocks
+ * before it starts refusing clients.
  */
 export class DiskWatch {
   readonly #modules: DiskWatchModules

@@ -70,7 +70,7 @@ export class Housekeeping {
 
   #checkFreeSpace(): void {
     const { disk, report, watchdog } = this.#parts
-    // Further requests would only pile up behind the hung one.
+    // While the disk is hung, skip the check. More disk requests would only pile up behind the hung operation.
     if (watchdog.isHung) return
     watchdog.watch('free-space', disk.check()).catch((error: unknown) => report({ kind: 'failed', error }))
   }

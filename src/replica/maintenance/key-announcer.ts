@@ -57,8 +57,8 @@ export class KeyAnnouncer {
   #nextKey(): string | undefined {
     const { keys, ledger, report } = this.#modules
     try {
-      // Skip keys that the ledger has already seen, because none can be announced twice. A rotation or a recovery may
-      // have replaced a key that was announced earlier.
+      // Skip keys that the ledger has already seen, because a key cannot be announced twice. A rotation or a recovery
+      // may have replaced a key that was announced earlier.
       return keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
     } catch (error) {
       report({ kind: 'failed', error })

@@ -58,7 +58,8 @@ export class OldKeys {
     )
     if (due === undefined || this.#isRetiring || cores.signer === undefined) return
     this.#isRetiring = true
-    // A listing can fail while the ledger is replaced by a snapshot, or closed. The next check begins again.
+    // A listing can fail while the ledger is replaced by a snapshot, or closed. The next check then restarts the
+    // retirement from the first page.
     await this.#retire(due).catch((error: unknown) =>
       logger.warn({ organization: due.organization, problem: String(error) }, 'the old keys could not be listed'),
     )

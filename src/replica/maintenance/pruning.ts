@@ -7,7 +7,7 @@ import type { LedgerMaintenanceOptions } from '../options.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
 
-/** Blocks per pruning step, unless there is a large backlog. */
+/** Number of blocks per pruning step, unless a large backlog calls for more. */
 const PRUNE_STEP_BLOCKS_MIN = 32
 /** Maximum number of blocks per pruning step. */
 const PRUNE_STEP_BLOCKS_MAX = 1_000

@@ -12,11 +12,14 @@ import type { PeerStatuses } from '../status/peer-statuses.js'
 import { governanceCall } from './governance-call.js'
 import { tipRecord } from './tip-record.js'
 
-/** Age in block time at which a readiness statement is renewed, in ms. This is half of its validity in the contract. */
+/**
+ * Age in block time at which a readiness statement is renewed, in ms. This is half the time for which the contract
+ * considers a statement valid.
+ */
 const RENEW_MS = 30_000
 /**
- * Interval at which a member submits a statement again, in ms. The leader submits it first, the others one interval
- * later.
+ * Interval at which a member resubmits another replica's readiness statement, in ms. The leader submits the statement
+ * at once, and the other members wait one interval first.
  */
 const CARRY_MS = 5_000
 
@@ -50,7 +53,10 @@ export class Readiness {
     this.#allCandidates = tipRecord(modules.ledger, governanceKeys.candidates)
   }
 
-  /** Returns the statement of this replica, if it holds a proposed key, has caught up, and could vote. */
+  /**
+   * Returns this replica's signed readiness statement, or `undefined` unless it holds a proposed key, has caught up,
+   * and could vote.
+   */
   statement(): SignedReady | undefined {
     const { cores, keys, ledger } = this.#modules
     const replica = this.#context.self

@@ -9,7 +9,7 @@ import type { Report } from '../events.js'
 import type { LedgerMaintenanceOptions } from '../options.js'
 import type { ScrubStatus } from '../status/status-types.js'
 
-/** Rows that one scrub step reads. */
+/** Maximum number of ledger rows that one scrub step reads. */
 const SCRUB_ROWS_MAX = 200
 /**
  * Time in which the scrub should read the whole ledger.
@@ -18,7 +18,7 @@ const SCRUB_ROWS_MAX = 200
 const SCRUB_PASS_MS_MAX = 30 * DAY_MS
 /** Fraction of a CPU core that a scrub pass starts with. It is enough for a small ledger. */
 const FIRST_SHARE = 0.002
-/** Maximum fraction of a CPU core. A pass ramps up to it linearly over `RAMP_MS`. */
+/** Maximum fraction of a CPU core that the scrub uses. Each pass ramps up to it linearly over `RAMP_MS`. */
 const FULL_SHARE = 0.05
 const RAMP_MS = 2 * DAY_MS
 /**
@@ -79,7 +79,7 @@ export class Scrub {
       })
   }
 
-  /** Waits for the current steps. */
+  /** Waits for any scrub steps that are in progress. */
   async stop(): Promise<void> {
     await this.#running
   }

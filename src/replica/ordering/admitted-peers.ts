@@ -14,7 +14,7 @@ import { expulsionOf } from '../expulsion.js'
 import { readRecord } from './view-schedule.js'
 
 /**
- * Former members of the view that are still served.
+ * Number of former members that a replica still serves.
  * @limit replicas: Those that left first cannot connect.
  */
 const FORMER_PEERS_MAX = 32
@@ -29,7 +29,7 @@ export function observersIn(state: StateReader): readonly ObserverRecord[] {
   return listed.filter(({ organization }) => expulsionOf(state, organization) === undefined)
 }
 
-/** Returns whether a vote has removed this transport key as an observer. */
+/** Returns whether a governance vote has revoked the observer access of this transport key. */
 export const isDisconnected = (state: StateReader, peerId: string): boolean =>
   state.get(DISCONNECTED + peerId) !== undefined
 

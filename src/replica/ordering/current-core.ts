@@ -18,7 +18,10 @@ import type { ReplicaOptions } from '../options.js'
 import { observersIn } from './admitted-peers.js'
 import type { RestoredLog } from './restored-log.js'
 
-/** Maximum number of batches kept per lane, as a multiple of the number that a correct author has pending. */
+/**
+ * Maximum number of batches kept per lane, as a multiple of the most that a correct author has pending
+ * (`batchesInFlightMax`).
+ */
 const LANE_BATCHES_MAX_FACTOR = 2
 const VOTES_LOST: WalRecord = { kind: 'lost' }
 const NO_EFFECTS: readonly Effect[] = []
@@ -51,7 +54,10 @@ export class CurrentCore {
    */
   #isPresumedNew: boolean
 
-  /** @param log what the write-ahead log held at the start */
+  /**
+   * @param log what the write-ahead log contained at startup
+   * @param log what the write-ahead log held at the start
+   */
   constructor(
     context: ReplicaContext,
     modules: Modules,
@@ -89,7 +95,7 @@ export class CurrentCore {
     return begins ? this.#core.durableRecords() : undefined
   }
 
-  /** Marks the key of the view as used, once the log of the view is durable. */
+  /** Marks this replica's key for the current view as used. Call it once the view's log is durable. */
   markKeyUsed(): void {
     const key = this.#ownKey()
     if (key !== undefined) this.#modules.keys.use(key)
@@ -105,7 +111,9 @@ export class CurrentCore {
     this.#isPresumedNew = false
   }
 
-  /** Returns whether this replica has a key of any view that its ledger proves, even a future one. */
+  /**
+   * Returns whether this replica holds a voter's private key in any view that its ledger proves, even a future view.
+   */
   #holdsVoterKey(): boolean {
     const { keys, ledger } = this.#modules
     const views = [...this.#context.views.all, ...ledger.recoveries()]
@@ -202,8 +210,8 @@ export class CurrentCore {
     const records = this.#core.durableRecords()
     if (before === after) return this.#isDisowned() ? this.#withoutVotes(records) : records
     if (this.#hasUnusedKey()) return []
-    // This process became a voter without reporting ready, so an earlier process must have done that (rule V4). The
-    // data folder is therefore a stale copy, and votes may be lost.
+    // This process became a voter without reporting ready, so an earlier process with this key must have reported ready
+    // (rule V4). The data folder is therefore a stale copy, and votes may be lost.
     if (this.#isPresumedNew && this.#signer !== undefined) return [VOTES_LOST]
     const { silent: abstention } = this.#core.status()
     // A replica that lost its disk while it was not a voter has not yet determined which votes it may have lost, so it
@@ -213,8 +221,8 @@ export class CurrentCore {
   }
 
   /**
-   * Returns whether the certificate at the tip holds a vote of this replica that its log lacks (rule T1). A snapshot
-   * may bring such a certificate.
+   * Returns whether the certificate at the tip holds a vote of this replica that its log lacks (rule T1). Adopting a
+   * snapshot can put such a certificate at the tip.
    */
   #isDisowned(): boolean {
     const { ledger } = this.#modules
@@ -267,7 +275,8 @@ export class CurrentCore {
       clockDriftMsMax: parameters.clockDriftMsMax,
       dedupWindowMs: parameters.dedupWindowMs,
       timings: this.#options.timings,
-      // Each transaction costs at least one unit.
+      // Each transaction costs at least one unit, so a proposal never needs more than `costMax` transactions to be
+      // full.
       proposalTransactions: Math.min(this.#options.proposalTransactions, bounds.costMax),
       bounds,
       laneBatchesMax: this.#options.lane.batchesInFlightMax * LANE_BATCHES_MAX_FACTOR,

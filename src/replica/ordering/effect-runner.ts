@@ -117,7 +117,7 @@ export class EffectRunner {
     return kind === 'accept' || kind === 'stop-data' ? this.#appended : this.#promised
   }
 
-  /** Stops. Messages that wait for a sync are not sent. */
+  /** Stops performing effects. Messages that are waiting for a log sync are never sent. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#clear()
@@ -141,7 +141,7 @@ export class EffectRunner {
     this.#timers.clear()
   }
 
-  /** Called after the log was rewritten elsewhere. */
+  /** Resets the baseline for log compaction. Called after another component has rewritten the log. */
   compacted(): void {
     this.#sizeAfterCompaction = this.#modules.wal.size()
   }

@@ -2,12 +2,12 @@ import type { Counters, Logger } from '../../protocol/ports.js'
 import type { Evidence } from '../../protocol/types/index.js'
 
 /**
- * Evidence that a replica keeps.
+ * Number of proofs of misbehaviour that a replica keeps.
  * @limit pieces: The oldest is dropped.
  */
 const EVIDENCE_MAX = 64
 /**
- * Evidence against one replica, so that it cannot displace evidence against others.
+ * Number of proofs kept against any one replica, so that they cannot displace the evidence against others.
  * @limit pieces: Further evidence is only counted.
  */
 const EVIDENCE_PER_REPLICA_MAX = 8

@@ -32,7 +32,7 @@ interface Sample {
 export class Measures {
   readonly #clock: Clock
   readonly #samples = new Map<ReplicaId, Sample[]>()
-  /** Time to execute one transaction, and to sync the ledger, in ms. */
+  /** Moving averages of the time to execute one transaction, and of the time to sync the ledger, in ms. */
   #transactionMs = 0
   #syncMs = 0
   #pingedMs = Number.NEGATIVE_INFINITY
@@ -78,7 +78,10 @@ export class Measures {
     return median(this.#samples.get(id)?.filter(({ atMs }) => nowMs - atMs <= SAMPLES_MS))
   }
 
-  /** The shortest of the latest round trips to a peer, which had the least queueing, in ms; 0 if none was measured. */
+  /**
+   * Returns the shortest of the latest round trips to a peer, in ms, or 0 if none was measured. That sample includes
+   * the least queueing delay.
+   */
   shortestRoundTripTo(id: ReplicaId): number {
     return sortNumbers((this.#samples.get(id) ?? []).map(({ ms }) => ms))[0] ?? 0
   }

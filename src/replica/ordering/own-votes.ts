@@ -7,7 +7,7 @@ import type { Ingress } from '../intake/ingress.js'
 import { trySendFrame } from '../send-frame.js'
 import { NewestVotes } from './newest-votes.js'
 
-/** Maximum number of answers per peer and second. */
+/** Maximum number of responses that each peer is sent per second. */
 const ANSWERS_PER_SECOND_MAX = 10
 /** Maximum number of recent blocks whose certificates are searched for a peer's signature. */
 const SEARCHED_HEIGHTS_MAX = 64
@@ -43,8 +43,8 @@ export class OwnVotes {
   }
 
   /**
-   * Sends a peer its own newest votes, even if this replica is still waiting for the same from others. Votes in memory
-   * take precedence, being newer than those in the ledger.
+   * Sends a peer the newest votes that the peer itself signed, even if this replica is still waiting to learn its own
+   * earlier votes. Votes in memory take precedence, because they are newer than those in the ledger.
    */
   answer(peer: ReplicaId, view: ViewId): void {
     if (!this.#mayAnswer(peer)) return

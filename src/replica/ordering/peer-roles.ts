@@ -5,8 +5,8 @@ import type { Chain } from '../execution/staged-chain.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
 
 /**
- * How long a removed peer may still fetch blocks, in ms. This lets it learn of its removal and report that to its
- * operator.
+ * How long a removed peer may still fetch blocks, in ms. This lets the peer fetch the block that removed it, and report
+ * the removal to its operator.
  */
 const LEAVE_MS = 3_000
 

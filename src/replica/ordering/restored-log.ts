@@ -11,7 +11,10 @@ export interface RestoredLog {
   readonly records: readonly WalRecord[]
   /** The logged batches from the current view. */
   readonly batches: readonly Batch[]
-  /** Transactions of this replica's clients, in batches of an earlier view. */
+  /**
+   * Transactions from this replica's clients that were logged in batches of an earlier view. They are repacked at
+   * startup.
+   */
   readonly transactions: readonly Transaction[]
   /** The log belongs to a later view than the ledger, so the votes were cast on another ledger. */
   readonly ahead: boolean

@@ -1,6 +1,6 @@
 import type { Height, Regency, WalRecord } from '../../protocol/types/index.js'
 
-/** Returns the highest instance with an ACCEPT of this replica in the log, or 0. */
+/** Returns the highest height for which the log holds an ACCEPT by this replica, or 0. */
 export function highestAccept(records: Iterable<WalRecord>): Height {
   let highest = 0
   for (const record of records) {

@@ -14,8 +14,8 @@ const INSTANCES_MAX = 4
 /** How long a peer's report of a duplicate process remains valid, in ms. */
 const REPORT_MS = 5_000
 /**
- * How long connected peers may stay silent before this process assumes that they are talking to another one with the
- * same key, in ms.
+ * How long connected peers may stay silent before this process assumes that they are talking to another process with
+ * the same key, in ms.
  */
 const SHADOWED_MS = 10_000
 /** How long a dead connection can still appear open: one ping interval plus one ping timeout, in ms. */

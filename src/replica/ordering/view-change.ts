@@ -33,8 +33,8 @@ async function resume(parts: ReplicaParts): Promise<void> {
 }
 
 /**
- * Replays the statuses of peers in later views to the new core. Otherwise catch-up would wait for a fresh status in
- * every view.
+ * Replays the statuses of peers in later views to the new core. Otherwise a replica that is catching up would have to
+ * wait for a fresh status each time it enters a view.
  */
 function recallStatuses({ context, measures, peers, report, roles }: ReplicaParts): void {
   for (const [from, { status }] of peers.all) {

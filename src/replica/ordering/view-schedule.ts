@@ -50,7 +50,7 @@ export interface ViewInForce extends ScheduledView {
  */
 export class ViewSchedule {
   readonly #sha256: Sha256
-  /** Ascending by id and by first height. */
+  /** The known views, in ascending order of id and therefore of first height. */
   #views: ViewInForce[]
   #candidates: readonly ReplicaInfo[] = []
   #current: ViewInForce
@@ -192,8 +192,8 @@ export class ViewSchedule {
   }
 
   /**
-   * Returns the current view's last height if these state changes schedule the next view. It takes effect only once
-   * their block is final (rule V2).
+   * Returns the current view's last height if these state changes schedule the next view. That height is binding only
+   * once the block with these changes is final (rule V2).
    */
   endSetBy(changes: readonly StateChange[]): Height | undefined {
     if (this.isLeftBehind) return undefined
@@ -282,7 +282,7 @@ export class ViewSchedule {
     return [...new Map([...this.#candidates, ...replicas].map((info) => [info.id, info])).values()]
   }
 
-  /** Returns the replicas that left before the previous view, ascending by the time at which they left. */
+  /** Returns the replicas that left before the previous view, in the order in which they left. */
   former(): readonly ReplicaInfo[] {
     const known = new Set(this.peers().map(({ id }) => id))
     const replicas = this.#views.flatMap(({ view }) => view.replicas).reverse()

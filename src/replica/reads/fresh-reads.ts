@@ -11,7 +11,8 @@ import { sendFrame, trySendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 
 /**
- * Rounds of fresh reads that a voter starts, after a burst of two seconds' worth. Other replicas start a tenth as many.
+ * Rate at which a voter starts rounds of fresh reads, after an initial burst of two seconds' worth. For non-voters, the
+ * rate is a tenth of this.
  * @limit rounds per second: Reads wait for the next round, and share it.
  */
 export const READ_ROUNDS_PER_SECOND_MAX = 500
@@ -20,8 +21,8 @@ const NON_VOTER_ROUND_COST = 10
 const ASK_AGAIN_MS = 100
 
 /**
- * Called exactly once. Without a refusal, it means that the local final blocks include every write acknowledged before
- * the read began.
+ * Callback of a fresh read, called exactly once. A call without a refusal means that the local final blocks include
+ * every write acknowledged before the read began.
  */
 export type OnFresh = (refusal?: OwnRefusal) => void
 
@@ -37,7 +38,7 @@ interface Round {
   readonly reads: Set<OnFresh>
   /** The view that orders this replica's next height. */
   view: View
-  /** The lowest read index that each of its members has reported in this view. */
+  /** The lowest read index that each member of `view` has reported in this round. */
   readonly indexes: Map<ReplicaId, Height>
 }
 
@@ -200,8 +201,8 @@ export class FreshReads {
   }
 
   /**
-   * Returns the members that have not yet reported a read index which is final locally. An inflated index is therefore
-   * no worse than no response.
+   * Returns the members that have not yet reported a read index which is final locally. A faulty member that inflates
+   * its index just stays in this list, as if it had not responded.
    */
   #unconfirmed({ replicas }: View, indexes: Round['indexes']): readonly ReplicaId[] {
     const { final } = this.#modules.chain

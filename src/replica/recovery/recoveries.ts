@@ -78,7 +78,7 @@ export class Recoveries {
     const { id } = link.view
     const old = views.byId(id - 1)
     const known = views.byId(id)
-    // A replica that has not reached the old view yet will receive the link again.
+    // Ignore the link if this replica has not reached the replaced view yet. Peers will send it again once it has.
     if (old === undefined || id > views.current.view.id + 1) return
     if (known?.recovery !== undefined && isSameRecovery(this.#checks(link), known.recovery, link)) return
     const problem = recoveryProblem(link, this.#oldView(old), this.#checks(link))

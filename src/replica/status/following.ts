@@ -79,7 +79,7 @@ export class FollowingWatch {
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)
     this.#logged = text
     const reason = parts.observing.staleText()
-    // The text above already explains a replica that does not vote.
+    // Do not warn about staleness if `text` is set, because it already explains why this replica is not voting.
     const isStale = reason !== undefined && text === undefined && !parts.quorums.isStarting
     if (isStale && !this.#wasStale) parts.logger.warn({ reason }, 'this replica may be behind the network')
     this.#wasStale = isStale

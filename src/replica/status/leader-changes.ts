@@ -2,7 +2,7 @@ import type { RequestCause } from '../../consensus/index.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { Regency, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
-/** Number of changes that are remembered. */
+/** Number of leader changes that are remembered. */
 const CHANGES_MAX = 16
 
 /** A leader change, which starts a new regency. */
@@ -11,7 +11,7 @@ export interface LeaderChange {
   readonly leader: ReplicaId
   /** When it happened, by this replica's clock. */
   readonly timeMs: TimeMs
-  /** Why this replica requested the change. Absent if it only learned of it. */
+  /** Why this replica requested the change. Absent if the replica did not request it. */
   readonly cause?: RequestCause
 }
 

@@ -23,7 +23,7 @@ interface LinkWatchModules {
 export class LinkWatch {
   readonly #self: ReplicaId
   readonly #modules: LinkWatchModules
-  /** For how many checks each direction of a link has been down. */
+  /** For each direction of a link that is down, the number of consecutive checks for which it has been down. */
   #seconds = new Map<string, number>()
   #missing: readonly MissingLinks[] = []
 

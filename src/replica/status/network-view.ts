@@ -63,7 +63,8 @@ function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] 
 }
 
 function stateOf(why: Abstention | undefined, until: Height, isDiskHung = false): State {
-  // A hung disk must not mask these two: `lost` determines whether a recovery is needed, and `twin` is more urgent.
+  // A hung disk must not mask the reasons `lost` and `twin`: `lost` determines whether a recovery is needed, and `twin`
+  // is more urgent.
   if (isDiskHung && why !== 'lost' && why !== 'twin') return { why: 'disk-hung' }
   if (why === undefined) return undefined
   return until > 0 ? { why, until } : { why }
@@ -74,8 +75,8 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
   if (own.silent === 'twin') return TWIN_REMEDY
   if (own.isShadowed === true) return SHADOWED
   const strangers = silent.filter(({ why }) => why === 'other-network')
-  // If a quorum is voting, this replica's genesis is the right one. Otherwise it may be the misconfigured one, so
-  // report the mismatch.
+  // If a quorum is voting, this replica's genesis is the right one. Without a quorum, this replica may be the
+  // misconfigured one, so report the peers that run another network.
   if (quorum !== 'present' && strangers.length > 0) return strangersText(strangers)
   if (following !== undefined) return following
   if (changed !== undefined) return problemText(changedError(changed))

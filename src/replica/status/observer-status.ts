@@ -3,13 +3,16 @@ import type { Height, OperatedReplica } from '../../protocol/types/index.js'
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {
   /**
-   * How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have
-   * sent it a status.
+   * How far the observer's ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few
+   * voters have sent it a status.
    */
   readonly lagMs?: number
-  /** The height from which it has executed every block itself. Absent if an older release did not record that. */
+  /**
+   * The height from which the observer has executed every block itself. Absent if the ledger was written by an older
+   * release that did not record this height.
+   */
   readonly executedFrom?: Height
-  /** Present while it can reach none of the voters to which it forwards transactions. */
+  /** Why the observer can reach none of the voters to which it forwards transactions. Absent if it can reach one. */
   readonly forwardingProblem?: string
   /** The addresses in `observer.forwardTo`. */
   readonly forwardTo?: readonly ForwardingTarget[]
@@ -19,7 +22,7 @@ export interface ObserverStatus {
 export interface ForwardingTarget {
   /** Address of the voter's API. */
   readonly url: string
-  /** Present while the observer cannot reach a voter there. */
+  /** Why the observer cannot reach a voter at this address. Absent if it can. */
   readonly problem?: string
 }
 
@@ -27,6 +30,6 @@ export interface ForwardingTarget {
 export interface ObserverSummary extends OperatedReplica {
   /** Whether this replica is connected to it. */
   readonly connected: boolean
-  /** The height that its last status claims. Absent without a recent one. */
+  /** The final height that the observer's last status claims. Absent if there is no recent status. */
   readonly finalized?: Height
 }

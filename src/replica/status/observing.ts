@@ -15,7 +15,7 @@ import type { ObserverStatus, ObserverSummary } from './observer-status.js'
 import type { PeerStatuses } from './peer-statuses.js'
 
 /**
- * Lag of a replica behind the voters.
+ * Time by which a replica lags behind the voters.
  * @limit ms: It is unhealthy, and marks its answers as stale.
  */
 export const OBSERVER_LAG_MS_MAX = 5_000
@@ -119,7 +119,7 @@ export class Observing {
       return 0
     }
     // Take the smaller of two upper bounds. The time since this replica was last caught up overestimates the lag under
-    // constant load, and the age of its newest block does so after an idle period.
+    // constant load, and the age of its newest block overestimates it after an idle period.
     const ageMs = clocks.networkMs() - ledger.tip().header.timeMs
     return Math.max(0, Math.round(Math.min(nowMs - this.#caughtUpMs, ageMs)))
   }

@@ -24,7 +24,7 @@ export class PeerStatuses {
 
   note(from: ReplicaId, status: Status, atMs: TimeMs): void {
     if (!this.#heard.has(from) && this.#heard.size >= LIMITS.replicasMax) {
-      // Evict stale entries. Every candidate has a new id, so they would accumulate otherwise.
+      // Evict stale entries. Each candidate for membership has a new id, so entries would otherwise accumulate.
       for (const peer of this.#heard.keys()) if (!this.isHeard(peer, atMs)) this.#heard.delete(peer)
       for (const peer of this.withoutFlowControl) if (!this.#heard.has(peer)) this.withoutFlowControl.delete(peer)
     }

@@ -80,7 +80,7 @@ export class StatusSender {
     sendFrame(this.#modules, [...abstaining], 'transfer', { kind: 'status', status: proven })
   }
 
-  /** Repeats the last status to one peer, with a number for it to echo (rule O3). */
+  /** Resends the last status to one peer, with a `ping` value that the peer echoes in its pong (rule O3). */
   probe(peer: ReplicaId, ping: number): void {
     if (this.#last === undefined) return
     const { chain, cores } = this.#modules

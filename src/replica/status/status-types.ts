@@ -31,13 +31,17 @@ export interface NetworkView {
   readonly needed: number
   readonly silent: readonly AbstainingMember[]
   /**
-   * Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may
-   * return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so it needs a recovery.
+   * Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members
+   * may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so the network needs a
+   * recovery.
    */
   readonly quorum: 'present' | 'forming' | 'lost'
   /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */
   readonly noQuorumSinceMs?: TimeMs
-  /** A human-readable description of the missing replicas and what to do. Absent if none is missing. */
+  /**
+   * A human-readable description of what is wrong and what to do, for example if too few replicas vote. Absent if there
+   * is nothing to report.
+   */
   readonly advice?: string
 }
 
@@ -47,18 +51,21 @@ export interface PeerSummary extends OperatedReplica {
   readonly connected: boolean
   /** Time since its last status, in ms. Absent if none has arrived. */
   readonly silentForMs?: Fractional
-  /** The release that its last status claims. */
+  /** The release of etalon that the peer runs, according to its last status. */
   readonly release?: string
   readonly finalized?: Height
-  /** The height of its ledger on disk, as its last status claims. Absent up to release 0.6.0. */
+  /** The height of the peer's ledger on disk, according to its last status. Absent up to release 0.6.0. */
   readonly written?: Height
   readonly view?: ViewId
   readonly regency?: Regency
-  /** The highest height that it has accepted since this replica started, or 0. */
+  /** The highest height for which the peer's ACCEPT has arrived since this replica started, or 0. */
   readonly accepted: Height
   /** Median round-trip time, in ms. Absent if the peer has not answered recently. */
   readonly roundTripMs?: Fractional
-  /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
+  /**
+   * The peer's round-trip times to the members of the view, according to its last status. `silentForMs` gives their
+   * age.
+   */
   readonly roundTrips?: readonly RoundTrip[]
   /** The members from which it receives nothing directly, according to its last status. Absent up to release 0.7.0. */
   readonly unheard?: readonly ReplicaId[]
@@ -72,7 +79,7 @@ export interface MissingLinks extends OperatedReplica {
 
 /** A member that lacks a contract version, or has not reported having it. */
 export interface LackingMember extends OperatedReplica {
-  /** Absent if no status of the member has arrived. */
+  /** The release that the member runs. Absent if no status has arrived from it. */
   readonly release?: string
 }
 
@@ -109,7 +116,7 @@ export interface BudgetStatus {
   readonly dailyBytesMax: number
   /** When the counts reset: the next midnight in UTC. */
   readonly resetMs: TimeMs
-  /** What each organization has added today. */
+  /** Bytes that each organization has added today. */
   readonly bytes: Readonly<Record<string, number>>
   /** A warning for each organization that has used most or all of its budget. */
   readonly warnings: Readonly<Record<string, string>>
@@ -123,9 +130,9 @@ export interface ScrubStatus {
   readonly rounds: number
   /** Number of damaged entries found. */
   readonly damaged: number
-  /** Blocks repaired by peers. */
+  /** Number of blocks repaired by peers, plus the pages of the transaction index that were restored from the blocks. */
   readonly repaired: number
-  /** When the last complete pass ended, even before a restart. Absent until the first one has. */
+  /** When the last complete pass ended, even before a restart. Absent until the first pass has ended. */
   readonly completedMs?: TimeMs
   /** Time since the last complete pass ended, or since the first pass began. */
   readonly ageMs?: number
@@ -137,9 +144,12 @@ export interface ScrubStatus {
 export interface AddedBytes {
   /** Height of the last block that was counted. */
   readonly height: number
-  /** Blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier release. */
+  /**
+   * Number of blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier
+   * release.
+   */
   readonly blocks: number
-  /** By organization. */
+  /** Bytes added, by organization. */
   readonly bytes: Readonly<Record<string, number>>
 }
 /** A snapshot that a replica offers to its peers. */
@@ -155,7 +165,7 @@ export interface SnapshotSummary {
 
 /** How this replica's lane uses the links to the other voters. */
 export interface UplinkStatus {
-  /** Transactions keep waiting because the links to a quorum are full. */
+  /** Whether transactions keep waiting because the links to a quorum are saturated. */
   readonly limited: boolean
   /** Recent send rate, summed over all peers. It is 0 if the load is too light to measure. */
   readonly bytesPerS: number

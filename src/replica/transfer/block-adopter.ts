@@ -29,7 +29,10 @@ export class BlockAdopter {
   readonly #context: ReplicaContext
   readonly #modules: BlockAdopterModules
   readonly #longRun: LongRun
-  /** The last run that was queued, until the chain has executed or rejected it. */
+  /**
+   * The last heights of the most recently queued run, kept until the chain has executed or rejected it. `provenTo` is 0
+   * unless the run's certificate has already been verified.
+   */
   #queued: { readonly to: Height; readonly provenTo: Height } | undefined
 
   constructor(context: ReplicaContext, modules: BlockAdopterModules) {
@@ -63,7 +66,8 @@ export class BlockAdopter {
     // Charge the peer for the certificates now, although they are verified only when the blocks are executed.
     budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
     chain.adopt({ segments })
-    // Keep tracking the run that is already queued. Unrequested blocks must neither extend nor shorten the wait for it.
+    // If an earlier run is still queued, keep tracking that one. Blocks that a peer sent unrequested must not change
+    // how long `isReady` waits for the earlier run.
     if (chain.final < (this.#queued?.to ?? 0)) return
     const queued = { to: newest.cid, provenTo: long?.certificate.cid ?? 0 }
     this.#queued = queued

@@ -31,7 +31,11 @@ export class BlockDescent {
   #next: Height
   #anchor: Anchor | undefined
 
-  /** @param anchor without one, blocks are skipped until one has its own valid certificate */
+  /**
+   * @param anchor what is proven about block `first`. Without an anchor, blocks are skipped until one has its own valid
+   * certificate
+   * @param anchor without one, blocks are skipped until one has its own valid certificate
+   */
   constructor(context: ReplicaContext, ingress: Ingress, first: Height, anchor: Anchor | undefined) {
     this.#context = context
     this.#ingress = ingress
@@ -45,7 +49,10 @@ export class BlockDescent {
     return this.#next
   }
 
-  /** Returns what to ask a peer for. */
+  /**
+   * Returns the next request for a peer: the remaining parts of an incomplete block, or else the next blocks, down to
+   * `lowest` at most.
+   */
   request(lowest: Height, blocksMax: number = LIMITS.fetchBlocksMax): BlockRequest {
     return this.#assembler.wanted ?? { fromHeight: Math.max(lowest, this.#next - blocksMax + 1), toHeight: this.#next }
   }

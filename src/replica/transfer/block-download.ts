@@ -24,7 +24,7 @@ const FIRST_BLOCKS = 4
 /** How many blocks ahead of the next needed one a request may start. */
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 /**
- * Downloaded blocks that wait for earlier ones or for execution.
+ * Total size of the downloaded blocks that wait for earlier ones or for execution.
  * @limit bytes: Only the next block is requested. At twice this size, replies with later blocks are dropped.
  */
 const BUFFERED_BYTES_MAX = 16 * MIB
@@ -40,8 +40,8 @@ const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
 const DURING_SNAPSHOT_MS = 5_000
 /**
- * A request must be at least this many times as long as its expected overlap with the next one. This limits duplicate
- * downloads.
+ * A request must cover at least this many times the number of extra blocks that the peer usually sends
+ * (`Source.overlap`). The extra blocks overlap the next request, so this limits duplicate downloads.
  */
 const OVERLAP_FACTOR = 8
 
@@ -63,7 +63,7 @@ interface Request extends HeightRange {
 interface Source {
   readonly peer: ReplicaId
   request: Request | undefined
-  /** Sequence number of its last request, so that peers take turns. */
+  /** Sequence number of the last request to this peer. The peer with the lowest number is asked first. */
   turn: number
   avoidedUntilMs: TimeMs
   pausedUntilMs: TimeMs
@@ -123,7 +123,8 @@ export class BlockDownload {
       const { request, pausedUntilMs } = source
       const isFree = request === undefined || (request.isLate && speeds.isLost(request.pull))
       if (!isFree || nowMs < pausedUntilMs) continue
-      // A peer that advertises blocks and withholds them must not delay the request to another one (rule O2).
+      // Count only the requests to the chosen peers that are not late. A peer that advertises blocks and withholds them
+      // must not delay a request to another peer (rule O2).
       const awaited = choices.flatMap((other) => (other.request?.isLate === false ? [other.request] : []))
       if (awaited.length >= PULLS_MAX) return
       const gap = this.#firstGap(awaited)
@@ -207,8 +208,8 @@ export class BlockDownload {
   }
 
   /**
-   * Requests the start of a gap from a peer. The range may go beyond the peer's reported height, since it may have
-   * advanced in the meantime.
+   * Requests the start of a gap from a peer. The range may go beyond the peer's reported height, since the peer may
+   * have advanced in the meantime.
    */
   #ask(source: Source, { from, to: last }: HeightRange): void {
     const { speeds, store } = this.#modules

@@ -99,7 +99,7 @@ export class BlockAssembler {
     const fits = (it: Uint8Array, i: number): boolean =>
       compareBytes(leafHash(this.#context.sha256, it), leaves[receipts.length + i] ?? new Uint8Array()) === 0
     if (!more.every(fits)) return this.#ingress.reject('bad-snapshot')
-    // Without the copy, one small receipt would keep a padded frame in memory.
+    // Copy each receipt. A view would let one small receipt keep a whole padded frame in memory.
     for (const it of more) receipts.push(new Uint8Array(it))
     if (receipts.length < leaves.length) return 'part'
     this.#open = undefined

@@ -29,7 +29,7 @@ export interface CarriedRun {
   readonly segments: readonly CarriedSegment[]
 }
 
-/** Returns a batch that this replica holds. */
+/** Looks up a batch by digest. Returns `undefined` if this replica does not hold it. */
 export type FindBatch = (digest: Digest) => Batch | undefined
 
 /**
@@ -87,8 +87,8 @@ export function openBlock(
   const { sealed, certificate } = record
   const opened = find === undefined ? openBody(context, record) : openPartialBody(context, record, find)
   const isOwn = certificate === undefined || isCertificateOf(certificate, sealed)
-  // Not the peer's fault: the request listed the omitted batch as held, and it has been dropped since. The next request
-  // will not list it.
+  // This is not the peer's fault. It omitted a batch because the request listed that batch as held, but this replica
+  // has dropped the batch since. The next request will not list it.
   if ('problem' in opened && opened.refused === OMITTED) return undefined
   if ('problem' in opened || !isOwn) return ingress.reject('bad-block')
   const batches: Batch[] = []

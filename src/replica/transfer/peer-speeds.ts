@@ -11,13 +11,16 @@ const LATE_FACTOR = 4
 /** Longest wait for a peer that sends nothing, on top of its pause between replies, in ms. */
 const SILENT_MS_MAX = 10_000
 /**
- * Time for a reply with blocks or snapshot chunks, while its bytes keep arriving.
+ * Time allowed for a reply with blocks or snapshot chunks, while its bytes keep arriving.
  * @limit ms: Another peer is asked too, and the first valid reply counts.
  */
 const ARRIVING_MS_MAX = 120_000
 /** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */
 const TRIAL_MS = 30_000
-/** Time without a byte or a status after which a request counts as lost, in ms. */
+/**
+ * Time without any byte of the reply after which a request counts as lost, even if no later status has arrived from the
+ * peer, in ms.
+ */
 const LOST_MS = 30_000
 /**
  * A peer counts as slow if another is this many times faster. The factor is above `PULLS_MAX`, so merely sharing the
@@ -127,7 +130,8 @@ export class PeerSpeeds {
     const pauseMs = this.#pauseMs(pull.peer)
     if (elapsedMs < patienceMs + pauseMs) return false
     if (silentMs >= patienceMs || elapsedMs >= ARRIVING_MS_MAX) return true
-    // No other peer has been measured, so the only way to find a faster one is to try.
+    // No other peer has been measured, so the only way to find a faster one is to ask one. Do that after a trial
+    // period.
     const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
     if (isUnmatched) return elapsedMs >= TRIAL_MS * 2 ** overdue
     return this.#isOutrun(pull.peer, pull.arrivedBytes / (elapsedMs - pauseMs))
@@ -135,7 +139,7 @@ export class PeerSpeeds {
 
   /**
    * Returns whether no reply is in flight, so that the same peer may be asked again. Statuses use the same ordered
-   * stream as replies, so receiving a later status shows that no reply was sent before it.
+   * stream as replies, so receiving a later status shows that the peer had not sent the reply before that status.
    * @param afterMs how long the peer may take to start its reply
    */
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {

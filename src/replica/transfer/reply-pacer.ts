@@ -22,7 +22,10 @@ const LOG_INTERVAL_MS = 60_000
 
 export const isProbe = (ping: number): boolean => ping >= PROBE_MIN
 
-/** A peer has at most one waiting request for each purpose. A newer one replaces it. */
+/**
+ * What a peer's request is for. A peer has at most one waiting request for each purpose, and a newer request replaces
+ * it.
+ */
 export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | `repair ${Height}`
 
 /** Sends a reply of about the given size, and returns its actual size in bytes. It must not reject. */
@@ -140,7 +143,7 @@ export class ReplyPacer {
   #onServed(requester: Requester, bytes: number): void {
     requester.isServing = false
     requester.unprobedBytes += bytes
-    // Send a probe only once enough bytes have accumulated, so that small replies share one.
+    // Send a probe only once enough bytes have accumulated, so that several small replies share one probe.
     if (requester.unprobedBytes >= this.#bytesFor(requester) / 2) {
       const sentMs = this.#modules.clock.monotonicMs()
       requester.probe = { ping: this.#nextPing(), sentMs, bytes, repeatedMs: sentMs }

@@ -11,7 +11,7 @@ const BASE_MS_MAX = 300
 const FIRST_BYTES = 128 * KIB
 /** Minimum reply size. With smaller replies, requests and headers would use too much of the link. */
 export const REPLY_BYTES_MIN = 32 * KIB
-/** Factor by which a reply may exceed the previous one. */
+/** Maximum factor by which a reply may be larger than the previous one. */
 export const GROWTH = 4
 /**
  * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
@@ -46,7 +46,11 @@ export class ReplySize {
     return 2 * this.#baseMs + QUEUE_MS
   }
 
-  /** @param roundTripMs the shortest recent ping, or 0 if there is none */
+  /**
+   * Updates the estimate with the size and duration of a reply.
+   * @param roundTripMs the shortest recent ping time, or 0 if there is none
+   * @param roundTripMs the shortest recent ping, or 0 if there is none
+   */
   measure(bytes: number, elapsedMs: number, roundTripMs: number): void {
     this.#baseMs = Math.min(roundTripMs, elapsedMs, BASE_MS_MAX)
     const scaled = bytes * Math.min(GROWTH, this.targetMs / Math.max(1, elapsedMs))

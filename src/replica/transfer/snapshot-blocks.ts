@@ -55,7 +55,11 @@ export class SnapshotBlocks {
     }
   }
 
-  /** @returns `none` if the answer was empty, `bad` if a block was invalid */
+  /**
+   * Verifies and stages the blocks of a peer's reply.
+   * @returns `none` if the reply was empty, `bad` if a block was invalid
+   * @returns `none` if the answer was empty, `bad` if a block was invalid
+   */
   async take(blocks: readonly Uint8Array[]): Promise<'taken' | 'none' | 'bad'> {
     if (blocks.length === 0) return 'none'
     for (const bytes of blocks) {

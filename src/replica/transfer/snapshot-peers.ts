@@ -16,7 +16,8 @@ const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
  */
 const SETTLE_MS = 1_000
 /**
- * Time without a new final block after which this replica stops believing peers that claim to have the next one, in ms.
+ * Time without a new final block after which this replica stops believing peers that claim to have the next block, in
+ * ms.
  */
 const STALL_MS = 30_000
 /** How long a peer's status remains valid, in ms. */
@@ -24,7 +25,8 @@ const STATUS_AGE_MS_MAX = 10_000
 /** How long a peer is skipped after a failed request, in ms. */
 const SKIP_MS = 10_000
 /**
- * Time added to the 10 s for which a snapshot transfer skips a peer, for each full MiB of its invalid reply.
+ * Extra time for which a snapshot transfer skips a peer, per full MiB of the peer's invalid reply. It is added to the
+ * base time of 10 s.
  * @limit ms: The peer is asked again.
  */
 const SKIP_MS_PER_MIB = 60_000

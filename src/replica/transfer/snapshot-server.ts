@@ -13,14 +13,20 @@ import { receiptsPart, wholeOrHead } from './block-parts.js'
 import { snapshotFirstHeight } from './snapshot-window.js'
 import { viewLinks } from './view-links.js'
 
-/** Maximum number of snapshots served. LevelDB keeps their data while they are open. */
+/**
+ * Maximum number of snapshots served. Each open snapshot keeps its data on disk, even after the ledger has overwritten
+ * it.
+ */
 const SNAPSHOTS_MAX = 2
-/** Maximum number of pending answers. Further requests are ignored, and the peer asks others. */
+/**
+ * Maximum number of replies that are being built at once. Further requests are ignored, and the requesting peer then
+ * asks other replicas.
+ */
 const ANSWERS_MAX = 8
 
 interface Served {
   readonly snapshot: LedgerSnapshot
-  /** Built on the first request, because it reads the whole state. */
+  /** Returns the encoded manifest. It is built on the first request, because building it reads the whole state. */
   readonly manifest: () => Promise<Uint8Array>
 }
 
@@ -83,7 +89,7 @@ export class SnapshotServer {
       this.#held.push({ snapshot, manifest: untilSuccess(() => this.#makeManifest(snapshot)) })
     } catch (error) {
       if (error instanceof AssertionFailed) throw error
-      // The older snapshots remain, and so do the blocks that they need.
+      // A failure is not fatal. The older snapshots are still served, and pruning keeps the blocks that they need.
       this.#logger.warn({ height, problem: String(error) }, 'taking a snapshot failed')
     }
     while (this.#held.length > SNAPSHOTS_MAX) this.#drop(this.#held.shift())
@@ -104,7 +110,8 @@ export class SnapshotServer {
   async describe(): Promise<readonly SnapshotSummary[]> {
     const described = this.#held.map(async ({ snapshot }) => {
       const { hash, header } = snapshot.sealed
-      // Fails if a newer snapshot has replaced this one in the meantime.
+      // Reading the size fails if a newer snapshot has replaced this one in the meantime. This snapshot is then left
+      // out.
       const bytes = await snapshot.bytes().catch(() => undefined)
       return bytes === undefined ? [] : [{ height: header.height, header: hash, timeMs: header.timeMs, bytes }]
     })
@@ -124,7 +131,8 @@ export class SnapshotServer {
     try {
       return await this.#answer(request, Math.min(bytesMax, this.#answerBytesMax))
     } catch (error) {
-      // The snapshot was dropped during the read, or a row is damaged. Other peers have it.
+      // The snapshot was dropped during the read, or a row is damaged. Send an empty reply, so that the peer asks
+      // another replica.
       this.#logger.warn({ height: request.height, problem: String(error) }, 'reading part of a snapshot failed')
       return { height: request.height, ...EMPTY_REPLY }
     } finally {

@@ -16,8 +16,9 @@ const FETCH_MS_MAX = 5_000
 /** Time to wait for a manifest, in ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
 /**
- * How long to keep fetching a snapshot that some peers lack before trying another peer's, in ms. Its only source may be
- * deliberately slow. The limit doubles with each switch, so a large snapshot still completes eventually.
+ * Initial time limit for fetching a snapshot that some peers lack, in ms. After that, another peer's snapshot is tried,
+ * because the only source of this one may be deliberately slow. The limit doubles with each switch, so a large snapshot
+ * still completes eventually.
  */
 const JOB_MS_MIN = 30_000
 /** Number of blocks in the first request to a peer, before block sizes are known. */
@@ -38,7 +39,10 @@ type Wanted =
   | { readonly kind: 'chunks'; readonly roots: readonly ChunkRoot[] }
   | { readonly kind: 'blocks'; readonly range: BlockRequest }
 
-/** A late fetch stays pending, so that its reply still counts, but other peers are asked for the same parts. */
+/**
+ * A pending request to a peer. A late one stays pending, so that its reply still counts, but other peers are asked for
+ * the same parts.
+ */
 type Fetch = Wanted & { readonly pull: Pull; isLate: boolean }
 
 /** A transfer whose manifest was verified. */
@@ -49,7 +53,7 @@ interface Job {
   readonly blocks: SnapshotBlocks
   /** Chunks that have not arrived, by path. */
   readonly missing: Map<string, ChunkRoot>
-  /** Peers that have no part of the snapshot. */
+  /** Peers that sent an empty reply for this snapshot, and so are not asked for it again. */
   readonly without: Set<ReplicaId>
   /** Sequence number of each peer's last request, so that peers take turns. */
   readonly turns: Map<ReplicaId, number>
@@ -249,7 +253,10 @@ export class SnapshotTransfer {
     return this.#exclusive(() => this.#take(from, fetch, reply))
   }
 
-  /** Runs steps one after another. Peers that reply in the meantime wait. */
+  /**
+   * Tail of the promise chain that runs the steps one after another. A reply that arrives during a step waits for its
+   * turn.
+   */
   #turn: Promise<void> = Promise.resolve()
   #exclusive(step: () => Promise<void>): Promise<void> {
     this.#turn = this.#turn.then(async () => {
@@ -302,7 +309,7 @@ export class SnapshotTransfer {
       this.#skip(from, [reply.manifest])
       return
     }
-    // The first valid manifest is used.
+    // Use the first valid manifest, and forget the manifest requests to other peers.
     this.#fetches.clear()
     const { height } = manifest.sealed.header
     const missing = new Map((await ledger.staging.missing(manifest.chunks)).map((root) => [root.path, root]))
