@@ -20,7 +20,7 @@ export class LeftOut {
     entry.lines.splice(LISTED_LINES_MAX)
   }
 
-  /** The most frequent reason comes first. */
+  /** The reasons for which rows were left out, most frequent first. */
   get reasons(): DroppedLines[] {
     return [...this.#byReason].map(([reason, entry]) => ({ reason, ...entry })).sort((a, b) => b.count - a.count)
   }

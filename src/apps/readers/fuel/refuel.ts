@@ -9,7 +9,8 @@ export interface StatementFile {
   readonly path: string
   readonly part: string | undefined
   /**
-   * Whether the file has billed volumes. A telematics export only adds its measurements to the refuels of such a file.
+   * Whether the file has billed volumes. If not, it is a telematics export, which only adds measurements to the refuels
+   * in a billing file.
    */
   readonly isBill: boolean
   /** Set if the file was joined with others: its refuel count, how many of them were matched, and its clock offset. */
@@ -41,7 +42,7 @@ export interface Refuel {
    * the refuel as a full tank of one fuel.
    */
   readonly isRound: boolean
-  /** Odometer and fuel counter may have any unit, because each vehicle is compared only with itself. */
+  /** The odometer and the fuel counter may have any unit, because each vehicle is compared only with itself. */
   readonly odometer: number
   readonly counter: number
   /** How much the tank level rose, in any unit. `level` is the level after the refuel. */
@@ -50,8 +51,8 @@ export interface Refuel {
   /** The club member who logged the refuel. Set only in a club's pooled data. */
   readonly member?: string
   /**
-   * Set if the vehicle may have had an unlisted refuel since the previous row, which makes the distance and fuel use
-   * since then unusable.
+   * Set if the vehicle may have had an unlisted refuel since the previous row, so the distance and fuel use since that
+   * row are unusable.
    */
   readonly followsGap?: true
   /** Set if the refuel happened during a pause in a log. It then took place between this time and `timeMs`. */

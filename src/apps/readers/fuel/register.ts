@@ -170,8 +170,8 @@ function entryOf(row: Row, columns: Columns<Role>): RegisterEntry {
 }
 
 /**
- * Some registers are written without quoting, so a stray quotation mark in a name would swallow the following stations.
- * If a file is not valid CSV, each line is therefore parsed separately.
+ * Parses a register into rows. Some registers are written without quoting, so a stray quotation mark in a name would
+ * swallow the following stations. If a file is not valid CSV, each line is therefore parsed separately.
  */
 function registerRows(text: string): Row[] {
   refuseBinary(text)

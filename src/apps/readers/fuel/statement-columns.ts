@@ -6,7 +6,10 @@ import type { Reading } from './reading.js'
 
 /** The columns of a statement. */
 
-/** Reports made by release 0.4.0 depend on exactly these titles. Add new titles to `FORMS` instead. */
+/**
+ * The column titles for each role. Reports made by release 0.4.0 depend on exactly these titles, so add new titles to
+ * `FORMS` instead.
+ */
 export const TITLES = {
   vehicle: 'vehicle id, placa, vehicle, veiculo, plate, license plate, kennzeichen, targa, device id, device',
   date: 'transaction date, data transacao, data, date, date time, data hora, datum, timestamp',
@@ -82,8 +85,8 @@ export function columnsOf(head: readonly Row[], named: readonly string[], readin
 function fleetColumns(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
   const plain = new Columns<Role>(head, TITLES, named)
   if (reading === 1) return plain
-  // If the exact titles already give all needed columns, do not search for more station columns. Finding one would
-  // change the stations' keys, and invalidate the fleet's table of matched stations.
+  // If the exact titles already give all needed columns, do not search for more station columns. An additional station
+  // column would change the stations' keys, and invalidate the fleet's table of matched stations.
   const isWhole =
     isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
   return new Columns<Role>(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)

@@ -14,7 +14,7 @@ import { cachedByText, DateColumn, flagOf, GALLON_LITRES, numbersOf } from './va
 /** Reads tables with one row for each refuel: card statements, pools, and the refuelling events of telematics. */
 
 /**
- * Refuels across all files in a survey.
+ * Number of refuels across all files in a survey.
  * @limit rows: `cli/bad-table`
  */
 export const STATEMENT_ROWS_MAX = 3_000_000
@@ -92,7 +92,8 @@ export class RowReader {
     if (widthOf(row) > columns.header.cells.length) return 'more cells than the header'
     const vehicle = this.vehicleOf(columns.cell(row, 'vehicle'))
     if (vehicle === '') return 'no vehicle'
-    // Only the measurements in this row are used. The matching billed row supplies the station and the product.
+    // In a file without billed volumes, only the row's measurements are used. The matching billed row supplies the
+    // station and the product.
     if (!file.isBill) return { line: row.line, vehicle, place: undefined, product: 'gas', unitLitres: Number.NaN }
     const name = columns.cell(row, 'product')
     const product = this.productOf(name)
@@ -112,7 +113,7 @@ export class RowReader {
     const key = placeKey(read)
     const place = this.#places.get(key) ?? read
     this.#places.set(key, place)
-    // Keep the spelling that sorts first, so that the one shown does not depend on the order of the files.
+    // Keep the spelling that sorts first, so that the displayed spelling does not depend on the order of the files.
     if (this.#isJoined && JSON.stringify(read) < JSON.stringify(place)) Object.assign(place, read)
     return place
   }

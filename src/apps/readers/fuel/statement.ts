@@ -17,7 +17,7 @@ import { RowReader } from './statement-rows.js'
 /** Reads the files of one survey: classifies each as a statement, refuelling events or a level log, and joins them. */
 
 /**
- * One statement file.
+ * Size of one statement file.
  * @limit bytes: `cli/bad-table`
  */
 const STATEMENT_BYTES_MAX = 2 * 1024 * 1024 * 1024
@@ -39,7 +39,7 @@ export type StatementOptions = {
 /** The settings with which a report's files were originally read, for reproducing the report. */
 export interface RepeatOptions {
   readonly reading?: Reading
-  /** The names that the logs had, in the order of the paths. */
+  /** The original names of the level logs (see `logNameOf`), in the order of the paths. */
   readonly logNames?: readonly string[]
 }
 

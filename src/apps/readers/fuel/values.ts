@@ -4,7 +4,8 @@ import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 
 /**
- * Parses columns of numbers and times. A cell's meaning can depend on the whole column, so each is parsed as a whole.
+ * Parses columns of numbers and times. A cell's meaning can depend on the other cells, so each column is parsed as a
+ * whole.
  */
 
 /** Memoizes a function of one string. */

@@ -21,7 +21,7 @@ import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
 /** Parses the values in interval data, and converts them to exact energies. */
 
 /**
- * Energy per interval, as limited by the contract.
+ * Energy in one interval. The contract sets this limit.
  * @limit W h: `cli/bad-table`
  */
 const WATT_HOURS_MAX = 1_000_000_000n
@@ -97,8 +97,9 @@ export function differences(readings: readonly Value[]): Value[] {
 }
 
 /**
- * Returns the energy of each interval in whole watt hours. Shorter steps are added up to intervals that the contract
- * accepts. With `round`, the running total is rounded, so that rounding errors do not accumulate.
+ * Returns the energy of each interval in whole watt hours. Steps that are too short for the contract are summed into
+ * intervals of a length that it accepts. With `round`, the running total is rounded, so that rounding errors do not
+ * accumulate.
  * @throws EtalonError `cli/bad-table`
  */
 export function wattHoursOf(

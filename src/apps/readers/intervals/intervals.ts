@@ -89,7 +89,8 @@ export function intervalsOf(text: string, rawOptions: IntervalOptions): Interval
     }
     refuseRegister(read, unit, minutes, description)
   }
-  // These two errors ask the user for an option. They are checked last, because no option would fix the errors above.
+  // The next two errors ask the user to pass an option. They are checked last, so that the user is not asked for an
+  // option if the file fails one of the checks above anyway.
   if (rows[0]?.end !== undefined && edge !== 'start') {
     const why = isRegister ? 'a register reading has one time, not two' : 'the table has starts and ends'
     throw badTable(why, 'Choose the time with --time-column.', headerLine || undefined)
@@ -128,7 +129,8 @@ function descriptionOf(
   const suffixes = rows.flatMap(({ line, cells }) =>
     columns.map((i) => ({ line, cells: [splitUnit(cells[i] ?? '').unit ?? ''] })),
   )
-  // Some exports fill a column in their first row only, which may lie outside the period.
+  // Some exports fill a descriptive column, such as the unit, only in their first row. Include that row even if it lies
+  // outside the period.
   const described = [...table.rows.slice(0, 1), ...rows]
   const said = describing.flatMap((i) => rowAnnotations(header, rows[0]?.cells[i] ? rows : described, [i]))
   return {

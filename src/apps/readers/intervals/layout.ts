@@ -77,18 +77,19 @@ export function layoutOf(text: string, notes: string[]): Layout {
 }
 
 /**
- * Columns of interval data.
+ * Number of columns in interval data.
  * @limit columns: `cli/bad-table`
  */
 const COLUMNS_MAX = 2_000
 /**
- * Columns times rows of interval data, with one row per interval.
+ * Number of cells (columns times rows) in interval data, counted with one row per interval.
  * @limit cells: `cli/bad-table`
  */
 const CELLS_MAX = 32_000_000
 
 /**
- * Returns whether a row is a remark instead of data. One that starts with a digit never is: it may be truncated data.
+ * Returns whether a row is a remark instead of data. A row that starts with a digit is never a remark, because it may
+ * be truncated data.
  */
 function isRemark({ cells }: Row): boolean {
   const [first = ''] = cells

@@ -13,7 +13,7 @@ import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LA
 
 /** All of a file's metadata about its values. */
 export interface ValueDescription {
-  /** The titles of the columns with the values. */
+  /** The titles of the value columns. */
   readonly titles: readonly Annotation[]
   readonly rows: readonly Annotation[]
   readonly remarks: readonly Annotation[]
@@ -66,8 +66,8 @@ export function unitOf({ titles, rows, remarks }: ValueDescription, given: Unit 
       )
     if (own !== (given ?? own)) throw badTable(`the unit is ${own}, not ${given}`, 'Leave out --unit.', line)
   }
-  // Consider only single words and labelled values. Within a phrase, "power" may be part of a company name or refer to
-  // the contracted power.
+  // Look for a mention of power only in single words and labelled values. Within a phrase, "power" may be part of a
+  // company name or refer to the contracted power.
   const words = [...rows, ...remarks].filter(({ label, text }) => says(LABELS.kind, label) || !text.includes(' '))
   const power = [...titles, ...words].find(({ text }) => isPowerText(text))
   if (unit !== undefined && (first !== undefined || power === undefined || isPower(unit))) return unit
@@ -183,7 +183,8 @@ export function statedClock(
     const zone = zoneNamed(ZONE.exec(it.text)?.[0] ?? '')
     return zone === undefined ? [] : [{ it, zone }]
   })
-  // Several offsets, such as summer and winter time, do not identify a zone. A zone is used only if it is the only one.
+  // Use a zone only if the file states exactly one. Several offsets, such as summer and winter time, do not identify a
+  // zone.
   const [only] = zones.length === 1 ? zones : []
   if (only !== undefined) notes.push(`the time zone is taken from the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')

@@ -58,8 +58,8 @@ export function numberedTimes(
       continue
     }
     const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
-    // On the day of a clock change, the numbers may count elapsed time rather than clock time. The last one then
-    // corresponds to 23 or 25 hours.
+    // On the day of a clock change, the numbers may count elapsed time rather than clock time. The day's last number
+    // then corresponds to 23 or 25 hours.
     const countsElapsed = end - start !== DAY_MS && (lastOfDay.get(local) ?? 0) * stepMs === end - start && !hasZero
     if (countsElapsed) {
       const instant = start + sinceMs

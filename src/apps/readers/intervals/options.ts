@@ -42,7 +42,7 @@ export interface IntervalOptions {
   readonly round?: boolean | undefined
 }
 
-/** The options after they were checked and parsed. */
+/** The options after validation and parsing. */
 export interface ParsedOptions extends Pick<IntervalOptions, 'column' | 'timeColumn' | 'round'> {
   readonly zone: Zone | undefined
   readonly order: DateOrder | undefined

@@ -27,8 +27,8 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   const rises = steps.filter((it) => it > 0).length
   const falls = steps.filter((it) => it < 0).length
   const isSmall = (step: number, i: number): boolean => Math.abs(step) * 100 < (levels[i] ?? 0)
-  // Small steps suggest a register, but consumption can be nearly constant too. That is unlikely for values above 10
-  // kWh, or above 2 kWh if the value is not round.
+  // Small steps suggest a register, but consumption can be nearly constant too. Constant consumption is unlikely for
+  // values above 10 kWh, or above 2 kWh if the value is not round.
   const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 100 !== 0)
   const steady = steps.filter((step, i) => isSmall(step, i) && isHigh(levels[i])).length
   const days = Math.floor((values.length * minutes) / 1_440)
@@ -65,8 +65,8 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
 
 /**
  * Thresholds for outliers. A value is a jump if it is more than `times` times the next lower value. A jump gets a note
- * if its mean power exceeds `notedKw`. It is rejected if it exceeds `refusedKw`, or if it exceeds `codeKw` and looks
- * like an error code. `refusedKw` is high because truck chargers draw up to 3.75 MW.
+ * if its mean power exceeds `notedKw`. It is rejected if its mean power exceeds `refusedKw`, or exceeds `codeKw` and
+ * the value looks like an error code. `refusedKw` is high because truck chargers draw up to 3.75 MW.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
 /** Error codes that loggers write for a missing reading: all nines, or the largest 16-bit and 32-bit integers. */

@@ -28,7 +28,8 @@ const MARKS = {
 function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => Status | undefined {
   const flagged = statusIn(title)
   const isFlag = flagged === 'missing' || flagged === 'substitute'
-  // Whatever its title, a column holds statuses if all its texts are known statuses and they are not all the same one.
+  // Whatever its title, a column holds statuses if all its texts are known statuses and at least two different statuses
+  // occur.
   const named = new Set([...texts].map((it) => statusIn(it, true)))
   const isStatus = isFlag || (named.size > 1 && !named.has('unknown')) || says(LABELS.status, title)
   return (cell) => {

@@ -20,7 +20,7 @@ export interface RowTimes {
   readonly columns: readonly number[]
   /** Whether each row's `time` marks the start or the end of its interval, if the table shows this. */
   readonly edge: Edge | undefined
-  /** Whether the times are Unix times. These have no local time of their own, so the given time zone is applied. */
+  /** Whether the times are Unix times. Unix times carry no UTC offset, so the given time zone is applied. */
   readonly isUnix: boolean
 }
 
@@ -33,16 +33,16 @@ interface Column {
   readonly index: number
   readonly kind: 'moment' | 'date' | 'clock'
   readonly edge: Edge | undefined
-  /** Whether its cells give both the start and the end, as in `00:00 - 00:15`. */
+  /** Whether the column's cells give both the start and the end, as in `00:00 - 00:15`. */
   readonly isRange: boolean
   /**
    * Whether the column's cells differ from each other. A column with a constant time more likely holds the time of the
    * export.
    */
   readonly varies: boolean
-  /** Whether its times are written as numbers. */
+  /** Whether the column's times are written as plain numbers, such as Unix times. */
   readonly isCoded: boolean
-  /** The UTC offset stated in its title, in ms. */
+  /** The UTC offset stated in the column's title, in ms. */
   readonly offset: number | undefined
 }
 
@@ -80,7 +80,8 @@ function columnsOf(table: Table): Column[] {
   const sample = rows.slice(0, SAMPLE_ROWS)
   const found = header.flatMap((title, index) => {
     const written = sample.map((row) => row.cells[index] ?? '')
-    // A meter number or a reading can look like a numeric timestamp.
+    // A meter number or a reading can look like a numeric timestamp. So decode a column only if its title suggests a
+    // time or it is a varying first column, and the title has no unit.
     const isCoded =
       written.some(isCodedTime) &&
       (says(TIME, title) || (index === 0 && new Set(written).size > 2)) &&

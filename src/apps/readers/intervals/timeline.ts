@@ -9,7 +9,7 @@ export type Edge = 'start' | 'end'
 /** A timestamp as written in the table. Without an offset, a time zone is needed to resolve it to an instant. */
 export interface WrittenTime {
   readonly text: string
-  /** Local time, ms. */
+  /** The local wall-clock time, in ms (see table/zones.ts). */
   readonly local: number
   /** Offset from UTC in ms, if the cell or its title states one. */
   readonly offset: number | undefined
@@ -50,8 +50,8 @@ function isNewestFirst(rows: readonly TimedRow[]): boolean {
 }
 
 /**
- * Returns the rows from the oldest to the newest. A table that is sorted by local time lists each time of the repeated
- * hour twice in a row. The second row of each such pair is moved to the end of that hour.
+ * Returns the rows from the oldest to the newest. A table that is sorted by local time lists each time twice in a row
+ * during the hour that repeats when clocks go back. The second row of each such pair is moved to the end of that hour.
  */
 export function inOrder(rows: readonly TimedRow[], zone: Zone | undefined, notes: string[]): readonly TimedRow[] {
   const ascending = isNewestFirst(rows) ? rows.toReversed() : rows

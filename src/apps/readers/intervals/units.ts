@@ -3,7 +3,7 @@
 /** A unit of energy, or of the mean power in an interval. */
 export type Unit = 'Wh' | 'kWh' | 'MWh' | 'W' | 'kW' | 'MW'
 
-/** Watts or watt hours in each unit. */
+/** Factor that converts a value in each unit to watts or watt hours. */
 export const FACTORS: Readonly<Record<Unit, number>> = {
   Wh: 1,
   kWh: 1_000,
@@ -41,7 +41,7 @@ export function unitNamed(text: string): Unit | undefined {
   return symbol.startsWith('m') ? undefined : UNITS.find((it) => it.toLowerCase() === symbol.toLowerCase())
 }
 
-/** Returns the unit found in a text. `unitNamed` may not support it. */
+/** Returns the unit found in a text, even if it is one that `unitNamed` does not support. */
 export function unitIn(text: string): string | undefined {
   const words = withSymbols(text.replace(PRICE, '').replace(/(?<=[a-z]{3})(?<!k)(?=[kKM]?W)/, ' '))
   const found = words.match(new RegExp(ANY_UNIT, 'giu')) ?? []
@@ -51,7 +51,7 @@ export function unitIn(text: string): string | undefined {
   return units.size > 1 || (units.size === 1 && FACTOR.test(words)) ? text : ([...units][0] ?? found[0])
 }
 
-/** Splits a cell such as `0,25 kWh`. */
+/** Splits a cell such as `0,25 kWh` into its number and its unit. */
 export function splitUnit(cell: string): { readonly text: string; readonly unit: string | undefined } {
   const [, text = cell, unit] = /^(.{0,63}\d)\s?([a-z]{1,6})$/i.exec(cell) ?? []
   return { text: text.replace('−', '-'), unit }

@@ -9,8 +9,8 @@ import { splitUnit } from './units.js'
 const ROUNDING_SHARE = 0.005
 
 /**
- * Returns the rows that have no time and hold the total of a column, either of all rows or of those since the last total.
- * Any other row without a time stays in the table, and is reported as damaged later.
+ * Returns the rows that have no time and hold the total of a column, summed either over all rows or over the rows since
+ * the last total. Any other row without a time stays in the table, and is reported as damaged later.
  */
 export function unlabelledTotals(rows: readonly Row[]): ReadonlySet<Row> {
   const timeIndex = rows[1]?.cells.findIndex(isAnyTime) ?? -1

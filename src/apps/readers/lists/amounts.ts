@@ -37,8 +37,8 @@ export function amountOf(cell: string, usualUnit: string, mark: DecimalMark | un
   const inKWh = (text: string): Decimal | undefined => parseDecimal(`${text}e${POWERS[unit] ?? 0}`)
   const [exact, other] = possibleDecimals(number, mark)
   if (exact === undefined) return { problem: lostValue(cell) ?? 'is not a number' }
-  // A leading zero tells `parseBilled` that the point is a decimal mark. An ambiguous number gets none, so that both of its
-  // meanings are compared.
+  // Prefix a zero, which tells `parseBilled` that the point is a decimal mark. An ambiguous number gets no zero, so
+  // that both of its possible values are compared with the signed energy.
   if (other === undefined) return { billed: `0${exact} ${unit}`, kWh: inKWh(exact) }
   const pointed = number.replace(',', '.')
   return { billed: `${pointed} ${unit}`, kWh: inKWh(pointed), doubtfulMark: pointed === number ? '.' : ',' }
@@ -69,8 +69,8 @@ export function atPlaces(amount: Amount, places: number): { readonly billed: str
 export const paddedNote = (padded: string): string => `At the precision of its list, the amount is ${padded} kWh.`
 
 /**
- * Returns the number of decimal places in a text written by `paddedNote`, or 0 if there is no such note. This lets a
- * run's mismatched bills be rechecked at the same precision without the rest of their list.
+ * Returns the number of decimal places in a text written by `paddedNote`, or 0 if there is no such note. The note lets
+ * the bills that failed a check be checked again at the same precision, without the rest of their original list.
  */
 export const placesInNote = (text: string): number =>
   /of its list, the amount is \d+\.(\d{1,9}) kWh/.exec(text)?.[1]?.length ?? 0

@@ -21,7 +21,10 @@ export interface Bill {
   readonly toMs: number
   /** The amount with its unit, in the format that `parseBilled` accepts. */
   readonly billed: string
-  /** The amount in kWh, padded to the number of decimal places in its list. Set only if the cell has fewer. */
+  /**
+   * The amount in kWh, padded to the number of decimal places in its list. Set only if the cell has fewer decimal
+   * places than that.
+   */
   readonly padded?: string
   readonly register: string | undefined
   readonly serial: string | undefined
@@ -182,7 +185,8 @@ async function finestPlaces(
   for await (const row of list.rows()) {
     const amount = energyOf(list, row, mark)
     if (isProblem(amount) || amount.kWh === undefined) continue
-    // In a household's bill, 1.048 kWh may be German notation for 1048 kWh, but no charging session is that large.
+    // Count the decimal places only if the mark is surely a decimal mark. In a household's bill, 1.048 kWh may be
+    // German notation for 1048 kWh, whereas no charging session is that large.
     const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
     places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
   }
@@ -190,8 +194,8 @@ async function finestPlaces(
 }
 
 /**
- * Removes the notations in which a cell cannot be read. If the cell fits none of them, it is damaged, and none is
- * removed.
+ * Removes the notations in which a cell cannot be read. If the cell fits no notation at all, the cell is damaged, and
+ * the set is left unchanged.
  */
 function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): void {
   const impossible = [...notations].filter((it) => !canRead(it))

@@ -25,8 +25,8 @@ export class BadRow {
 /** The fields in which `-` or `N/A` means that there is no value. In other fields, it could be a real name or text. */
 const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
 /**
- * The fields that introduce new names. The network has nothing to check them against, so it would accept a damaged
- * value.
+ * The fields that introduce new names. They are checked for spreadsheet damage here, because the network has nothing to
+ * compare them with and would accept a damaged value.
  */
 const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
 
@@ -60,7 +60,7 @@ interface CellOptions {
 }
 
 /**
- * Returns a function that gives access to the values in a row. That function throws `BadRow`.
+ * Returns a function that wraps a row in `Cells`. The returned function throws `BadRow` for a malformed row.
  * @throws EtalonError `cli/usage`
  */
 export function cellsReader(
@@ -88,7 +88,8 @@ export class Cells {
     const width = widthOf(row)
     if (width > length)
       throw new BadRow(`the row has ${width} cells and the header ${length}; quote cells that contain the separator`)
-    // A row that ends before a required column has been truncated, so its other cells may be incomplete or shifted too.
+    // A row that ends before one of the columns to be read has been truncated, so its other cells may be incomplete or
+    // shifted too.
     if (Math.max(...list.columns.values()) >= row.cells.length) {
       throw new BadRow(`the row is incomplete: it has ${row.cells.length} of ${length} cells`)
     }
@@ -103,8 +104,8 @@ export class Cells {
   }
 
   /**
-   * Returns the id for a new instrument. Unlike the id of a registered one, it is rejected if a spreadsheet appears to
-   * have converted it.
+   * Returns the id for a new instrument. Unlike the id of an already registered instrument, it is rejected if a
+   * spreadsheet appears to have converted it.
    */
   newId(): string {
     const id = this.required('instrument')

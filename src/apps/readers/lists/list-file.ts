@@ -8,12 +8,12 @@ import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 /** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 
 /**
- * Rows in an instrument list.
+ * Number of rows in an instrument list.
  * @limit rows: `cli/bad-table`, before anything is sent
  */
 export const LIST_ROWS_MAX = 1_048_576
 /**
- * State keys that a list's dry run remembers.
+ * Number of state keys that a list's dry run remembers.
  * @limit keys: It forgets the older half, including those rows' changes.
  */
 export const DRY_RUN_KEYS_MAX = 65_536
@@ -33,7 +33,7 @@ const TITLES = {
   seal: ['seals'],
   usage: ['usages'],
   'valid-until': [],
-  // `number` is not accepted, because many lists use it for a row number.
+  // The title `number` is not accepted for the key number, because many lists use it for a row number.
   'key-number': [],
   reason: [],
   since: [],
@@ -45,7 +45,7 @@ const TITLES = {
   bill: ['bill number', 'bill id', 'invoice', 'invoice number'],
   from: ['begin', 'start', 'period from', 'period start'],
   end: ['to', 'until', 'period to', 'period end'],
-  // `amount` is not accepted, because many tables use it for the price.
+  // The title `amount` is not accepted for the billed energy, because many tables use it for the price.
   billed: [],
   register: ['obis'],
   user: ['card', 'rfid'],

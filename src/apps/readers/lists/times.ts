@@ -8,10 +8,14 @@ import { instantsOf, type Zone } from '../table/zones.js'
 const ISO = 'write it like 2026-03-01T12:00:00Z'
 const COMPACT = /^((?:19|2\d)\d\d|9999)(\d\d)(\d\d)(?:[T _-]?(\d\d)(\d\d)(\d\d)?(Z|[+-]\d\d(?::?\d\d)?)?)?$/
 /**
- * Twelve digits that can be read as YYMMDDhhmmss. They are rejected, because they could also start with a 4-digit year.
+ * Matches twelve digits that can be read as YYMMDDhhmmss. Such a value is rejected, because it could also start with a
+ * 4-digit year.
  */
 const SHORT_YEAR = /^\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])(?:[01]\d|2[0-3])(?:[0-5]\d){2}$/
-/** Milliseconds since 1970 for the years from 1982 to 2286, and for the end of 9999, which lists use for "never". */
+/**
+ * Matches a time in milliseconds since 1970, for the years from 1982 to 2286 and for the end of 9999, which lists use
+ * for "never".
+ */
 const MILLISECONDS = /^(?:[4-9]\d{11}|[1-9]\d{12}|253402\d{9})$/
 
 /** Converts a compact date such as 20341231235959 to ISO 8601, or returns `undefined` for any other text. */

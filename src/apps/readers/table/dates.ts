@@ -26,7 +26,10 @@ const MONTHS =
     .map((start) => new RegExp(`^(?:${start})`, 'i'))
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
-/** Denmark and Finland write times as `13.45` after a date. On its own that is a number, so `readClock` rejects it. */
+/**
+ * Denmark and Finland write times as `13.45` after a date. Without a date, `13.45` is a number, so `readClock` rejects
+ * it.
+ */
 const DOTTED_CLOCK = /(?<=\d\d )(?<!^1970-01-01 )\d\d?\.\d\d(?:\.\d\d)?$/
 const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d)(?::?(\d\d))?|Z|GMT|UTC)/
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i
@@ -78,7 +81,7 @@ export function readClock(cell: string): number | undefined {
 
 /**
  * Returns the day/month orders in which all dates in a column are valid, or only `dmy` if the order makes no
- * difference. If it returns both, the caller must not choose one silently.
+ * difference. If both orders are returned, the caller must not pick one silently.
  */
 export function dateOrdersOf(cells: readonly string[]): DateOrder[] {
   const orders = new Set<DateOrder>(['dmy', 'mdy'])

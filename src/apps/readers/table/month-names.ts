@@ -46,7 +46,10 @@ function allLanguages(): readonly Language[] {
   return languages
 }
 
-/** Keeps the languages that contain all recognized names. If no language does, it keeps them all. */
+/**
+ * Narrows a list of languages to those that contain all recognized month names. If no language does, the list is
+ * returned unchanged.
+ */
 function narrowed(some: readonly Language[], names: readonly string[]): readonly Language[] {
   const known = names.filter((name) => some.some((it) => it.has(name)))
   const fitting = some.filter((it) => known.every((name) => it.has(name)))

@@ -5,7 +5,7 @@ import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 export type DecimalMark = '.' | ','
 
 /**
- * Table cell holding a number or date.
+ * Length of a table cell that holds a number or a date.
  * @limit characters: The cell is treated as text.
  */
 export const VALUE_LENGTH_MAX = 64

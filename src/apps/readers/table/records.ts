@@ -11,12 +11,12 @@ import { possibleNumbers } from './numbers.js'
 /** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
 
 /**
- * Table, even inside a ZIP archive or workbook, and any table read from a pipe.
+ * Size of a table, including one inside a ZIP archive or workbook or one read from a pipe.
  * @limit bytes: `cli/unreadable`
  */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
 /**
- * Lines in a table.
+ * Number of lines in a table.
  * @limit lines: `cli/bad-table`
  */
 export const TABLE_LINES_MAX = 500_000
@@ -26,7 +26,7 @@ export const TABLE_LINES_MAX = 500_000
  */
 export const LINE_LENGTH_MAX = 65_536
 /**
- * Non-empty leading lines of a table that are searched for the separator and header.
+ * Number of non-empty lines at the start of a table that are searched for the separator and header.
  * @limit lines: The header is not found.
  */
 export const HEAD_LINES_MAX = 100
@@ -34,7 +34,7 @@ export const HEAD_LINES_MAX = 100
 export interface Row {
   /** The line on which the row starts (1-based). */
   readonly line: number
-  /** Cells without the spaces around them. */
+  /** The cells, with surrounding spaces removed. */
   readonly cells: readonly string[]
 }
 

@@ -29,8 +29,8 @@ const SUMMARY = /^(?:totals?|sum|summe|gesamt|soma|average|mean|mittelwert|durch
 
 /**
  * Parses a table.
- * @param isExpected whether the caller is looking for a title. This distinguishes the header from other text rows of
- * the same width.
+ * @param isExpected returns whether a title is one that the caller is looking for. This distinguishes the header from
+ * other text rows of the same width.
  * @throws EtalonError `cli/bad-table`
  */
 export function parseTable(text: string, isExpected: (title: string) => boolean): Table {
@@ -48,7 +48,7 @@ export function parseTable(text: string, isExpected: (title: string) => boolean)
     else dropped.push({ line: row.line, reason })
   }
   refuseOtherWidths(rows, header.length)
-  // Loggers sometimes truncate a row. One that ends before the last column with numbers is dropped, because its cells
+  // Loggers sometimes truncate a row. A row that ends before the last column with numbers is dropped, because its cells
   // may be incomplete or shifted.
   const needed = rows.reduce(numberWidth, 0)
   for (const { line, cells } of rows) if (cells.length < needed) dropped.push({ line, reason: 'incomplete row', cells })
@@ -122,8 +122,8 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
   const [first = ''] = cells
-  // In a table with several columns, a line with only `#####` is a comment separator. In a single-column table, it is a
-  // spreadsheet error.
+  // In a table with several columns, a line with only `#####` is a comment separator. In a single-column table, the
+  // same line is a spreadsheet error.
   const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
   if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
   if (SUMMARY.test(first)) return 'summary'

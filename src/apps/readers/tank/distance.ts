@@ -40,8 +40,8 @@ export function distancesOf({ channels, samples }: Log, name: string | undefined
   const reading = (index: number): number | undefined => {
     const { line, text } = cells[index] ?? {}
     if (text === undefined) return undefined
-    // If a value such as `48.030` is ambiguous, use the larger reading. At worst, that causes a valid refuel to be
-    // dropped.
+    // If a value such as `48.030` is ambiguous, use the larger interpretation. At worst, that causes a valid refuel to
+    // be dropped.
     const value = possibleNumbersWith(text, mark).at(-1)
     if (value === undefined) throw badTable(`${quoted(text)} is not a distance`, 'Correct the cell.', line)
     return value * factor

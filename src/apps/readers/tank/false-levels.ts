@@ -2,18 +2,24 @@ import { median } from '../../../base/median.js'
 import type { Log, Sample } from './log.js'
 import { type LogContext, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 
-/** Drops samples that do not show the true level in the tank. Otherwise, the return to that level would look like a refuel. */
+/**
+ * Drops samples that do not show the true level in the tank. Otherwise, the return from a false level to the true one
+ * could look like a refuel.
+ */
 
 /** Shortest time in which a vehicle can burn a full tank. A faster fall cannot be consumption. */
 const EMPTYING_MS = 2 * 3_600_000
-/** Share of the tank within which two levels count as the same. */
+/** Two levels count as the same if they differ by at most this fraction of the tank. */
 const SAME_SHARE = 0.02
-/** Share of the tank within which two levels still agree, because sloshing can explain the difference. */
+/**
+ * Two levels still agree if they differ by at most this fraction of the tank, because sloshing can explain the
+ * difference.
+ */
 const AGREEING_SHARE = 0.05
 
 const PARKED = 'fixed value while the ignition is off'
 
-/** Consecutive samples. */
+/** A run of consecutive samples. */
 type Segment = readonly Sample[]
 
 /**
@@ -77,7 +83,7 @@ const levelOf = (segment: Segment): number => median(segment.map(({ level }) => 
 
 /**
  * Returns the level that most excursions share, if any. This is the value that the sensor reports when it fails, so it
- * is treated as false even where the surrounding levels do not prove that.
+ * is treated as false everywhere, even where the surrounding levels do not reveal an excursion.
  */
 function recurringLevel(excursions: readonly Segment[]): Set<number> {
   const counts = new Map<number, number>()
@@ -122,15 +128,16 @@ function excursionsIn(samples: Segment, { full, timeline }: LogContext): Segment
     const higher = segments[i - 1] ?? []
     const [last, next] = [higher.at(-1), lower[0]]
     if (last === undefined || next === undefined || -stepTo(i) < RISE_SHARE_MIN) continue
-    // A segment that directly follows an excursion is only the return from that dip, and must not count as a peak.
+    // If the higher segment directly follows an excursion, it is only the return from that dip, and must not count as a
+    // peak.
     const peak = excursions.at(-1) === segments[i - 2] ? Number.POSITIVE_INFINITY : mismatchAround(i - 1, stepTo(i - 1))
     const dip = mismatchAround(i, stepTo(i + 1))
     const order = peak === dip ? higher.length - lower.length : peak - dip
     if (order === 0 || Math.min(peak, dip) === Number.POSITIVE_INFINITY) continue
     const segment = order < 0 ? higher : lower
     const stepMs = timeline?.longestStepMs(last, next)
-    // Without timestamps, only a short segment counts as false. A long one may just be the next visit to the pump, in a
-    // log that is recorded only there.
+    // Without timestamps, only a short segment counts as false. If the log is recorded only at the pump, a long segment
+    // may simply be the next visit.
     const isSudden = stepMs === undefined ? segment.length < SIDE_SAMPLES_MAX : stepMs < -stepTo(i) * EMPTYING_MS
     if (isSudden) excursions.push(segment)
   }

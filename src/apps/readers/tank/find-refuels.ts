@@ -29,12 +29,12 @@ export interface Rises {
   readonly unsteady: readonly Sample[]
 }
 
-/** A log with its levels as shares of the tank. */
+/** A log whose levels are expressed as fractions of a full tank. */
 interface LevelCurve {
   readonly levels: readonly number[]
   /** The levels without spikes. */
   readonly smooth: readonly number[]
-  /** Time since the previous sample. */
+  /** For each sample, the time since the previous sample. */
   readonly stepsMs: readonly (number | undefined)[]
   readonly isStationary: readonly (boolean | undefined)[]
 }
@@ -53,7 +53,7 @@ export function findRefuels(samples: readonly Sample[], context: LogContext): Ri
   const refuels: Refuel[] = []
   const unsteady: Sample[] = []
   let lastRefuel = 0
-  // The search for the start of a rise goes back no further than the end of the previous one.
+  // The search for the start of a rise goes back no further than the end of the previous rise.
   let minIndex = 0
   let low = Number.POSITIVE_INFINITY
   for (let i = 0; i < samples.length; i += 1) {
@@ -204,14 +204,16 @@ function crossingIn({ levels }: LevelCurve, [earlier, later]: Sides): number | u
 function sidesAmongWaves(curve: LevelCurve, windows: Sides, minIndex: number): Sides | undefined {
   const guess = crossingIn(curve, windows)
   if (guess === undefined) return undefined
-  // The first windows may be centred on a wave and barely reach the refuel, so the search is repeated around its result.
+  // The initial windows may be centred on a wave and barely reach the refuel, so repeat the search with windows centred
+  // on the first guess.
   const crossing = crossingIn(curve, windowsAt(curve, guess - 1, guess, minIndex))
   if (crossing === undefined) return undefined
   const before = roadSide(curve, crossing - 1, -1, minIndex)
   const after = roadSide(curve, crossing, 1, minIndex)
   if (Math.min(before.indexes.length, after.indexes.length) < SIDE_SAMPLES_MIN) return undefined
   if (after.usual - before.usual < (before.isLong && after.isLong ? RISE_SHARE_MIN : WAVE_SHARE)) return undefined
-  // A few equal levels on one side may be a coincidence, so they indicate a stop only if both sides have them.
+  // A few equal levels on one side may be a coincidence, so constant levels indicate a stop only if they occur on both
+  // sides.
   const isQuiet = [before, after].every(({ indexes }) => quietCount(pick(curve.levels, indexes)) > 0)
   const [lower, upper] = [before, after].map((side) => calmestPart(curve, side, isQuiet))
   return lower && upper && [lower, upper]

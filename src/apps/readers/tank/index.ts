@@ -24,7 +24,8 @@ export interface TankRefuel {
   /** Refuelled volume. If the levels are fractions of the tank, this requires the capacity. */
   readonly volumeMicrolitre: number | null
   /**
-   * Set if the samples show a falling level, a running odometer or driving speed. Such a reading is not `stationary`.
+   * Set if the samples show that the vehicle was moving: a falling level, a running odometer or driving speed. The
+   * refuel then does not count as `stationary`.
    */
   readonly moving?: true
 }

@@ -7,7 +7,7 @@ import { isLogTitle } from './channels.js'
  */
 
 /**
- * Returns such a file as a regular table with the same line numbers.
+ * Converts an irregular file to a regular table with the same line numbers.
  * @returns `undefined` if no chosen line ends in a number, or if a comma may be either a separator or a decimal mark
  */
 export function regularTable(

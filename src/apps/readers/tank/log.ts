@@ -90,8 +90,8 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   const dropped = [...table.dropped]
   const samples: Sample[] = []
   for (const cell of cells) {
-    // A number such as `25.098` is ambiguous. Use the larger reading for ppm and the smaller one for other units,
-    // because only that one is a possible level.
+    // A number such as `25.098` is ambiguous. Use the larger interpretation for ppm and the smaller for other units,
+    // because in each case the other interpretation is not a possible level.
     const numbers = possibleNumbersWith(cell.text, mark)
     const value = unit === 'ppm' ? numbers.at(-1) : numbers[0]
     const problem = isBlank(cell.text) ? undefined : problemOf(cell.text, value, unit)

@@ -10,14 +10,15 @@ import { type SideMotion, sideLevel } from './side-level.js'
  */
 
 /**
- * Fuel that may have been burnt unobserved during a refuel.
+ * Amount of fuel that may have been burnt unobserved during a refuel.
  *
  * The contract detects shortages that are at least twice this large.
  * @limit of the refuel: The refuel is dropped.
  */
 export const UNSEEN_SHARE_MAX = 0.01
 /**
- * Gap in a log during a refuel, unless the distance shows the vehicle was stationary, or all steps are that long.
+ * Length of a gap in a log during a refuel. It does not apply if the distance shows that the vehicle was stationary, or
+ * if all of the log's steps are that long.
  * @limit ms: The refuel is dropped.
  */
 export const PAUSE_MS_MAX = 900_000
@@ -29,7 +30,7 @@ const STATIONARY_KM = 0.2
 const NEGLIGIBLE_SHARE = 0.001
 
 export interface MeasuredRefuel extends TankLevels {
-  /** The median of `after` minus the median of `before`. Both hold the estimated levels at the pump. */
+  /** The median of `after` minus the median of `before`. Those two arrays hold the estimated levels at the pump. */
   readonly rise: number
   /** The uncertainty of the rise: twice its standard error. */
   readonly scatter: number

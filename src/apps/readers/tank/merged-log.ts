@@ -27,7 +27,8 @@ export interface Rise<T> {
   readonly before: T
   readonly after: T
   /**
-   * The rise and the resulting level at the pump, in the log's unit. If they could not be measured, this is the reason.
+   * The rise and the resulting level at the pump, in the log's unit. If they could not be measured, this is a string
+   * that gives the reason.
    */
   readonly levels: { readonly rise: number; readonly level: number } | string
 }
@@ -35,7 +36,8 @@ export interface Rise<T> {
 /** A speed reading applies only to levels that were sampled within this time of it. */
 const SPEED_AGE_MS_MAX = 60_000
 /**
- * An unsteady rise counts as a refuel only if it still shows when the levels are compared over this long on each side.
+ * An unsteady rise counts as a refuel only if it is still visible when the median levels over this much time before and
+ * after it are compared.
  */
 const LASTING_MS = 30 * 60_000
 const NO_CELLS: readonly string[] = []

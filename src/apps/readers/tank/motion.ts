@@ -80,7 +80,7 @@ function speedsOf(channel: Channel): Reading[] {
 
 /**
  * Returns the reading that belongs to the level on a line. In the long layout, the reading has its own row, either
- * above or below that line. The order of the log's first rows determines which.
+ * above or below that line. The order of the log's first rows shows whether readings come above or below their levels.
  */
 function valueAt(readings: readonly Reading[], line: number, firstLine: number): number | undefined {
   const isAbove = (readings[0]?.line ?? 0) <= firstLine

@@ -29,9 +29,9 @@ export interface SideLevel {
 
 /** How the vehicle moved during one side of a refuel, according to the log. */
 export interface SideMotion {
-  /** Distance of each sample from the first one, if the odometer advances. */
+  /** For each sample, the distance driven between it and the first sample, in km. Set only if the odometer advances. */
   readonly kilometres?: readonly number[] | undefined
-  /** Whether the speed shows that it was stationary all the time. */
+  /** Whether the speed shows that the vehicle was stationary for all of the side's samples. */
   readonly isStationary?: boolean | undefined
 }
 
@@ -63,7 +63,7 @@ export function sideLevel(
   if (levels.every((level, i) => level >= (levels[i - 1] ?? level))) {
     const isResting = levels[2] === first
     const step = isResting ? 0 : ((levels.at(-1) ?? 0) - first) / (count - 1)
-    // Only two distinct values do not indicate consumption, because a sensor at rest flickers between two values.
+    // Two distinct values alone do not indicate consumption, because a sensor at rest flickers between two values.
     return isResting || new Set(levels).size > 2 ? { level: first, error: 0, step } : atRest
   }
   const fit = bestFit(levels, kilometres)

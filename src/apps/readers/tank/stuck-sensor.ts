@@ -4,9 +4,9 @@ import type { Log, Sample } from './log.js'
 import type { Refuel } from './refuel.js'
 
 /**
- * Distance over which a level sensor may show one value.
+ * Distance that a vehicle may travel while its level sensor shows a constant value.
  *
- * A car with a 50 L tank burns about 3 L over it, and OBD sensors resolve 0.2 L.
+ * A car with a 50 L tank burns about 3 L over this distance, and OBD sensors resolve 0.2 L.
  * @limit km: `cli/bad-arguments`
  */
 export const STUCK_KM_MAX = 50

@@ -14,7 +14,7 @@ import type { Log, Sample } from './log.js'
 export const STEP_BACK_MS_MAX = 3_600_000
 
 export interface Timeline {
-  /** Samples with the oldest first. */
+  /** The samples, oldest first. */
   readonly samples: readonly Sample[]
   readonly notes: readonly string[]
   /** Returns a sample's time as written, and also in ISO 8601 if it is an unambiguous date. */

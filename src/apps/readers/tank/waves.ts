@@ -6,7 +6,7 @@ import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
  * waves. A `side` argument lists levels as fractions of the tank, starting with the sample closest to the refuel.
  */
 
-/** Share of the tank by which the level may drift within one side. */
+/** Fraction of the tank by which the level may drift within one side of a refuel. */
 export const DRIFT_SHARE = 0.03
 /**
  * The fuel is considered to be sloshing if the level near a refuel rises `SLOSH_RISES` times by more than this fraction
@@ -54,7 +54,7 @@ export function crossingOf(levels: readonly number[], middle: number): number {
 
 /**
  * Returns the number of samples that were taken while filling.
- * @param direction 1 for the side after the refuel, -1 for that before it
+ * @param direction 1 for the side after the refuel, -1 for the side before it
  */
 export function fillingCount(side: readonly number[], usual: number, direction: 1 | -1): number {
   return side.findIndex((level, i) => {

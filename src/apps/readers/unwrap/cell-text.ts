@@ -34,7 +34,8 @@ export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
         .join('')
         .trim()
   const unit = /[\p{L}%]/u.test(label) ? ` ${label}` : ''
-  // With a condition, the unit may depend on the value, such as kWh or MWh. We do not evaluate conditions.
+  // In a format with a condition, the unit may depend on the value, such as kWh or MWh. Conditions are not evaluated,
+  // so report the format as unknown.
   if (unit !== '' && has('CONDITION')) return () => '#UNKNOWN_FORMAT!'
   return (value) =>
     isMask && Number.isInteger(value) && value > 0 && value < EXACT_END

@@ -5,7 +5,7 @@ import { overLimit } from './part.js'
  */
 
 /**
- * Merged cells in a sheet.
+ * Number of merged cells in a sheet.
  * @limit cells: The file is rejected.
  */
 const MERGED_CELLS_MAX = 8_000_000

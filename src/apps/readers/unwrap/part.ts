@@ -4,17 +4,17 @@
  */
 
 /**
- * ZIP archive, workbook or PDF document.
+ * Size of a ZIP archive, workbook or PDF document.
  * @limit bytes: The file is rejected.
  */
 export const WRAPPER_BYTES_MAX = 128 * 1_048_576
 /**
- * Total unpacked from one such file, including a workbook's XML.
+ * Total size of the data unpacked from one ZIP archive, workbook or PDF document, including a workbook's XML.
  * @limit bytes: The file is rejected.
  */
 export const UNPACKED_BYTES_MAX = 256 * 1_048_576
 /**
- * ZIP archive entries, workbook sheets, or PDF attachments.
+ * Number of entries in a ZIP archive, sheets in a workbook, or attachments in a PDF document.
  * @limit parts: The file is rejected.
  */
 export const PARTS_MAX = 4_096

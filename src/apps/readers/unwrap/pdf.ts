@@ -3,7 +3,7 @@ import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef
 import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /**
- * Objects in a PDF document, across all revisions.
+ * Number of objects in a PDF document, across all revisions.
  * @limit objects: The file is rejected.
  */
 const PDF_OBJECTS_MAX = 1_000_000
@@ -25,8 +25,8 @@ export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attac
 }
 
 /**
- * Returns whether a document is truncated. In a complete one, each revision ends with `startxref`, and no object
- * follows the last of these (ISO 32000-2, 7.5.5).
+ * Returns whether a document is truncated. In a complete document, each revision ends with `startxref`, and no object
+ * follows the last `startxref` (ISO 32000-2, 7.5.5).
  */
 function isCutOff(bytes: Buffer): boolean {
   const end = bytes.lastIndexOf('startxref')
@@ -76,8 +76,8 @@ const { getDecodedData } = PdfStream.prototype
 
 /**
  * Runs a synchronous library call with our resource limits enforced. The library has no limits of its own, and returns
- * partial data for a damaged stream. This therefore patches `getDecodedData` to check each stream before the library
- * decodes it, and package.json pins the library's version.
+ * partial data for a damaged stream. This function therefore patches `getDecodedData` to check each stream before the
+ * library decodes it. The patch depends on the library's internals, so package.json pins its version.
  */
 function withinLimits<Result>(budget: Budget, call: () => Result): Result {
   let failure: unknown

@@ -87,8 +87,8 @@ function rangeOf(reference: string): Range {
 }
 
 /**
- * Returns the number of the next row or column. Throws unless it increases, because a later cell could otherwise
- * replace an earlier one.
+ * Returns the number of the next row or column. Throws unless the number is greater than `last`, because a later cell
+ * could otherwise overwrite an earlier cell.
  */
 function nextPosition(last: number, next: number = last + 1): number {
   if (Number.isInteger(next) && next > last && next <= LAST_ROW) return next

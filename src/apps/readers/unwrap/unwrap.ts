@@ -8,7 +8,8 @@ import type { SheetOptions } from './sheet.js'
  */
 
 /**
- * Wrappers around a file. A workbook in a ZIP archive has two.
+ * Number of nested wrappers (ZIP archives, workbooks or PDF documents) around a file. A workbook in a ZIP archive has
+ * two.
  * @limit levels: The file is rejected.
  */
 const WRAPPER_DEPTH_MAX = 3
@@ -33,7 +34,7 @@ export interface UnwrapOptions extends SheetOptions {
 
 export interface Unwrapped {
   readonly bytes: Uint8Array
-  /** The outermost wrapper comes first. */
+  /** The wrappers that were opened, outermost first. */
   readonly wrappers: readonly Wrapper[]
 }
 

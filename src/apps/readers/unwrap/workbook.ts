@@ -8,7 +8,7 @@ import { eachElement } from './xml-elements.js'
 /** Reads the sheets of an xlsx workbook (ECMA-376, part 1, section 18). */
 
 /**
- * Cell styles in a workbook.
+ * Number of cell styles in a workbook.
  * @limit styles: The file is rejected.
  */
 const STYLES_MAX = 65_536

@@ -10,7 +10,7 @@ export interface Element {
 }
 
 /**
- * XML nesting in a workbook.
+ * Nesting depth of the XML in a workbook.
  * @limit levels: The file is rejected as damaged.
  */
 const WORKBOOK_DEPTH_MAX = 64

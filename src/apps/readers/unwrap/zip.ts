@@ -13,7 +13,7 @@ const END_BYTES = 22
 
 /** Returns the files of a ZIP archive. Nothing is written to disk, so their names are only labels. */
 export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<readonly Part[]> {
-  // The library stops an entry as soon as it exceeds its stated size, so the budget can rely on that size.
+  // The library aborts reading an entry as soon as it exceeds its stated size, so the budget can rely on that size.
   const zip = await yauzl.fromBufferPromise(withoutTail(bufferOf(bytes)), {
     validateEntrySizes: true,
     decodeStrings: false,
@@ -38,7 +38,8 @@ function withoutTail(bytes: Buffer): Buffer {
   const at = bytes.lastIndexOf('PK\x05\x06', -END_BYTES, 'latin1')
   if (at < 0) return bytes
   const end = at + END_BYTES + bytes.readUInt16LE(at + END_BYTES - 2)
-  // Check that the end record belongs to this archive. In a truncated file, it may belong to a nested one.
+  // Check that the end record belongs to this archive. In a truncated file, the last end record may belong to a nested
+  // archive.
   const isOwn = bytes.readUInt32LE(at + 12) + bytes.readUInt32LE(at + 16) === at
   return isOwn ? bytes.subarray(0, end) : bytes
 }

@@ -9,7 +9,10 @@ import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from '
  */
 
 const FORCE = 'To join the files anyway, add --force-join.'
-/** Minimum number of refuels with conflicting volumes needed to reject a join. Fewer are treated as corrections. */
+/**
+ * Minimum number of refuels with conflicting volumes needed to reject a join. Fewer conflicts are treated as
+ * corrections.
+ */
 const CONFLICTS_MIN = 3
 /** The conflicts must also make up at least this fraction of the refuels that the two files have in common. */
 const CONFLICT_SHARE_MIN = 0.01

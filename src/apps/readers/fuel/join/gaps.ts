@@ -9,8 +9,8 @@ import { type Alignment, type Entry, reachMsOf } from './pairs.js'
  */
 
 /**
- * Maximum fraction of a vehicle's remaining intervals that may contain an undetected refuel of this kind. Up to this
- * fraction, the survey rejects such intervals as outliers.
+ * Maximum fraction of a vehicle's unmarked intervals that may contain an undetected, unbilled refuel. Up to this
+ * fraction, the survey can reject those intervals as outliers.
  */
 const HIDDEN_SHARE_MAX = 0.2
 

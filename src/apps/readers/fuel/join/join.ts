@@ -111,7 +111,10 @@ function precedenceOf({ file, refuels, stepLitres }: FileRefuels): string {
   return [!file.isBill, !hasClock(refuels), !hasSeconds, stepLitres.toFixed(4), ...sums].join()
 }
 
-/** Converts a file's refuels to sorted entries. Duplicate rows are dropped, because each would need its own partner. */
+/**
+ * Converts a file's refuels to sorted entries. Duplicate rows are dropped, because each copy would need its own
+ * matching row in the other file.
+ */
 function entriesOf({ file, refuels, stepLitres }: FileRefuels): Entry[] {
   const isTimed = hasClock(refuels)
   const entries = refuels

@@ -98,7 +98,7 @@ export function uniquePairs(pairs: readonly Pair[]): Pair[] {
   return pairs.filter(({ known, added }) => uses.get(known) === 1 && uses.get(added) === 1)
 }
 
-/** Uses each row at most once, and prefers the pairs that are closest in time. */
+/** Selects pairs so that each row is used at most once, preferring the pairs that are closest in time. */
 export function closestPairs(pairs: readonly Pair[], aheadMs: number): Pair[] {
   const offMs = ({ apartMs }: Pair): number => Math.abs(apartMs - aheadMs)
   const used = new Set<Entry>()

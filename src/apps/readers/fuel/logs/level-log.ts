@@ -21,11 +21,14 @@ import { LogClock } from './log-clock.js'
 /** Reads one file of periodic samples from a telematics service or an OBD app. The file may cover several vehicles. */
 
 /**
- * Level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
+ * Number of level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
  * @limit readings: `cli/bad-table`
  */
 const LOG_READINGS_MAX = 20_000_000
-/** A log counts as periodic if its samples are at most this far apart, because vehicles rarely refuel this often. */
+/**
+ * A log counts as periodic if its samples are at most this far apart, since a list of refuels would rarely have rows
+ * this close together.
+ */
 const PERIODIC_STEP_MS_MAX = 2 * HOUR_MS
 
 /**
@@ -70,17 +73,19 @@ export interface LevelLog {
 interface LogOptions {
   readonly name: string
   readonly part?: string | undefined
-  /** Options such as `level=Tank 1`. */
+  /** The `--column` options, such as `level=Tank 1`. */
   readonly named?: readonly string[]
   readonly order?: DateOrder | undefined
-  /** Used only if the dates fit both day-first and month-first order. */
+  /** The date order to assume if the dates fit both day-first and month-first order. */
   readonly usualOrder?: DateOrder | undefined
   readonly months?: MonthNames
   /** The logs that were already read. Their readings count towards `LOG_READINGS_MAX`. */
   readonly earlier: readonly LevelLog[]
 }
 
-/** Returns `FOLDER/FILE`. These two names may be the only indication of a log's vehicle or date. */
+/**
+ * Returns `FOLDER/FILE` for a path. The folder and file names may be the only indication of a log's vehicle or date.
+ */
 export const logNameOf = (path: string): string => `${basename(dirname(resolve(path)))}/${basename(path)}`
 
 const columnsOf = (head: readonly Row[], named: readonly string[]): Columns<Role> =>

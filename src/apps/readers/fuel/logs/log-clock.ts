@@ -50,8 +50,8 @@ export class LogClock {
     const [first = 0] = seconds
     if (first >= UNIX_SECONDS_MIN) return seconds.map((it) => (first >= 1_000 * UNIX_SECONDS_MIN ? it : it * 1_000))
     const startMs = this.#startMs()
-    // The cells hold seconds since either midnight or the start of the trip. A first value above one hour means
-    // midnight.
+    // The cells hold seconds since either midnight or the start of the trip. If the first value is above one hour, they
+    // are taken to count from midnight.
     const isTimeOfDay = isClock || first * 1_000 > HOUR_MS
     if (!isTimeOfDay) return seconds.map((it) => startMs + it * 1_000)
     return seconds.map((it) => startMs + (it - first) * 1_000 + ((first - it) * 1_000 > DAY_MS / 2 ? DAY_MS : 0))

@@ -15,12 +15,12 @@ import type { Kind, LevelLog, LogChannel } from './level-log.js'
  */
 
 /**
- * Usual interval between fuel level samples.
+ * Typical interval between a log's fuel level samples.
  * @limit ms: A warning says that refuels will be missed.
  */
 const LOG_STEP_MS_MAX = 120_000
 /**
- * Readings in the logs of one vehicle, which are merged in memory.
+ * Number of readings in the logs of one vehicle, which are merged in memory.
  * @limit readings: `cli/bad-table`
  */
 const VEHICLE_READINGS_MAX = 4_000_000
@@ -166,8 +166,8 @@ function factorOf(channel: LogChannel, isTraccar: boolean): number {
 }
 
 /**
- * Converts a level rise to a refuel. A rise that could not be measured is kept too, because it ends an interval if no
- * bill accounts for it.
+ * Converts a level rise to a refuel. A rise that could not be measured is kept too, because if no bill accounts for it,
+ * it reveals an unbilled refuel that makes the interval between two bills unusable.
  */
 function refuelOf({ before, after, levels }: Rise<Point>, vehicle: string): Refuel {
   const { file, line, timeMs } = after
