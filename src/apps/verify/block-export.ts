@@ -16,7 +16,7 @@ export type BlockLine = Omit<ProvenBlockDocument, 'format'> & {
   readonly format: 'etalon-block-1' | 'etalon-archived-block-1'
 }
 
-/** A line that proves the next view. It precedes the first block that needs it. */
+/** A line that proves the next view. It precedes the first block that needs that view. */
 export interface LinkLine {
   readonly format: 'etalon-view-1'
   readonly link: ViewLinkDocument
@@ -101,8 +101,8 @@ export function linksProblem(light: LightClient, documents: readonly ViewLinkDoc
 }
 
 /**
- * The cast is unchecked, because `lineProblem` verifies the content. Any line may start with a byte order mark, since
- * the input may be several concatenated files.
+ * Parses one line, or returns `undefined` if it is not valid JSON. The cast is unchecked, because `lineProblem`
+ * verifies the content. Any line may start with a byte order mark, since the input may be several concatenated files.
  */
 function parsed(text: string): Line {
   try {

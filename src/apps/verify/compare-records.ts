@@ -29,7 +29,7 @@ const ABSENCES: readonly RecordFinding[] = ['counter-gap', 'begin-missing', 'end
  * Returns the quality findings for each record. The order in the file is ignored, because only the counters are signed.
  *
  * A record is compared only with records that have a good signature from the same key. A record without a good
- * signature is never used as evidence against another, but it does not count as missing either.
+ * signature is never used as evidence against other records, but it is not reported as missing from the file either.
  * @param latestMs the latest time that a record can plausibly have
  */
 export function qualitiesOf(records: readonly CheckedRecord[], latestMs: number): ReadonlyMap<CheckedRecord, Quality> {

@@ -34,7 +34,8 @@ export async function verifyDivergence(genesis: Genesis, text: string): Promise<
   } else if (blocks.length === 0) {
     found = undecided(height, 'the two chains are of different views, and a recovery may have left one behind')
   } else if (base.header.view !== toHex(viewHash(sha256, view))) {
-    // A recovery changes the state, but no header commits to its statement, so the block cannot be re-executed.
+    // A recovery changes the state, but no header commits to the recovery's statement, so the block cannot be
+    // re-executed.
     found = undecided(height + 1, 'the block below names another view, as it does before a recovery')
   } else found = forgery(view, blocks) ?? (await execution(genesis, excerpt))
   return { valid: found.finding === 'quorum-right', ...found, signers }

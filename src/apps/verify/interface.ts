@@ -19,8 +19,8 @@ import type { SmartMeterVerdict } from './smart-meter/verdict.js'
 import type { SignatureReport } from './x509/report.js'
 
 /**
- * Options for `verifyEvidence`, including what the caller trusts. Each applies to certain file types, and is an error
- * with any other.
+ * Options for `verifyEvidence`, including what the caller trusts. Each option applies to certain file types, and
+ * passing it with any other type is an error.
  */
 export interface EvidenceOptions {
   /** The network's genesis. Required for receipts, proofs, batch records, series, exports and observer evidence. */

@@ -153,7 +153,7 @@ function beginsExport(text: string): boolean {
   const [line = ''] = text.trimStart().split(/[\r\n]/, 1)
   if (!line.startsWith('{')) return false
   // The first line may be truncated, because only the start of the file was read. In that case, use the first `format`
-  // field, since the line's own comes before any inside its transactions.
+  // field, since the line's own `format` comes before any `format` field inside its transactions.
   const format = parsed(line)?.format ?? OWN_FORMAT.exec(line)?.[1]
   return typeof format === 'string' && EXPORT_LINE.test(format)
 }

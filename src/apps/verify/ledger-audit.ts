@@ -53,12 +53,13 @@ export class LedgerAudit {
   /** Number of blocks checked so far that have their own certificate. */
   certified = 0
   /**
-   * Set once a header names contracts that the runtime lacks. From that block on, checks that need them are skipped.
+   * Set once a header names contracts that the runtime lacks. From that block on, the checks that need the contracts
+   * are skipped.
    */
   lacksContracts = false
   /**
-   * The height of that header, if the mismatch is in its contract hash although the runtime has every contract version
-   * that the state lists.
+   * The height of the header that set `lacksContracts`. It is set only if the runtime has every contract version that
+   * the state lists, and the header's contract hash still does not match.
    */
   otherContractsAt: Height | undefined
   readonly #genesis: Genesis
@@ -169,8 +170,8 @@ export class LedgerAudit {
   }
 
   /**
-   * Checks a body and returns its problem. Otherwise returns the block to replay, or `undefined` if it cannot be
-   * replayed.
+   * Checks a body. Returns a string if there is a problem. Otherwise returns the block to replay, or `undefined` if the
+   * block cannot be replayed.
    */
   #selected(record: BlockRecord, receipts: readonly Uint8Array[]): SelectedBlock | string | undefined {
     const { header } = record.sealed
@@ -213,8 +214,8 @@ export class LedgerAudit {
 
   /**
    * Starts checking a block, and handles any gap before it in a pruned chain. After a gap, the first block's time
-   * cannot be checked. Nor can it be checked which transactions were duplicates, until one deduplication window has
-   * passed.
+   * cannot be checked. Until one deduplication window has passed, the audit also cannot tell which transactions were
+   * duplicates.
    */
   #begin({ sealed }: BlockRecord): void {
     const { height, timeMs } = sealed.header

@@ -3,7 +3,7 @@ import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-key.js'
 
 /**
- * Signature checks per file to find the keys of records that have none assigned.
+ * Number of signature checks per file that are spent on finding the keys of records to which the file assigns no key.
  * @limit signatures: The remaining records are `not checked`.
  */
 const KEY_TRIALS_MAX = 4_096
@@ -38,7 +38,8 @@ export class LooseKeys {
   }
 
   /**
-   * Returns the key that made a signature. If the file assigns no keys and contains only one, it returns that untested.
+   * Returns the key that made a signature. If the file assigns no keys to records and contains only one key, that key
+   * is returned without being tested.
    */
   find(curve: KeyCurve | undefined, hasSigned: (key: PublicKey) => boolean): PublicKey | undefined {
     const keys = this.#byCurve.get(curve) ?? this.#keysOn(curve)

@@ -45,7 +45,7 @@ export const fields = (rows: readonly (readonly [string, string])[]): string =>
 export const list = (texts: readonly string[]): string =>
   `<ul>${texts.map((it) => `<li>${html(it)}</li>`).join('')}</ul>`
 
-/** Renders a table whose first row is the header. On a narrow screen, each other row becomes a list. */
+/** Renders a table whose first row is the header. On a narrow screen, each data row becomes a list. */
 export function table([titles = [], ...rows]: readonly (readonly string[])[]): string {
   const head = titles.map((it) => `<th>${html(it)}</th>`).join('')
   const cell = (text: string, i: number): string => `<td data-label="${html(titles[i] ?? '')}">${html(text)}</td>`

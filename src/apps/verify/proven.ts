@@ -73,7 +73,7 @@ export async function verifyProven(
     case 'log-export':
       return { kind, valid: true, ...verifyLogExport(light, text) }
     case 'divergence':
-      // Only this kind needs the contracts, which are large.
+      // Loaded on demand, because only this kind of file needs the contracts, which are large.
       return { kind, ...(await (await import('./divergence.js')).verifyDivergence(light.genesis, text)) }
     case 'block-export':
       return { kind, ...(await verifyExport(light, () => text.split(/\r\n?|\n/), 'the file')) }

@@ -18,8 +18,8 @@ export interface ReceiptVerdict extends ReceiptSummary {
   /** Whether white space or key order differs from what a replica writes. */
   readonly reformatted: boolean
   /**
-   * Present if the transaction anchored a single record, or recorded a measuring result of signed raw data. A result from
-   * before `measuring` 1.4.0 has them only if the instrument's state is given.
+   * Present if the transaction anchored a single record, or recorded a measuring result of signed raw data. A result
+   * from before `measuring` 1.4.0 has verdicts only if the instrument's state is given.
    */
   readonly verdicts?: AnchoredVerdicts
 }

@@ -9,7 +9,7 @@ import { type Checked, check, checkAll, type GivenKey, isContainer, type Offline
 export const verifyContainer = (text: string, given: GivenKey | undefined): readonly OfflineVerdict[] | undefined =>
   isContainer(text) ? withQuality(checkAll(nativeSuite, text, given)) : undefined
 
-/** Verifies a record with the given key, or else with the one that the record states. */
+/** Verifies a record with the given key, or else with the key that the record states. */
 export const verifyOffline = (record: BareRecord, given: GivenKey | undefined): OfflineVerdict =>
   withQuality([check(nativeSuite, record, given)])[0] as OfflineVerdict
 

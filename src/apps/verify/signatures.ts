@@ -125,8 +125,8 @@ export function check(
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
   const hasSigned = (key: PublicKey): boolean => checkRecord(suite, key, first) === 'good'
   const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
-  // Parse the record again with the key's curve, because formats that do not specify a signature scheme use that of the
-  // key.
+  // Parse the record again with the key's curve, because formats that do not specify a signature scheme use the key's
+  // scheme.
   const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
   const source = given === undefined ? 'stated' : 'given'

@@ -8,7 +8,7 @@ import { damageOf, readToken, type Token } from './token.js'
 /** Determines the age that an evidence record proves for its file (RFC 4998, section 5.3). */
 
 /**
- * Clock difference between an authority and this machine.
+ * Clock difference between a time-stamping authority and this machine.
  * @limit ms: Its response is rejected, and a time stamp further in the future is invalid.
  */
 export const CLOCK_SKEW_MS_MAX = 600_000
@@ -76,8 +76,8 @@ export class RecordVerifier {
   }
 
   /**
-   * Returns the earliest time that the tokens prove. The newest stamp must be trusted now, and each earlier one must
-   * have been trusted at the time of the next. If a renewal came too late, the record still proves the time of that
+   * Returns the earliest time that the tokens prove. The newest stamp must be trusted now, and each earlier stamp must
+   * have been trusted at the time of its renewal. If a renewal came too late, the record still proves the time of that
    * renewal.
    * @throws Error if not even the newest stamp is trusted
    */

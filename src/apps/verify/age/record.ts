@@ -16,7 +16,7 @@ export interface StampChain {
 }
 
 /**
- * Time stamps in one evidence record: the first one and its renewals.
+ * Number of time stamps in one evidence record, counting the first stamp and its renewals.
  * @limit stamps: The record is not valid, so it is not renewed further.
  */
 export const STAMPS_MAX = 100

@@ -9,7 +9,7 @@ import { readStampedFile } from './stamped-file.js'
 /** Determines the age of an evidence file from the time stamps on the block headers that it depends on. */
 
 /**
- * Evidence records per evidence file.
+ * Number of evidence records per evidence file.
  * @limit records: `proof/too-large`
  */
 export const RECORDS_MAX = 20_000

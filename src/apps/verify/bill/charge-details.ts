@@ -119,7 +119,7 @@ const undecided = (bill: RecordsBill, problem: string): RecordsBill => ({
 })
 
 /**
- * The billed amount may exceed the signed energy by at most 1 % due to rounding. These records are processed
+ * The billed amount may exceed the signed energy by at most 1 % due to rounding. Charge detail records are processed
  * automatically, so an amount that is rounded more coarsely must not be accepted silently.
  */
 const ROUNDED_FACTOR_MAX = decimalOf(101, 2)
@@ -148,7 +148,8 @@ function compareAmount(detail: ChargeDetail, checked: readonly Checked[], billed
 }
 
 /**
- * Only EVSE ids can be compared. A station may sign the outlet in its own notation, which charge detail records lack.
+ * Matches an EVSE id, the only form of outlet name that can be compared. A station may instead sign the outlet in its
+ * own notation, which does not appear in charge detail records.
  */
 const EVSE_ID = /^[A-Z]{2}\*?[A-Z\d]{3}\*?E/i
 

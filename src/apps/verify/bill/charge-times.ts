@@ -142,7 +142,8 @@ function judge(
   const sessionLongerMs =
     name === 'start' ? signed.start - timeIn(detail.sessionStart) : timeIn(detail.sessionEnd) - signed.end
   if (isIdleOicp && sessionLongerMs >= -apartMsMax) return { verdict: 'matches', withinSession: true }
-  // Unlike a single time, the excess duration does not depend on how the meter's clock is set.
+  // The excess duration is used below because, unlike a single time, it does not depend on how the meter's clock is
+  // set.
   const excessMs = name === 'hours' ? longer.hours : longer.start + longer.end
   if (isRelative) {
     const isTooLong = isLonger && excessMs > apartMsMax && detail.idleHours <= 0
@@ -155,7 +156,7 @@ function judge(
   return { verdict: 'undecided', doubt: isUnexplained ? DOUBTS.idle : undefined }
 }
 
-/** In OCPI, a time without a zone is in UTC. */
+/** Parses a time, or returns NaN if it is unreadable. In OCPI, a time without a zone is in UTC. */
 function timeIn(text = ''): number {
   const short = text
     .replace(' ', 'T')

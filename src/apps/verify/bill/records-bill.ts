@@ -17,7 +17,7 @@ import { ENGLISH } from './wording.js'
 
 /** The result of comparing a billed amount with the transactions in a file of signed records. */
 export interface RecordsBill extends BillVerdict {
-  /** `null` if the records do not determine it. */
+  /** The signed energy, or `null` if the records do not determine it. */
   readonly signedKWh: string | null
   /**
    * A sentence that explains why the records do not determine the energy, or what else is needed to decide the bill.

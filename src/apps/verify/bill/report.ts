@@ -27,7 +27,7 @@ export interface BillReport {
 export interface SeriesReport extends BillReport {
   /** Details of the meter and of the readings that were used. */
   readonly details: readonly Row[]
-  /** If some findings are omitted, a last row with the code `null` gives their number. */
+  /** The findings in words. If some findings are omitted, a last row with the code `null` says how many. */
   readonly findings: readonly (readonly [code: SeriesFindingCode | null, text: string])[]
   readonly notProven: readonly string[]
 }
@@ -108,7 +108,7 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
 }
 
 /**
- * Cards, and outlets, listed in the verdict on a bill.
+ * Number of cards, and of outlets, that the verdict on a bill lists.
  * @limit names: The others are only counted. `--json` lists all.
  */
 const PARTIES_LISTED_MAX = 8
@@ -208,7 +208,8 @@ function energyText({ energy, registers, findings }: SeriesVerdict, wording: Wor
 }
 
 /**
- * Returns a row with the range of the true energy and the reason for it, unless it adds nothing to the signed energy.
+ * Returns a row with the range of the true energy and the reason for the uncertainty. Returns no row if the range adds
+ * nothing to the signed energy.
  */
 function rangeRows(
   { energy, findings, complete, ofSession }: SeriesVerdict,

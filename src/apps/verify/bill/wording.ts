@@ -21,7 +21,7 @@ export const ownZone = (): LocalZone => ({
   offsetAt: (timeMs) => Math.round(new Date(timeMs).getTimezoneOffset() * -60_000),
 })
 
-/** Hard-coded, so that a verdict's wording does not depend on the runtime's locale data. */
+/** The month names are hard-coded, so that a verdict's wording does not depend on the runtime's locale data. */
 const MONTHS = {
   en: 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' '),
   de: 'Jan. Feb. März Apr. Mai Juni Juli Aug. Sept. Okt. Nov. Dez.'.split(' '),

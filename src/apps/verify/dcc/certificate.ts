@@ -17,7 +17,7 @@ export interface Certificate {
   readonly performed: { readonly begin: string; readonly end: string }
   /** Identifier of the certificate that this one amends or replaces, if it names one (schema 3). */
   readonly replaces: string | undefined
-  /** Distinct units that are not part of the D-SI. */
+  /** The distinct units in the certificate that are not part of the D-SI (the Digital System of Units). */
   readonly foreignUnits: readonly string[]
 }
 
@@ -25,7 +25,7 @@ export const DCC_NAMESPACE = 'https://ptb.de/dcc'
 export const SI_NAMESPACE = 'https://ptb.de/si'
 const VERSIONS = /^(2\.[1-4]|3\.[0-4])\.\d+(-[0-9A-Za-z.-]{1,16})?$/
 /**
- * Non-D-SI units named in a report.
+ * Number of non-D-SI units that a report names.
  * @limit units: Further ones are not named.
  */
 const FOREIGN_UNITS_MAX = 16

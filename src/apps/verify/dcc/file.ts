@@ -31,8 +31,8 @@ export function readCertificateFile(bytes: Uint8Array): CertificateFile {
 }
 
 /**
- * Guards against unparseable dates. A signature need not cover the signer's X.509 certificate, and OpenSSL accepts one
- * with damaged dates.
+ * Guards against unparseable dates. A signature need not cover the signer's X.509 certificate, and OpenSSL accepts a
+ * certificate with damaged dates.
  */
 function withReadableDates(finding: SignatureFinding): SignatureFinding {
   if (finding.state !== 'valid') return finding

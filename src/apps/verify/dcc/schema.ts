@@ -13,8 +13,8 @@ import { fromUtf8, utf8 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { readXml } from './xml.js'
 
-// Disable the library's computation of each error's node path, for which it has no option. That computation takes
-// quadratic time in the number of invalid siblings, and only the line number is needed.
+// Disable the library's computation of each error's node path by patching it, since there is no option for this. The
+// computation takes quadratic time in the number of invalid siblings, and only the line number is needed.
 XmlErrorStruct.node = () => 0
 
 /** Schemas refer to their imports by URL. To work offline, each URL is reduced to its file name. */

@@ -18,14 +18,14 @@ import {
 /** Verifies the XML signature of a certificate (W3C XML Signature, on which XAdES builds). */
 
 /**
- * X.509 certificates in an XML signature.
+ * Number of X.509 certificates in an XML signature.
  * @limit certificates: Further ones are not used.
  */
 const CERTIFICATES_MAX = 16
 /**
- * References in an XML signature.
+ * Number of references in an XML signature.
  *
- * Each takes a pass over the document.
+ * Verifying each reference takes a pass over the document.
  * @limit references: The signature is not checked.
  */
 const REFERENCES_MAX = 8
@@ -73,7 +73,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   const certificates = [...covered, ...others].slice(0, CERTIFICATES_MAX)
   if (certificates.length === 0) throw new Unsupported('it contains no X.509 certificate of the signer')
   const value = Buffer.from(textOf(only(signature, DS, 'SignatureValue')), 'base64')
-  // Try every certificate, because the signer's is often not the first.
+  // Try every certificate, because the signer's certificate is often not listed first.
   const candidates = certificates.filter((certificate) => isSignedBy(certificate, algorithm, signed, value))
   if (candidates.length === 0) return NO_MATCH
 

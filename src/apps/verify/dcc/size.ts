@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 
 /**
- * Certificate file.
+ * Size of a calibration certificate file.
  *
  * The limit leaves room for the largest allowed XML text inside a signed PEM container.
  * @limit bytes: `dcc/too-large`

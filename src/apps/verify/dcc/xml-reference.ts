@@ -23,7 +23,10 @@ export interface Reference {
  * namespace.
  */
 const ALL_SIGNATURES = /^(?:\/descendant::|\/\/|here\(\)\/ancestor::)([\w.-]+):Signature(?:\[1\])?$/
-/** The id cannot contain quotes, so it is safe to embed in an XPath expression. */
+/**
+ * Matches a reference by id, such as `#body`. The id cannot contain quotes, so it is safe to embed in an XPath
+ * expression.
+ */
 const BY_NAME = /^#([^\s'"()]+)$/
 const BY_POINTER = /^#xpointer\(id\((['"])([^\s'"()]+)\1\)\)$/
 

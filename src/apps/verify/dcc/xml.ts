@@ -9,41 +9,44 @@ import { xmlText } from './xml-encoding.js'
  */
 
 /**
- * XML text, which may contain documents in base64.
+ * Size of an XML text, including any documents embedded in base64.
  * @limit bytes: `dcc/too-large`
  */
 export const XML_BYTES_MAX = 8 * 1024 * 1024
 /**
- * XML nesting.
+ * Nesting depth of an XML document.
  * @limit levels: `dcc/too-complex`
  */
 export const XML_DEPTH_MAX = 64
 /**
- * XML elements.
+ * Number of elements in an XML document.
  * @limit elements: `dcc/too-complex`
  */
 export const XML_ELEMENTS_MAX = 200_000
 /**
- * Length of a tag.
+ * Length of an XML tag.
  * @limit characters: `dcc/not-xml`
  */
 export const XML_TAG_LENGTH_MAX = 65_536
 /**
- * Attributes per element.
+ * Number of attributes per XML element.
  *
- * Canonicalization time is quadratic in their number.
+ * Canonicalization time is quadratic in the number of attributes.
  * @limit attributes: `dcc/too-complex`
  */
 export const XML_ATTRIBUTES_MAX = 128
 /**
- * Namespaces in scope.
+ * Number of XML namespace declarations in scope.
  *
- * Canonicalization time is quadratic in their number.
+ * Canonicalization time is quadratic in the number of declarations.
  * @limit declarations: `dcc/too-complex`
  */
 export const XML_NAMESPACES_MAX = 64
 
-/** `guard` checks the already decoded text, so the parser must ignore the declared encoding. */
+/**
+ * The libxml2 parser options. The parser must ignore the declared encoding, so that it reads the same decoded text that
+ * `guard` has checked.
+ */
 const OPTION =
   ParseOption.XML_PARSE_IGNORE_ENC |
   ParseOption.XML_PARSE_NONET |
@@ -142,7 +145,7 @@ function endOfTag(text: string, start: number): number {
   throw notXml(`a tag does not end within ${XML_TAG_LENGTH_MAX} characters`)
 }
 
-/** Returns the elements that an XPath expression selects. Its prefix `n` stands for the namespace. */
+/** Returns the elements that an XPath expression selects. In the expression, the prefix `n` stands for `namespace`. */
 export const select = (from: XmlNode, path: string, namespace: string): readonly XmlElement[] =>
   from.find(path, { n: namespace }).filter((node) => node instanceof XmlElement)
 

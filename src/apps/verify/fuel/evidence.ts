@@ -33,8 +33,8 @@ const FINDINGS_KEY = /^fuel\/findings\/([\w.:-]+)\/\d+$/
 
 /**
  * Records in a state file which dispenser was requested, given its zero-based position among the findings. Every
- * release rejects a state file with an extra JSON member, so the mark is trailing whitespace: `position + 1` tabs. It
- * only affects which dispenser is shown first.
+ * release rejects a state file with an extra JSON member, so the mark is trailing whitespace: `position + 1` tabs. The
+ * mark only affects which dispenser is shown first.
  */
 export const withMark = (file: string, position: number): string => `${file.trimEnd()}${'\t'.repeat(position + 1)}\n`
 

@@ -33,7 +33,7 @@ export const accuserText = ({ strongest: { organization, deviationPpm, evidenceM
 const inspectionText = ({ passed, at, inspector, organization }: StationInspection): string =>
   `${passed ? 'passed' : 'failed'} on ${dayText(at.timeMs)}, inspected by ${inspector} of ${organization}`
 
-/** Rankings from fuel 1.1.0 have no periods. */
+/** Formats a finding's period, or returns `-` for a ranking from fuel 1.1.0, which has no periods. */
 export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '-' : `${from} to ${to}`)
 
 function pastText(finding: StationFinding): string {

@@ -41,7 +41,8 @@ export function attestKeys(
   proofs: Proofs,
   readings: readonly { readonly key: string | undefined; readonly timeMs: number }[],
 ): KeyAttestation | null {
-  // Always include one entry, so that the proofs are verified even if there are no readings.
+  // Always include at least one entry, even if it is `undefined`, so that the proofs are verified even if there are no
+  // readings.
   const keys = new Set([readings[0]?.key, ...readings.map(({ key }) => key)])
   const timesOf = (key: string | undefined): number[] => readings.filter((it) => it.key === key).map((it) => it.timeMs)
   const period = { fromMs: readings[0]?.timeMs ?? 0, toMs: readings.at(-1)?.timeMs ?? 0 }
@@ -85,8 +86,8 @@ function attestationOf(
   // key can state any time.
   const against = [...timesMs, ...changesMs]
     .map((timeMs) => ({ ...judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }), timeMs }))
-    // Outside the period of its own readings, a key need not be active. A suspension or a broken seal still counts
-    // there, so that renewing the key cannot hide it.
+    // Outside the period of its own readings, a key need not be active. A suspension or a broken seal at such a time
+    // still counts, so that renewing the key cannot hide the event.
     .filter(
       ({ timeMs, status }) => (timeMs >= firstMs && timeMs <= lastMs) || ['suspended', 'seal-broken'].includes(status),
     )

@@ -8,7 +8,8 @@ import { fileText } from '../../../base/file-text.js'
  */
 
 /**
- * Smart meter gateway exports for one bill, in total. A year of quarter hours takes about 20 MiB per register.
+ * Total size of the smart meter gateway exports for one bill. A year of quarter-hour readings takes about 20 MiB per
+ * register.
  * @limit bytes: `receipt/not-a-receipt`
  */
 export const SMART_METER_BYTES_MAX = 134_217_728

@@ -10,9 +10,9 @@ import type { StatedReading } from './profile.js'
  */
 
 /**
- * Distance between a smart meter gateway's reading and the period boundary that it stands for.
+ * Time between a smart meter gateway's reading and the period boundary that it stands for.
  *
- * Gateways capture a few seconds late, and at most once a minute.
+ * Gateways capture their readings a few seconds late, and at most once a minute.
  * @limit ms: The neighbouring readings give only a range.
  */
 const BOUNDARY_APART_MS_MAX = 30_000

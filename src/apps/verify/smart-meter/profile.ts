@@ -49,7 +49,7 @@ const FIELD_NAMES = new Set([...SIGNED_FIELDS.map(([name]) => name), 'smgw_signa
 const INVALID_STATUS = /^0*[1-9a-f][\da-f]{0,15}$/i
 
 /**
- * Entries, columns and capture objects in the smart meter gateway exports for one bill.
+ * Number of entries, columns and capture objects in the smart meter gateway exports for one bill.
  * @limit elements: `receipt/not-a-receipt`
  */
 const EXPORT_ELEMENTS_MAX = 500_000
@@ -63,7 +63,7 @@ const unreadable = (cause: string): EtalonError =>
 const quoted = (text: string): string => JSON.stringify(text.slice(0, 96))
 
 /**
- * Returns the energy registers of each export for one bill. Others, such as voltages, are ignored.
+ * Returns the energy registers of each export for one bill. Other registers, such as voltages, are ignored.
  * @throws EtalonError `receipt/not-a-receipt`
  */
 export function readProfiles(texts: readonly string[]): readonly (readonly Column[])[] {
@@ -150,7 +150,8 @@ export function readingsOf(columns: readonly Column[]): { readings: StatedReadin
       readings.push({ timeMs, kWh, signedText, seal: text('smgw_signature') })
     }
   }
-  // Exports overlap, and their order must not decide which copy of a reading is checked.
+  // Break ties by the signature. Exports may overlap, and the order in which they are given must not decide which copy
+  // of a reading is checked.
   readings.sort((a, b) => a.timeMs - b.timeMs || Number(a.seal < b.seal) - Number(a.seal > b.seal))
   return { readings, timesMs: timesMs.sort((a, b) => a - b) }
 }

@@ -11,7 +11,7 @@ import type { SmartMeterVerdict } from './verdict.js'
 type Row = BillReport['summary'][number]
 
 /**
- * Meters, and registers, named in the verdict on a smart meter gateway export.
+ * Number of meters, and of registers, that the verdict on a smart meter gateway export names.
  * @limit names: The others are left out. `--json` lists all.
  */
 const NAMES_LISTED_MAX = 32

@@ -37,7 +37,7 @@ export interface SmartMeterVerdict {
   readonly meter: string | null
   /** That meter's energy registers. */
   readonly registers: readonly string[]
-  /** The period. Defaults to the register's first and last entry. */
+  /** The period. Defaults to the times of the register's first and last entries. */
   readonly fromMs: number | null
   readonly toMs: number | null
   /** Number of the register's entries, including those that were not checked. */

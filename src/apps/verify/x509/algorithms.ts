@@ -84,12 +84,12 @@ export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undef
 }
 
 /**
- * Shortest RSA or DSA key: 112 bits of security (NIST SP 800-57).
+ * Minimum size of an RSA or DSA key. It gives 112 bits of security (NIST SP 800-57).
  * @limit bits: The signer is not trusted.
  */
 const MODULUS_BITS_MIN = 2048
 /**
- * Smallest curve: 112 bits of security.
+ * Minimum size of an elliptic curve. It gives 112 bits of security.
  * @limit bits: The signer is not trusted.
  */
 const CURVE_BITS_MIN = 224

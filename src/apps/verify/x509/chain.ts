@@ -7,17 +7,17 @@ import { type Profile, profileOf } from './x509.js'
 export type Chain = readonly Profile[]
 
 /**
- * Length of a chain.
+ * Length of a certificate chain.
  * @limit certificates: The signer is not trusted.
  */
 export const CHAIN_MAX = 8
 /**
- * X.509 certificates in a signed container.
+ * Number of X.509 certificates in a signed container.
  * @limit certificates: Further ones are not used.
  */
 const CERTIFICATES_MAX = 100
 /**
- * Issuers tried in one search.
+ * Number of issuers tried in one search for certificate chains.
  *
  * CAs that certify each other form exponentially many chains.
  * @limit issuers: The signer is not trusted.

@@ -83,7 +83,10 @@ function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Cert
   return membersOf(set).flatMap((it) => (it instanceof Sequence ? [new X509Certificate(it.valueBeforeDecodeView)] : []))
 }
 
-/** Returns the digest of the first certificate that an attribute names, which is that of the signer (RFC 5035, section 5.4). */
+/**
+ * Returns the digest of the first certificate that an attribute names, which is the signer's certificate (RFC 5035,
+ * section 5.4).
+ */
 function namedCertificate(value: ArrayBuffer, byDefault: string): CertificateDigest {
   const [certificates] = membersOf(fromBER(value).result)
   const [first, second] = membersOf(membersOf(certificates)[0])

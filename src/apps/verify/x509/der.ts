@@ -6,7 +6,7 @@ import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Utf8
 export const TAG = { integer: 0x02, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
 
 /**
- * ASN.1 values in an evidence record, with its revocation lists.
+ * Number of ASN.1 values in an evidence record, including its revocation lists.
  * @limit values: The record is not valid.
  */
 const VALUES_MAX = 1_000_000
@@ -34,7 +34,7 @@ export const bytesOf = (value: AsnType | undefined): Buffer => Buffer.from(value
 export const octetsOf = (value: AsnType): Buffer =>
   Buffer.from(value instanceof OctetString ? value.getValue() : new ArrayBuffer(0))
 
-/** Converts BER, which some authorities send, to DER. Validators hash a token in that form. */
+/** Converts BER, which some authorities send, to DER. Validators hash a token in its DER form. */
 export function toDer(value: AsnType): Buffer {
   if (value instanceof OctetString) return der(TAG.octets, [octetsOf(value)])
   if (!(value instanceof Constructed)) return bytesOf(value)

@@ -17,7 +17,10 @@ export interface RevocationList {
   readonly number: bigint | undefined
   /** For a delta list, the number of the complete list that it updates. `undefined` for a complete list. */
   readonly baseNumber: bigint | undefined
-  /** The list still includes revoked certificates that have expired, if they expired at this time or later. */
+  /**
+   * Revoked certificates that expired at this time or later are still included in the list. Those that expired earlier
+   * may be omitted.
+   */
   readonly keepsExpiredFromMs: number
   readonly scope: Scope
   /** Entries for the issuer's own certificates, by serial number. */
@@ -49,7 +52,7 @@ export interface Entry {
 }
 
 /**
- * ASN.1 values in a revocation list. An entry has 3 to 12.
+ * Number of ASN.1 values in a revocation list. Each entry has 3 to 12.
  * @limit values: `dcc/bad-trust-file`
  */
 const VALUES_MAX = 500_000

@@ -10,8 +10,8 @@ import type { SignatureFinding } from './report.js'
 /** The signed digest of a certificate. */
 export interface CertificateDigest {
   /**
-   * Node's name for the hash, or `undefined` if it is unknown. SHA-1 is accepted, since a forger needs a second
-   * preimage.
+   * Node's name for the hash, or `undefined` if it is unknown. SHA-1 is accepted here, because a forger would need a
+   * second preimage and not just a collision.
    */
   readonly hash: string | undefined
   readonly digest: Uint8Array

@@ -21,7 +21,9 @@ export interface TrustStore {
 export interface SigningTime {
   /** The signing time stated by the signer. Anyone who has the key can state any time. */
   readonly claimedMs: number | undefined
-  /** The signature existed at this time: now, or the time at which the network registered the file. */
+  /**
+   * A time at which the signature is known to have existed: now, or the time at which the network registered the file.
+   */
   readonly provenMs: number
   /** Only for a time stamp: the time that it states, plus its accuracy. */
   readonly stampedMs?: number

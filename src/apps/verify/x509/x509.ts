@@ -16,7 +16,9 @@ export interface Profile {
   readonly fromMs: number
   readonly toMs: number
   readonly isCa: boolean
-  /** Maximum number of CAs between this one and the signer. Self-issued certificates do not count. */
+  /**
+   * Maximum number of CAs that a chain may have between this CA and the signer. Self-issued certificates do not count.
+   */
   readonly pathLength: number
   readonly maySign: boolean
   readonly maySignCertificates: boolean
@@ -126,7 +128,10 @@ function constraintFlawOf(all: readonly asn.Extension[]): string | undefined {
   return policy?.requireExplicitPolicy === undefined ? undefined : 'requires a policy, which is not evaluated'
 }
 
-/** Returns why the extensions of a certificate, a list or an entry forbid its use. */
+/**
+ * Returns why the extensions of a certificate, a revocation list or a list entry forbid its use, or `undefined` if they
+ * do not.
+ */
 export function extensionFlawOf(all: readonly asn.Extension[], understood: readonly string[]): string | undefined {
   const unknown = all.find(({ extnID, critical }) => critical && !understood.includes(extnID))
   if (unknown !== undefined) return `has the unknown critical extension ${unknown.extnID}`
