@@ -32,7 +32,8 @@ const PREFIXES = {
   // 'b' and 'r' are retired. Up to format 4: height -> body, and height -> receipts.
   // 'd' is retired. Up to format 2: height -> encoded decision certificate.
   /**
-   * height -> encoded certificate of finality. If a height has none, the next one above covers it. The tip has its own.
+   * height -> encoded certificate of finality. If a height has none, the next certificate above it covers that height.
+   * The tip always has its own.
    */
   certificate: 'f',
   // 'x' is retired. Up to format 3: transaction id -> its height and index.
@@ -110,7 +111,7 @@ export function stateHashKey(keyHash: Uint8Array): Buffer {
   return key
 }
 
-/** Bounds of the state keys whose hash lies in a subtree. */
+/** Returns the range of `stateHash` rows for the state keys whose hash lies in the subtree at `path`. */
 export function stateHashRange(path: string): { readonly gte: Buffer; readonly lte: Buffer } {
   const bound = (fill: string) => stateHashKey(Buffer.from(path.padEnd(64, fill), 'hex'))
   return { gte: bound('0'), lte: bound('f') }
@@ -150,7 +151,7 @@ export function readIndexKey(key: Buffer): PageKey | undefined {
   return { first: readHeight(key, 1), bits: key.readUInt8(9), page: key.readUInt32BE(10) }
 }
 
-/** Bounds of the pages of all runs that begin below a height. */
+/** Returns the key range of the index pages of all runs that begin below a height. */
 export function indexRange(below: Height): { readonly gte: Buffer; readonly lt: Buffer } {
   return { gte: Buffer.of(CODES.index), lt: indexKey({ first: below, bits: 0, page: 0 }) }
 }

@@ -39,7 +39,8 @@ export function readFormat(database: Database, expected = LEDGER_FORMAT): { read
   const isVariant = version === JOURNAL_FORMAT || version === HISTORY_FORMAT
   if ((isVariant ? LEDGER_FORMAT : version) !== expected) throw otherFormat(version)
   if (row.length !== 36) throw corrupt('the meta row "format" is malformed.')
-  // If the `history` row is lost, opening the ledger would delete the blocks that it listed.
+  // Treat a missing `history` row as damage. Without the row, opening the ledger would delete the blocks that it
+  // listed.
   if (version === HISTORY_FORMAT && database.getSync(metaKey('history')) === undefined)
     throw corrupt('the meta row "history" is missing.')
   return { networkId: row.toString('hex', 4) }

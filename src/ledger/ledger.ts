@@ -71,7 +71,7 @@ export interface LedgerStart {
   readonly extent: Extent
   readonly journal: PageJournal
   readonly journalSizes?: JournalSizes | undefined
-  /** Memory for pages of the state tree, in bytes. */
+  /** Size of the in-memory cache for pages of the state tree, in bytes. */
   readonly treeCacheBytesMax?: number
   readonly indexSizes?: IndexSizes | undefined
   /** `false` disables durability, for measurements only. */

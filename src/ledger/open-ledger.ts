@@ -26,7 +26,7 @@ import { checkBlock, problemError } from './verify/check-block.js'
 export const TAIL_BLOCKS = 32
 
 export interface LedgerGenesis {
-  /** The header at height 0. Its state root is that of `changes` (`stateRootOf`). */
+  /** The header at height 0. Its state root must equal `stateRootOf` applied to `changes`. */
   readonly sealed: SealedHeader
   readonly changes: readonly StateChange[]
 }

@@ -48,7 +48,10 @@ export class ContentStore {
     await batch.write(options)
   }
 
-  /** Removes a few heights in one write, without reading them. */
+  /**
+   * Removes the rows from height `from` up to but excluding `below`, in one write and without reading them. Meant for
+   * small ranges.
+   */
   async remove(from: Height, below: Height): Promise<void> {
     const batch = this.#database.batch()
     for (let height = from; height < below; height++) batch.del(heightKey('content', height))

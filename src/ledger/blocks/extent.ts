@@ -26,7 +26,7 @@ interface ExtentParts {
    * Blocks that were backfilled below the tip. Their transactions are indexed by fill-index.ts, not by the main index.
    */
   readonly filled: HeightRanges
-  /** The operator pruned the blocks below this height, so they are not backfilled. */
+  /** The height below which the operator pruned the blocks, so that they are not backfilled. */
   readonly floor: Height
   /** The height from which this replica has executed every block itself, if known. */
   readonly executedFrom: Height | undefined
@@ -101,7 +101,8 @@ export class Extent implements ExtentParts {
   static read(reader: RowReader): Extent {
     const [oldest, oldestHeader] = readPair(reader, 'oldest') ?? [1, 1]
     const older = readOlder(reader)
-    // Releases up to 0.6.0 do not record whether pruning was manual, so treat any pruning that they did as manual.
+    // Releases up to 0.6.0 do not record whether pruning was manual, so treat any pruning that such a release did as
+    // manual, and raise the floor to match.
     const [floor = 1, oldestThen = 0] = readPair(reader, 'floor') ?? []
     const isPrunedSince = oldest > oldestThen && oldest > oldestHeader
     return new Extent({
@@ -160,7 +161,8 @@ function readExecutedFrom(reader: RowReader, oldestHeader: Height): Height | und
   const [height, oldestHeaderThen] = readPair(reader, 'executed') ?? []
   // Ignore a stale row. After a downgrade, an older release may have adopted another snapshot without updating it.
   if (height !== undefined) return oldestHeaderThen === oldestHeader ? height : undefined
-  // Every release writes the row `views` when it adopts a snapshot.
+  // Without an `executed` row, every block was executed locally only if no snapshot was ever adopted. Every release
+  // writes the `views` row when it adopts one.
   return oldestHeader === 1 && readRow(reader, metaKey('views')) === undefined ? 1 : undefined
 }
 

@@ -35,8 +35,8 @@ export async function pruneBlocks(
 }
 
 /**
- * Returns a block's transaction ids, or none if it is damaged, so that pruning can continue. Lookups ignore the index
- * rows that this leaves behind.
+ * Returns a block's transaction ids, or none if it is damaged, so that pruning can continue. The index rows of a
+ * damaged block then stay behind, and lookups ignore them.
  */
 function readableTransactions(blocks: BlockStore, height: Height): readonly Digest[] {
   try {

@@ -32,7 +32,7 @@ export function readRecoveries(database: Database, sha256: Sha256): readonly Vie
   return [...byView.values()].sort((one, other) => one.view.id - other.view.id)
 }
 
-/** Adds a link, durably. */
+/** Durably stores the link to a view that a recovery started. */
 export async function writeRecovery(database: Database, sha256: Sha256, link: ViewLink): Promise<void> {
   const kept = decodeStoredLinks(sha256, readRow(database, metaKey('recoveries')) ?? new Uint8Array()) ?? []
   const batch = database.batch()

@@ -56,7 +56,7 @@ export async function openCopy(
   }
 }
 
-/** Returns whether another process has a ledger open. It changes nothing in its folder. */
+/** Returns whether another process has a ledger open. The check changes nothing in the ledger's folder. */
 export async function isLedgerOpen(ledger: string): Promise<boolean> {
   const path = mkdtempSync(join(tmpdir(), 'etalon-lock-'))
   try {
@@ -71,8 +71,8 @@ export async function isLedgerOpen(ledger: string): Promise<boolean> {
 }
 
 /**
- * Links the lock file, unless it is read-only, as in an archive. LevelDB needs a writable lock, and then creates one in
- * the copy.
+ * Links the lock file, unless it is read-only, as in an archive. LevelDB needs a writable lock file, and creates a new
+ * one in the copy if there is no link.
  */
 function linkLock(file: string, link: string): void {
   try {

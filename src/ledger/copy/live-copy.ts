@@ -45,8 +45,8 @@ export function copyLiveLedger(from: string, to: string): void {
       // Copy the main database last, because its tables are replaced more often.
       contents.copyTables()
       main.copyTables()
-      // Capture the main database first. Contents are written before it refers to them, so the later capture includes
-      // all that it needs (ADR 17).
+      // Capture the main database first. A block's contents are written before the main database refers to them, so the
+      // later capture of the contents includes every block that the main database needs (ADR 17).
       const ofMain = main.hold()
       const ofContents = ofMain && contents.hold()
       if (ofMain === undefined || ofContents === undefined) continue
@@ -130,7 +130,8 @@ class DatabaseCopy {
     const lacking = this.#lacking(manifest)
     if (lacking.length > HELD_TABLES_MAX) return undefined
     const tables = lacking.map(([name, bytes]) => this.#holdTable(manifest, name, bytes))
-    // If there are two logs, the older one is no longer being written. An obsolete log may already have been deleted.
+    // Hold every log. If there are two, the older one is no longer being written. A log that has vanished since the
+    // listing was obsolete, so it is skipped.
     const logs = readdirSync(this.#from).flatMap((name) => (LOG.test(name) ? (this.#hold(name) ?? []) : []))
     if (!this.#isCurrent(manifest)) return undefined
     return { manifest, files: [...tables.flatMap((table) => table ?? []), ...logs] }

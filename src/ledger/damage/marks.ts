@@ -15,7 +15,7 @@ import {
 import { DAMAGE_NOTE, type Notes } from './notes.js'
 
 /**
- * Separate ranges of blocks that are marked as damaged.
+ * Number of separate ranges of blocks that are marked as damaged.
  * @limit ranges: The highest ones are merged. Their intact blocks stay readable.
  */
 const MARKED_RANGES_MAX = 1_000
@@ -56,7 +56,7 @@ export class DamageMarks {
     return this.#blocks
   }
 
-  /** The first damage to the state that was found since the ledger opened. */
+  /** Description of the first state damage that was found since the ledger was opened, if any. */
   get stateDamage(): string | undefined {
     return this.#stateDamage
   }
@@ -145,7 +145,7 @@ export class DamageMarks {
     if (intersection(this.#blocks, heights).length > 0) this.#setBlocks(difference(this.#blocks, heights))
   }
 
-  /** Call this once the suspect tables are verified or replaced. */
+  /** Clears the marks on all table files. Call it once the suspect tables are verified or replaced. */
   clearTables(): void {
     if (this.#tables.size > 0) this.#isSaved = false
     this.#tables.clear()

@@ -15,7 +15,7 @@ type NoteName = typeof DAMAGE_NOTE | typeof SCRUB_NOTE
  * LevelDB cannot, and older releases ignore them. A lost note only delays a repair until the damage is found again.
  */
 export interface Notes {
-  /** Returns no fields if the note is missing or unreadable. */
+  /** Returns a note's fields, or an empty object if the note is missing or unreadable. */
   read(name: NoteName): Readonly<Record<string, unknown>>
   /** Replaces a note durably, or deletes it. */
   write(name: NoteName, note: object | undefined): Promise<void>

@@ -46,7 +46,8 @@ export class RowCheck {
   row(key: Buffer, value: Buffer): void {
     switch (describeKey(key).space) {
       case undefined:
-      // Skip these. Contents are checked along with their block, and fetched blocks are checked when they are used.
+      // Skip unknown keys and the next two key spaces. Contents are checked along with their block, and fetched blocks
+      // are checked when they are used.
       case 'content':
       case 'fetched':
         return
@@ -89,7 +90,7 @@ export class RowCheck {
     }
   }
 
-  /** The tree as of this step. Every page on the path of a row is verified against its hash. */
+  /** Returns the state tree as of this scrub step. Every page on the path to a row is verified against its hash. */
   #stateTree(): StateTree {
     if (this.#tree !== undefined) return this.#tree
     const tip = this.#blocks.tip()

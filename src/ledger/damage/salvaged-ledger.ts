@@ -32,7 +32,11 @@ export interface SalvagedLedger {
   held(): HeightRanges
   recoveries(): readonly ViewLink[]
   finality(height: Height): Finality | undefined
-  /** @param sealed used in place of the block's header if that is lost */
+  /**
+   * Reads a block with its receipts.
+   * @param sealed used in place of the block's header if that header is lost
+   * @param sealed used in place of the block's header if that is lost
+   */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
   close(): Promise<void>
 }

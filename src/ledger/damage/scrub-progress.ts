@@ -52,9 +52,14 @@ export class ScrubProgress {
     return this.#times
   }
 
-  /** @param position absent at the end of a pass */
+  /**
+   * Records the progress of a scrub step.
+   * @param position where the next step starts, or `undefined` if the pass has ended
+   * @param position absent at the end of a pass
+   */
   advance(position: ScrubPosition | undefined, nowMs: TimeMs): void {
-    // Clamp the start time to now. One recorded while the clock was ahead would suppress the overdue alert.
+    // Clamp the start time to now. A start time that was recorded while the clock was ahead would otherwise suppress
+    // the overdue alert.
     const startedMs = position === undefined ? nowMs : Math.min(this.#times.startedMs ?? nowMs, nowMs)
     const hasCompleted = position === undefined || this.#times.completedMs !== undefined
     this.#times = { startedMs, ...(hasCompleted && { completedMs: startedMs }) }
@@ -82,7 +87,7 @@ export class ScrubProgress {
     try {
       await this.#notes.write(SCRUB_NOTE, { ...this.#position, ...this.#times })
     } catch {
-      // The disk may be full. After a restart, the scrub then repeats some work.
+      // Ignore the error, since the disk may be full. At worst, the scrub repeats some work after a restart.
     }
   }
 }

@@ -91,7 +91,7 @@ export class Scrubber {
     return this.#block(height, false, newTally())
   }
 
-  /** Verifies the blocks just below `height`, whose finality may depend on its certificate. */
+  /** Verifies the blocks just below `height`, because their finality may depend on the certificate at `height`. */
   async verifyBelow(height: Height): Promise<void> {
     for (let below = Math.max(1, height - LIMITS.windowMax); below < height; below++)
       await this.#block(below, true, newTally())
@@ -105,7 +105,7 @@ export class Scrubber {
       found.flatMap(({ height }) => (height === undefined ? [] : heightsFrom(height, height))),
       [],
     )
-    // If a table cannot be opened now, the scrub gets to it later.
+    // Ignore errors. If a table file cannot be opened now, the regular scrub checks it later.
     if (heights.length > 0) await tables?.checkBlocks(heights).catch(() => undefined)
     this.dropNeedlessMarks()
     await marks.trySave()

@@ -47,8 +47,8 @@ export function verifyStoredBlock(live: LiveLedger, height: Height, isQuick: boo
   if (problems[0] !== undefined) throw problemError(problems[0])
   if (sealed?.hash !== chain.expectedHash(height))
     throw corrupt(`the header at height ${height} is not the one that the next names.`)
-  // If a later block is damaged, there is no way to tell yet whether a certificate covers this one. Repairing that
-  // block re-verifies the ones below it.
+  // If a later block is damaged, there is no way to tell yet whether a certificate covers this one. The check is
+  // repeated later, because repairing that block re-verifies the blocks below it.
   const isProven = unlessDamaged(() => isCovered(blocks, height, chain.tip.header.height, live.recovered()))
   if (height > 0 && isProven === false) throw corrupt(`no certificate covers height ${height}.`)
   if (record !== undefined) return { bodyBytes: record.body.length, transactions }

@@ -28,7 +28,7 @@ export const tableLink = (name: string): string | undefined =>
 /** The files that LevelDB still appends to: its manifest and its logs. */
 interface Growing {
   readonly manifest: string
-  /** Bytes of each file that belong to the checkpoint. */
+  /** Length of each file at the time of the checkpoint, in bytes. Anything appended later is not part of it. */
   readonly lengths: ReadonlyMap<string, number>
 }
 
@@ -129,7 +129,7 @@ function link(from: string, to: string, how: (from: string, to: string) => void 
 
 /**
  * Copies the manifest and logs, truncated to their lengths at checkpoint time. This is deferred until the checkpoint is
- * opened, because most never are.
+ * opened, because most checkpoints are never opened.
  */
 async function copyGrowing(folder: string, { manifest, lengths }: Growing): Promise<void> {
   for (const [name, length] of lengths) {

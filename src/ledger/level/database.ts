@@ -41,7 +41,7 @@ export const SYNCED = { sync: true } as const
 
 export const DELETED_AT_ONCE = 1_000
 
-/** Removes the rows of a range. LevelDB's own `clear` does not sync. */
+/** Removes the rows in a key range with synced writes. LevelDB's own `clear` is not used, because it does not sync. */
 export async function clearSynced(
   database: Database,
   range: { readonly gte: Buffer; readonly lt: Buffer },

@@ -11,7 +11,7 @@ export interface KeyBounds {
 
 /** A LevelDB database's list of table files, read without opening the database. */
 export interface LevelManifest {
-  /** Name of its file. */
+  /** Name of the manifest file. */
   readonly name: string
   readonly bytes: Buffer
   /** Sizes of the tables in use, by file name. A table is complete before it is listed, and never changes. */
@@ -25,7 +25,10 @@ export interface LevelManifest {
  */
 const LAYOUT = { block: 32 * 1024, header: 7, whole: 1, last: 4 } as const
 
-/** Fields of a `VersionEdit` by tag: `n` is a varint, and `s` a string with its length. */
+/**
+ * The field types of each tag in a `VersionEdit`, which is LevelDB's manifest record. `n` is a varint, and `s` a
+ * length-prefixed string.
+ */
 const FIELDS: Readonly<Record<number, string>> = {
   1: 's',
   2: 'n',

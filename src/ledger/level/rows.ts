@@ -12,7 +12,7 @@ const CHECKSUM_LENGTH = 4
 
 const checksum = (key: Buffer, payload: Uint8Array): number => crc32(key, (crc32(payload) ^ key.length) >>> 0)
 
-/** Returns the stored value of a payload: the payload and its checksum. */
+/** Returns the value to store for a row: its payload, followed by the checksum. */
 export function sealRow(key: Buffer, payload: Uint8Array): Buffer {
   return sealWritten(key, payload.length, (target) => target.set(payload))
 }

@@ -43,7 +43,10 @@ export interface FolderOptions {
    * is damaged.
    */
   readonly copyOf?: string
-  /** Verifies the checksums of all tables before they are opened, and not only of the newest. */
+  /**
+   * Whether to verify the checksums of all tables before the databases are opened. By default, only the newest tables
+   * and suspect ones are verified.
+   */
   readonly checksAll?: boolean
   /**
    * Allows LevelDB's repair on the main database, which can bring back old rows. That is safe only for a copy whose
@@ -52,7 +55,9 @@ export interface FolderOptions {
   readonly isUntrusted?: boolean
 }
 
-/** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
+/**
+ * Location of a ledger: a folder on disk, or a database that the caller supplies, which must use `buffer` encodings.
+ */
 export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { readonly database: Database }
 
 /**
@@ -62,8 +67,8 @@ export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { rea
 const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 /**
  * Size of the main database's table files. Reads trigger compactions that merge each new table into all overlapping
- * ones. LevelDB skips an unchanged key range, such as the instrument records, only if it spans ten tables, so small
- * tables save rewriting.
+ * ones. LevelDB leaves an unchanged key range, such as the instrument records, out of a compaction only if the range
+ * spans ten tables. With smaller tables, more ranges qualify, so less data is rewritten.
  */
 const TABLE_BYTES_MAX = 2 * 1024 * 1024
 /**
@@ -103,11 +108,12 @@ export interface Storage {
   open(check?: (main: Database) => void): Promise<Databases>
   /**
    * Returns the network of the ledger that was created here before, if there is one. LevelDB may open a damaged folder
-   * as an empty database. It must not be mistaken for a new one, because this replica would forget its votes.
+   * as an empty database. Such a folder must not be mistaken for a new ledger, because this replica would forget its
+   * votes.
    * @throws EtalonError `ledger/corrupt`
    */
   network(): Promise<Digest | undefined>
-  /** Called once the genesis is on disk. */
+  /** Records that this location holds a ledger of the network. Called once the genesis is on disk. */
   markCreated(networkId: Digest): Promise<void>
 }
 

@@ -72,7 +72,7 @@ export async function finishAdoption(
   const blocks = new BlockStore(databases, sha256)
   const { height: last } = manifest.sealed.header
   // Without a `history` row, this adoption was started by release 0.6.0 or older. Those releases delete the old chain,
-  // and may already have begun to.
+  // and may already have deleted a part of it.
   const keepsChain = readRow(database, metaKey('history')) !== undefined
   if (!keepsChain) await clearChain(database, last)
   const tip = keepsChain ? (blocks.tip()?.height ?? 0) : 0

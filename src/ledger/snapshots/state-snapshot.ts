@@ -10,11 +10,11 @@ import { openRow } from '../level/rows.js'
 import type { PageJournal } from '../state/page-journal.js'
 import { StateTree } from '../state/state-tree.js'
 
-/** Number of page levels whose subtree sizes are computed in one pass, which covers 16^4 subtrees. */
+/** Number of page levels whose subtree sizes are computed in one pass over the rows. Four levels give 16^4 subtrees. */
 const PASS_PAGES = 4
-/** Memory for tree pages while chunks are looked up. */
+/** Size of the cache for tree pages while the chunks' roots are looked up, in bytes. */
 const CACHE_BYTES_MAX = 1024 * 1024
-/** Rows read at once. */
+/** Number of state rows that are read from the checkpoint at once. */
 const ROWS_PER_STEP = 1_000
 
 /**
@@ -30,7 +30,10 @@ export class StateSnapshot implements LedgerSnapshot {
   readonly chunks = untilSuccess(() => this.#findChunks())
   #bytes = 0
 
-  /** @param checkpoint the ledger when this block was its tip. It is closed together with this snapshot */
+  /**
+   * @param checkpoint a checkpoint of the ledger, taken when this block was its tip. It is closed together with this
+   * snapshot
+   */
   constructor(sealed: SealedHeader, sha256: CryptoSuite['sha256'], checkpoint: Checkpoint, journal: PageJournal) {
     this.#journal = journal
     this.sealed = sealed
@@ -61,7 +64,11 @@ export class StateSnapshot implements LedgerSnapshot {
     })
   }
 
-  /** Splits a subtree until every part is within the bound or is a single row. @returns its size in bytes */
+  /**
+   * Splits the subtree at `prefix` until every part is a single row or fits `LIMITS.snapshotChunkBytesMax`, and appends
+   * the parts' paths to `paths`.
+   * @returns the subtree's size in bytes
+   */
   async #partition(prefix: string, paths: string[]): Promise<number> {
     const parts = 16 ** PASS_PAGES
     const bytes = new Float64Array(parts)
@@ -87,7 +94,7 @@ export class StateSnapshot implements LedgerSnapshot {
     return bytes.reduce((total, size) => total + size, 0)
   }
 
-  /** Returns hash and size of every row of a subtree, in order of the hashes. */
+  /** Yields the key hash and the size of every row in a subtree, ordered by key hash. */
   async *#sizes(path: string): AsyncGenerator<{ readonly hash: string; readonly size: number }> {
     for await (const entries of this.#rows(path)) {
       for (const { hash, key, value } of entries) yield { hash, size: key.length + value.length }

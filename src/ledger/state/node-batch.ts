@@ -13,11 +13,11 @@ interface Destination {
  * Invariant: node i's input is the i-th 64-byte slot of `pairs`, and no destination is written until `hash` is called.
  */
 export class NodeBatch {
-  /** The input of each node, 64 bytes. */
+  /** The hash input of each node, 64 bytes per node. */
   readonly pairs: Uint8Array
   readonly #tag: number
   readonly #hashes: Uint8Array
-  /** A view of each hash, created on first use. */
+  /** For each node, a view of its hash in `#hashes`, created on first use. */
   readonly #views: Uint8Array[] = []
   #destinations: Destination[] = []
   #count = 0

@@ -11,7 +11,7 @@ import { openRow } from '../level/rows.js'
  */
 
 /**
- * Overwritten state that a replica keeps for all its open queries.
+ * Size of the overwritten state that a replica keeps for all its open queries.
  * @limit bytes: The oldest queries fail with `read/overtaken`.
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
@@ -24,14 +24,14 @@ const UNREAD = Symbol('unread')
 
 /** The rows that one write has replaced. */
 interface Overwritten {
-  /** `undefined` for a key that had no value. */
+  /** The old row of each key that the write changed, or `undefined` for a key that had no value. */
   readonly rows: Map<string, Buffer | undefined | typeof UNREAD>
   /** A snapshot of the database from before the write. It stays open until all rows have been read. */
   readonly before: RowReader
   bytes: number
 }
 
-/** The newest state. */
+/** Read access to the ledger's latest state. */
 export type NewestState = Pick<PinnedState, 'get' | 'list'>
 
 /**
@@ -110,7 +110,7 @@ export class PinnedStates {
   }
 
   #get(pin: PinnedState, key: string): Uint8Array | undefined {
-    // The ledger stores a lone surrogate as U+FFFD.
+    // Look the key up as it is stored: the ledger encodes a lone surrogate as U+FFFD.
     const stored = key.toWellFormed()
     const first = this.#writesSince(pin).find(({ rows }) => rows.has(stored))
     if (first === undefined) return this.#newest.get(key)

@@ -9,7 +9,7 @@ import { readRow } from '../level/rows.js'
 import type { StateTree } from './state-tree.js'
 
 /**
- * Returns the value of a key with the proof of it, or the proof of its absence.
+ * Returns a key's value with its Merkle proof, or a proof of absence if the key has no value.
  * @throws EtalonError `ledger/corrupt` if the row differs from the tree
  */
 export function proveKey(

@@ -29,7 +29,7 @@ export interface StateRows {
 export class StagedTree implements StagedState, StateRows {
   readonly root: Digest
   readonly rootHash: Uint8Array
-  /** Root of the state that it builds on. */
+  /** Root hash of the state that this staged tree builds on. */
   readonly baseHash: Uint8Array
   #rows: StateRows | undefined
   #below: StagedTree | undefined

@@ -78,7 +78,10 @@ export interface PageLink {
  * - A leaf is stored in the highest page where it is alone in its slot, so each state has exactly one set of pages.
  */
 export class StatePage {
-  /** The encoding and, for pages with many slots, the hashes of the inner nodes by heap index (1 is the whole page). */
+  /**
+   * The page's encoding. For a page with many slots, the cached hashes of its inner nodes follow, ordered by heap index
+   * (node 1 is the root of the page).
+   */
   readonly #data: Uint8Array
   readonly #leaves: number
   readonly #occupied: number
@@ -163,7 +166,7 @@ export class StatePage {
 
   /**
    * Returns a copy of the page with changed slots.
-   * @param changed bit i: slot i becomes `slots[i]`
+   * @param changed a bitmap of the slots to change. If bit i is set, slot i becomes `slots[i]`
    */
   with(changed: number, slots: readonly Slot[]): StatePage {
     let leaves = this.#leaves & ~changed

@@ -17,7 +17,7 @@ type Sha256 = CryptoSuite['sha256']
 export const STATE_KEY_BYTES_MAX = 512
 
 const HEX = '0123456789abcdef'
-/** Memory for pages of the tree. Evicted pages are read from disk again. */
+/** Default size of the cache for tree pages, in bytes. Evicted pages are read from disk again. */
 const CACHE_BYTES_MAX = 48 * 1024 * 1024
 
 export interface StateTreeOptions {
@@ -31,9 +31,9 @@ export interface StateTreeOptions {
 }
 
 export interface TreePath {
-  /** From the root down; `undefined` is an empty subtree. */
+  /** The hashes of the path's siblings, from the root down. `undefined` stands for an empty subtree. */
   readonly siblings: readonly (Uint8Array | undefined)[]
-  /** The leaf at the end of the path, of this key or another one: key hash, value hash. */
+  /** The leaf at the end of the path, as key hash followed by value hash. It may belong to another key. */
   readonly leaf: Uint8Array | undefined
 }
 
@@ -42,13 +42,13 @@ interface Update {
   readonly keyHash: Uint8Array
   /** The first 48 bits of the key hash, as a fast sort key. Only equal or crafted keys need a full comparison. */
   readonly order: number
-  /** `undefined` removes the key. */
+  /** The key's new leaf, or `undefined` to remove the key. */
   readonly leaf: Uint8Array | undefined
   /** Whether the key is added or removed. Set when its position in the tree is found. */
   moved: boolean
 }
 
-/** The updates whose keys lie in the subtree of one page. */
+/** The index range in `Work.updates` of the updates whose keys lie in one page's subtree. `to` is exclusive. */
 interface Span {
   readonly from: number
   readonly to: number
@@ -60,7 +60,7 @@ const NO_VALUE = new Uint8Array(0)
 
 /** The state of one `stage` call. */
 interface Work {
-  /** In order of their key hashes. */
+  /** The updates to apply, sorted by key hash. */
   readonly updates: readonly Update[]
   /** The staged states that the changes are applied on top of, newest first. */
   readonly layers: readonly StagedTree[]

@@ -9,7 +9,7 @@ import type { StateRows } from './staged-tree.js'
 
 /** Size of the value cache. Half of it is enough for the state that readings from about 20,000 meters need. */
 const CACHE_BYTES_MAX = 60 * 1024 * 1024
-/** Memory of a cached value besides its bytes and its key. */
+/** Estimated memory overhead of a cache entry, on top of its key and value, in bytes. */
 const ENTRY_BYTES = 120
 
 /**

@@ -5,10 +5,13 @@ import { clearPage, emptyTable, isIntact, type Page, pagesIn, readFooter } from 
 
 const SECTOR_BYTES = 4096
 
-/** A damaged region of a table file, with its key range. If a bound is absent, the table's own bound applies. */
+/**
+ * A damaged region of a table file, with its key range. If `after` or `upTo` is absent, the range extends to the
+ * table's first or last key.
+ */
 export interface LostPart {
   readonly bytes: Buffer
-  /** Exclusive lower bound of its keys. */
+  /** Exclusive lower bound of the keys in the damaged region. */
   readonly after?: Buffer | undefined
   readonly upTo?: Buffer
 }

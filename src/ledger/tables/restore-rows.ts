@@ -26,7 +26,7 @@ export async function restoreRows(
     if (unlessDamaged(() => readRow(databases[into], row.key)) !== undefined) continue
     if (space === 'content' && !fitsHeader(blocks, row)) continue
     const earlier = chosen.get(text) ?? row
-    // A block may have several valid certificates.
+    // Two different certificate rows for one key do not conflict, because a block may have several valid certificates.
     const isSame = earlier !== 'ambiguous' && (space === 'certificate' || earlier.value.equals(row.value))
     chosen.set(text, isSame ? earlier : 'ambiguous')
   }

@@ -4,7 +4,7 @@ import { ByteCursor } from './byte-cursor.js'
 import { decompress } from './snappy.js'
 import { type Entry, entriesOf, KEY_TAG_LENGTH, userKey } from './table-format.js'
 
-/** Rows that never change, so that copying them cannot revive an outdated value. */
+/** The key spaces whose rows never change, so that salvaging a row cannot revive an outdated value. */
 export const BLOCK_SPACES = ['certificate', 'header', 'content'] as const
 
 const PREFIXES = BLOCK_SPACES.map((space) => heightKey(space, 0)[0])
@@ -16,7 +16,10 @@ const FIRST_ENTRY = Buffer.of(0, heightKey('content', 0).length + KEY_TAG_LENGTH
  */
 const PREAMBLE_LENGTHS = [2, 3, 4, 5, 6, 7, 8]
 
-/** Finds the intact rows of blocks in a damaged part of a table. It needs no index, and trusts only the rows' checksums. */
+/**
+ * Finds the intact rows of blocks in a damaged part of a table. The search needs no table index, and trusts only the
+ * rows' checksums.
+ */
 export function* salvageRows(bytes: Buffer): Generator<Entry> {
   for (let at = bytes.indexOf(FIRST_ENTRY); at >= 0; at = bytes.indexOf(FIRST_ENTRY, at + 1)) {
     const first = new ByteCursor(bytes.subarray(at + FIRST_ENTRY.length))

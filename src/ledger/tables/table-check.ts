@@ -7,8 +7,9 @@ import { allTables, pathOf } from './table-list.js'
 import { findDamage } from './table-loss.js'
 
 /**
- * Looks for the cause of a crash. LevelDB maps its tables into memory, so a page that the disk cannot deliver ends the
- * process with SIGBUS, which Node cannot handle. A damaged page can also fail one of LevelDB's assertions.
+ * The result of searching the table files for the cause of a crash. LevelDB maps its tables into memory, so a page that
+ * the disk cannot deliver ends the process with SIGBUS, which Node cannot handle. A damaged page can also fail one of
+ * LevelDB's assertions.
  */
 
 export interface TableCheck {
@@ -42,7 +43,10 @@ export async function checkTables(ledger: string, msMax: number, suspect?: strin
   return { isComplete }
 }
 
-/** Marks damage in the ledger of a stopped replica, whose next start repairs it. A read-only folder stays unmarked. */
+/**
+ * Marks damage in the ledger of a stopped replica, so that the next startup repairs it. Nothing is marked if the folder
+ * is read-only or belongs to another user.
+ */
 export async function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): Promise<void> {
   // Write only as the ledger's owner, because the replica could not read a file created by another user.
   if (!isOwnFile(ledger)) return

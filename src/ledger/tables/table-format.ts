@@ -20,11 +20,11 @@ export interface Entry {
   readonly value: Buffer
 }
 
-/** A page ends with its compression type (1 byte) and a checksum (4). */
+/** Length of the trailer that ends each page: the compression type (1 byte) and a checksum (4 bytes). */
 const TRAILER_LENGTH = 5
 const FOOTER_LENGTH = 48
 const MAGIC = Buffer.from('57fb808b247547db', 'hex')
-/** LevelDB appends a type and a sequence number to each key. */
+/** Length of the type and sequence number that LevelDB appends to each key, in bytes. */
 export const KEY_TAG_LENGTH = 8
 
 export const userKey = (key: Buffer): Buffer => key.subarray(0, -KEY_TAG_LENGTH)

@@ -14,7 +14,7 @@ import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } fr
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
 
 /**
- * The newest tables of each database whose checksums every start verifies.
+ * Total size of each database's newest tables whose checksums are verified at every startup.
  * @limit bytes: Of older tables, it checks only the size, unless damage was noticed in them.
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
@@ -25,7 +25,10 @@ export const ORIGINALS_FOLDER = 'damaged-tables'
 export interface TableRepairOptions {
   /** Verifies the checksums of all tables. */
   readonly checksAll: boolean
-  /** Also drops damaged pages of the state, which is safe only in a temporary copy. */
+  /**
+   * Whether the ledger is a temporary copy. If so, damaged pages that hold state are dropped too, which would be unsafe
+   * in the original.
+   */
   readonly isCopy: boolean
 }
 

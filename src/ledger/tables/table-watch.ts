@@ -47,7 +47,7 @@ export class TableWatch {
   async #check(table: Table): Promise<void> {
     if (this.#marks.suspects(table.name)) return
     const loss = await findDamage(this.#ledger, table)
-    // A compaction may have deleted it in the meantime.
+    // Skip an intact table, and one that a compaction has deleted in the meantime.
     if (loss === undefined || !tablesOf(this.#ledger, table.database).some(({ name }) => name === table.name)) return
     const { message } = corrupt(lossText(loss))
     this.#marks.markTable(table.name, message)

@@ -42,7 +42,10 @@ const nameOf = (key: Buffer): string => key.toString('latin1')
 export class IndexPages {
   readonly #modules: IndexModules
   readonly #repairs = new Map<string, Repair>()
-  /** Rebuilt pages, kept in memory until the next block write. Pages are only ever written together with blocks. */
+  /**
+   * Rebuilt pages, kept in memory until the next block write. Index pages are written only in the batches that append
+   * blocks.
+   */
   readonly #repaired = new Map<string, RepairedPage>()
 
   constructor(modules: IndexModules) {

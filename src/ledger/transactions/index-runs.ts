@@ -37,10 +37,10 @@ export function pagesOf(run: IndexRun, prefix: number): readonly IndexPage[] {
 }
 
 export interface DueMerge {
-  /** Position in the list of runs, and the number of runs to replace there. */
+  /** `at` is the merge's position in the list of runs, and `replaced` is the number of runs to replace there. */
   readonly at: number
   readonly replaced: number
-  /** The run with which to replace them. */
+  /** The merged run that takes the place of the replaced runs. */
   readonly run: IndexRun
 }
 

@@ -21,7 +21,7 @@ export interface IndexSizes {
   readonly mergeBits: number
 }
 
-/** Transactions that are indexed in memory before they are written as a run of pages. */
+/** Number of transactions that are indexed in memory before they are written as a run of pages. */
 const INDEXED_TRANSACTIONS_MAX = 8_192
 /**
  * Maximum number of blocks indexed in memory before a run is written. This limits how many blocks startup must read.
@@ -36,8 +36,8 @@ const DEFAULT_SIZES: IndexSizes = {
 }
 
 /**
- * Sets the pace of merging: merges at this many size levels can all keep up with new runs, even if each write contains
- * many blocks.
+ * Sets how many pages are merged per write. The pace is high enough for merges of this many different run sizes to keep
+ * up with new runs, even if each write contains many blocks.
  */
 const SIZES_MERGED = 4
 
@@ -120,7 +120,8 @@ export class TransactionIndex {
   /**
    * Returns the location of a transaction. Its block may be pruned, or not written yet.
    * @param from damaged blocks below this height do not matter to the caller
-   * @throws EtalonError `ledger/corrupt` if damage may hide the transaction. A wrong "unknown" could execute it twice
+   * @throws EtalonError `ledger/corrupt` if damage may hide the transaction. Wrongly reporting it as unknown could
+   * cause it to be executed twice
    */
   locate(id: Digest, from: Height = 1): TransactionLocation | undefined {
     const location = findEntry(this.#newest.bytes, id)
@@ -190,7 +191,7 @@ export class TransactionIndex {
     const { transactionsMax, pageBits, mergeBits } = this.#sizes
     const held = this.#runs.findIndex(({ last }) => last >= this.#oldest())
     const runs = held === 0 || this.#runs.length < 2 ? this.#runs : this.#runs.slice(held)
-    // Pruning removes the pages of these runs, so there is nothing to merge.
+    // If the blocks of every run are pruned, there is nothing to merge. Pruning removes the pages of those runs.
     if (held < 0) return runs
     const added = blocks.reduce((sum, { transactions }) => sum + transactions.length, 0)
     const filled = Math.min(1, added / transactionsMax)

@@ -43,7 +43,10 @@ export const problemError = ({ code, detail, height }: Problem): EtalonError =>
 export interface BlockCheck {
   /** Absent if the header is unreadable. */
   readonly sealed: SealedHeader | undefined
-  /** Absent for the genesis, and if a row is unreadable. */
+  /**
+   * The block's header, body and certificate. Absent for the genesis, for a pruned block, and if the header or the
+   * content row is unreadable.
+   */
   readonly record: BlockRecord | undefined
   /** The block's own certificate, if it has one that names this header. */
   readonly certificate: FinalityCertificate | undefined

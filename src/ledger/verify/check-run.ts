@@ -44,8 +44,8 @@ function checkNext(below: SealedHeader, root: Uint8Array, block: NewBlock, recov
   assert(equalBytes(staged.baseHash, root), `block ${height} was staged on another state than that of the one below`)
   assert(header.stateRoot === staged.root, `block ${height} has another state root than the one staged`)
   assert(certificate === undefined || isCertificateOf(certificate, sealed), `block ${height} has another's certificate`)
-  // A view's last header is what proves the next view, so a certificate from that next view cannot stand in for its
-  // own.
+  // A view's last header is what proves the next view, so that header needs its own certificate. A certificate from the
+  // next view cannot cover it.
   const isLast = endsView(below, sealed, recovered)
   assert(!isLast || certificate !== undefined, `block ${height} ends its view without a certificate of its own`)
   assert(transactions.length === count && receipts.length === count, `block ${height} counts ${count} transactions`)

@@ -2,7 +2,7 @@ import { type Height, LIMITS } from '../../protocol/types/index.js'
 
 /** Facts about one height, supplied in ascending order. */
 export interface CoverageStep {
-  /** Whether it has its own valid certificate. */
+  /** Whether the block at this height has its own valid certificate. */
   readonly certified: boolean
   /** Whether this is its view's last height, which no later certificate can cover. */
   readonly endsView: boolean

@@ -35,14 +35,14 @@ import { type BlockCheck, checkBlock, endsView, type Problem } from './check-blo
 import { Coverage } from './coverage.js'
 
 /**
- * Problems listed by ledger verification.
+ * Number of problems that ledger verification lists.
  *
  * For a badly damaged ledger, the first ones are enough.
  * @limit problems: Further ones are only counted.
  */
 export const PROBLEMS_MAX = 1000
 
-/** State rows added to the rebuilt tree at once. */
+/** Number of state rows that are added to the rebuilt tree at once. */
 const STATE_ROWS_PER_STEP = 4096
 const BLOCKS_PER_STEP = 64
 
@@ -58,8 +58,8 @@ export interface VerifyOptions {
   readonly refuseOtherFormat?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   /**
-   * Receives the state before the blocks are checked, because their checks need it. The state itself is verified as
-   * well.
+   * Receives the state before the blocks are checked, because the caller's block checks need it. The state itself is
+   * verified as well.
    */
   readonly onState?: (state: StateReader) => void
   /** Verifies the links to views started by a recovery, and returns any problem. Called after `onState`. */

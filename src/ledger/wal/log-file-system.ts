@@ -15,7 +15,10 @@ export interface LogFile {
   close(): Promise<void>
 }
 
-/** The part of a file system that the write-ahead log needs. The simulator provides one whose disk fails. */
+/**
+ * The part of a file system that the write-ahead log needs. The simulator provides an implementation that can inject
+ * disk failures.
+ */
 export interface LogFileSystem {
   /** Returns the whole content, or `undefined` if the file does not exist. */
   read(path: string): Promise<Uint8Array | undefined>

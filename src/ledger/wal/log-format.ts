@@ -20,7 +20,9 @@ const VERSION = 2
 export const LOG_HEADER_LENGTH = 20
 export const FRAME_HEADER_LENGTH = 12
 
-/** Maximum length of a record, in bytes. The largest records, a batch and a SYNC, have 512 KiB plus framing. */
+/**
+ * Maximum length of a record, in bytes. The largest actual record is a batch, which has at most 512 KiB plus framing.
+ */
 export const LOG_RECORD_BYTES_MAX = 4 * 1024 * 1024
 
 export function encodeLogHeader(salt: number): Buffer {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { isDiskFull } from '../../base/disk-full.js'
 import type { LogFileSystem } from './log-file-system.js'
 
-/** Size of the pieces in which the reserve is written. */
+/** Size of each write that fills the reserve file, in bytes. */
 const PIECE_BYTES = 1024 * 1024
 
 /**

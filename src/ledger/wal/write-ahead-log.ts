@@ -8,10 +8,12 @@ import { LogReserve } from './log-reserve.js'
 
 export interface WriteAheadLogOptions {
   readonly path: string
-  /** By default, the disk of this machine. */
+  /** The file system that holds the log. Default: the disk of this machine. */
   readonly fileSystem?: LogFileSystem
   readonly logger?: Logger
-  /** Returns the salt of a new file, u32; random by default. The simulator supplies its own. */
+  /**
+   * Returns the checksum salt for a new log file, as a u32. It is random by default. The simulator supplies its own.
+   */
   readonly salt?: () => number
   /** Disk space reserved for compaction and for the last write before closing, in bytes; none by default. */
   readonly reserveBytes?: number
@@ -154,7 +156,7 @@ class FileWriteAheadLog implements WriteAheadLog {
     return this.#survivors
   }
 
-  /** Does not copy the record, which must not change until a sync has resolved. */
+  /** Adds a record to the current group. The record is not copied, so it must not change until a sync has resolved. */
   append(record: Uint8Array): void {
     assert(this.#state !== 'closed', 'a record is appended to a closed log')
     assertRecord(record)
@@ -209,7 +211,7 @@ class FileWriteAheadLog implements WriteAheadLog {
     }
   }
 
-  /** Records appended from now on belong to the next group. */
+  /** Closes a group to further records. Records appended from now on belong to the next group. */
   #seal(group: Group): void {
     if (this.#group === group) this.#group = newGroup()
   }
