@@ -13,7 +13,7 @@ import { protocolIds } from './protocol-ids.js'
 const SEARCH_MS_MAX = 3_000
 
 export interface StrangerOptions {
-  /** The key of this replica, because peers refuse any other. */
+  /** This replica's transport key. It is needed because peers refuse connections with an unknown key. */
   readonly privateKey: TransportKey
   readonly networkId: string
   readonly peers: readonly ReplicaInfo[]

@@ -90,8 +90,8 @@ export class FrameDecoder {
       if (chunk === undefined) return undefined
       const available = chunk.length - this.#offset
       if (this.#partial === undefined && available >= this.#length) {
-        // Avoid `subarray`. On a Buffer it returns another Buffer, whose `slice` does not copy as callers of a
-        // Uint8Array expect.
+        // Avoid `subarray`. On a Buffer it returns another Buffer, whose `slice` returns a view. Callers expect a plain
+        // Uint8Array, whose `slice` copies.
         const frame = new Uint8Array(chunk.buffer, chunk.byteOffset + this.#offset, this.#length)
         this.#offset += this.#length
         return frame

@@ -24,7 +24,8 @@ export function generateTransportKey(): Promise<TransportKey> {
 export async function decodeTransportKey(bytes: Uint8Array): Promise<TransportKey> {
   let key: PrivateKey
   try {
-    // libp2p's own derivation from a seed takes 60 ms in a new process, because it runs in JavaScript.
+    // Derive the public key of a seed here. libp2p's own derivation takes 60 ms in a new process, because it runs in
+    // JavaScript.
     const isSeed = bytes.length === SEED_BYTES
     key = isSeed ? privateKeyFromRaw(concatBytes(bytes, ed25519PublicKey(bytes))) : privateKeyFromProtobuf(bytes)
   } catch (cause) {

@@ -120,7 +120,8 @@ export async function resolvable(addresses: readonly Multiaddr[], names = proces
 
 /**
  * Returns the IP version that a `/dns4` or `/dns6` multiaddr requires, or 0 for any. The requirement is dropped if the
- * name has no such address, because releases up to 0.4.0 ignored it and a genesis file cannot be corrected.
+ * name has no such address, because releases up to 0.4.0 ignored the requirement and a genesis file cannot be
+ * corrected.
  */
 function ipVersionOf(address: Multiaddr, names: Names): number {
   const version = { dns4: 4, dns6: 6 }[address.getComponents()[0]?.name ?? ''] ?? 0

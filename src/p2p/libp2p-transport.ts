@@ -119,8 +119,8 @@ class HostTransport implements Libp2pTransport {
   /** Connections on which the peer has opened a stream. */
   readonly #used = new WeakSet<Connection>()
   /**
-   * Time until which a peer is banned, on the clock of `performance.now()`. The reason is a framing error or an invalid
-   * message.
+   * Time until which each peer is banned, on the clock of `performance.now()`. A peer is banned for a framing error, an
+   * invalid message, or exceeding a transport budget.
    */
   readonly #barredUntilMs = new Map<ReplicaId, number>()
   readonly #churnOf = memoize((_: ReplicaId) => new TokenBucket(CHURN_MS_PER_SECOND, CHURN_MS_MAX, performance.now()))
@@ -175,8 +175,8 @@ class HostTransport implements Libp2pTransport {
   }
 
   /**
-   * Bans a peer, and closes all its connections. This replica will redial its own outbound connection, but refuses any
-   * streams that the peer opens on it.
+   * Bans a peer, and closes all its connections. This replica still redials the peer, but refuses any streams that the
+   * peer opens on that connection.
    */
   bar(peer: ReplicaId, forMs: number): void {
     this.#barredUntilMs.set(peer, performance.now() + forMs)
@@ -289,7 +289,7 @@ class HostTransport implements Libp2pTransport {
       if (error instanceof NegotiationFlood) this.#onFlood(peer.id, error)
     })
     if (connection.direction !== 'inbound') return
-    // Limit each peer to one inbound connection in use, plus its newest unused one.
+    // Close the peer's older unused inbound connections. It then has at most one in use, plus this new one.
     for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
     this.#chargeChurn(peer.id, PRICES_MS.connection)
   }
@@ -327,8 +327,8 @@ class HostTransport implements Libp2pTransport {
 
   /**
    * Marks an inbound connection as in use when its first stream opens, and closes the peer's older ones, since a peer
-   * writes on only one. Connecting is not enough for this: the peer may be looking for another replica that once had
-   * this address, and disconnect immediately.
+   * writes on only one. A new connection alone does not count as use: the peer may have dialled to find another replica
+   * that once had this address, and may disconnect immediately.
    */
   #use(connection: Connection, peer: ReplicaId): void {
     if (connection.direction !== 'inbound' || this.#used.has(connection)) return
@@ -344,14 +344,15 @@ class HostTransport implements Libp2pTransport {
     await serveViews(stream, (after) => {
       const startedMs = performance.now()
       this.#chargeChurn(from, PRICES_MS.viewsRequest)
-      // A banned peer can still open streams on the connection that this replica dialled.
+      // Check the ban here too, because a banned peer can still open streams on the connection that this replica
+      // dialled.
       if (this.#isBarred(from) || this.#churnOf(from).left(startedMs) < VIEWS_RESERVE_MS) {
         this.#counters.add('refused.viewsRequest')
         this.#options.logger.debug({ peer: from }, 'refused a request for view links: the peer is over its budget')
         throw new Error('over budget')
       }
       const answer = views(after)
-      // Capped, so that a pause of this process cannot get a peer banned.
+      // Cap the measured time, so that a pause of this process cannot get a peer banned.
       const ms = Math.min(performance.now() - startedMs, CHURN_MS_MAX / 10)
       this.#chargeChurn(from, ms + answer.length * PRICES_MS.lostByte)
       return answer

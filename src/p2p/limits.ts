@@ -12,7 +12,10 @@ export function perClass<T>(make: (traffic: TrafficClass) => T): PerClass<T> {
 
 /** Limits of a transport. Sizes and durations have their unit in their name. */
 export interface TransportLimits {
-  /** Longest frame. A longer one is refused when sent, and closes the sender's connection when received. */
+  /**
+   * Maximum frame size in each traffic class. `send` refuses a larger frame. If a peer announces one, its connection is
+   * closed.
+   */
   readonly frameBytesMax: PerClass<number>
   /**
    * Maximum bytes queued for one peer in one traffic class. Each frame is charged an extra
@@ -25,7 +28,7 @@ export interface TransportLimits {
   readonly handshakeMsMax: number
   /** Timeout for one address of a peer: connection and handshake together. */
   readonly dialMsMax: number
-  /** Addresses tried per peer; further ones are ignored. */
+  /** Maximum number of addresses that are tried per peer. Further ones are ignored. */
   readonly dialAddressesMax: number
   /** Delay before the first redial; it doubles with every failure. */
   readonly backoffMsMin: number
@@ -74,7 +77,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
 }
 
 /**
- * Frames of one class that wait for an observer. A single larger frame is still sent.
+ * Total size of the frames in one traffic class that are queued for an observer. A single larger frame is still sent.
  * @limit bytes: Further frames are dropped, and the observer asks again.
  */
 export const OBSERVER_OUTBOX_BYTES_MAX = 2 * MIB
@@ -89,13 +92,16 @@ export const OUTBOX_FRAME_OVERHEAD_BYTES = 64
  */
 export const WRITE_BYTES_MAX = 240 * KIB
 
-/** Bytes that one class may write per turn before the others get theirs. */
+/** Bytes that one traffic class may write per turn, before the other classes get their turn. */
 export const TURN_BYTES_MAX = 2 * WRITE_BYTES_MAX
 
-/** Frames of one stream that are handled before other streams get their turn. */
+/** Number of frames from one stream that are handled before other streams get their turn. */
 export const TURN_FRAMES_MAX = 1024
 
-/** Streams that a peer may have open per connection: three classes, pings, and room for streams that are closing. */
+/**
+ * Maximum number of streams that a peer may have open per connection. This allows for the three traffic classes, pings,
+ * and streams that are still closing.
+ */
 export const INBOUND_STREAMS_MAX = 16
 
 /** Estimated CPU cost of transport-level work, in ms, which is charged to the peer that causes it (rule P4). */
@@ -124,7 +130,7 @@ export const CHURN_MS_MAX = 1_000
 export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
 
 /**
- * Handshakes from a peer's host, after a burst of 256.
+ * Rate of handshakes from a peer's host, after an initial burst of 256.
  * @limit per second: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8

@@ -68,7 +68,7 @@ export class PeerConnector {
   /** Why the last dial failed. */
   #dialError: string | undefined
   #isMistaken = false
-  /** When this replica began to look for the peer. */
+  /** When this replica began trying to reach the peer, either at the start or after the last connection was lost. */
   #soughtMs = performance.now()
 
   constructor(peer: HintedPeer, modules: ConnectorModules) {
@@ -119,7 +119,8 @@ export class PeerConnector {
    */
   reached(): void {
     const nowMs = performance.now()
-    // Rate-limited: if both peers fail after connecting, each attempt would trigger the other's next one at once.
+    // Skip the backoff at most once per `backoffMsMax`. Otherwise, if both replicas keep failing right after they
+    // connect, each one's attempt would immediately trigger the other's next attempt.
     if (nowMs - this.#reachedMs < this.#modules.limits.backoffMsMax) return
     this.#reachedMs = nowMs
     this.#wait.end()
@@ -185,7 +186,10 @@ export class PeerConnector {
     return outcome
   }
 
-  /** Tries only one hint per attempt, so that hints which stall do not delay the next dial of the peer's own addresses. */
+  /**
+   * Dials the peer's own addresses or one hinted address. Only one hint is tried per attempt, so that hints which stall
+   * do not delay the next dial of the peer's own addresses.
+   */
   async #dial(route: 'own' | 'hint', cut: AbortSignal): Promise<Connection | undefined> {
     const { dial, counters, logger } = this.#modules
     const hint = route === 'hint' ? this.#hints.next(this.#peer.hints) : undefined

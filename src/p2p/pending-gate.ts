@@ -25,7 +25,7 @@ export class PendingGate {
   readonly #counters: TransportCounters
   readonly #nowMs: () => number
   #peerHosts: ReadonlyMap<string, TokenBucket> = new Map()
-  /** In order of arrival. */
+  /** The sockets whose handshake is in progress, in order of arrival. */
   readonly #pending = new Set<PendingSocket>()
   #windowStartMs = Number.NEGATIVE_INFINITY
   #windowTotal = 0

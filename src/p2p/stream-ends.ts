@@ -14,7 +14,10 @@ export interface SendEnd {
 export interface ReceiveEnd {
   /** Sets the only reader. Chunks arrive in order, belong to the reader and never change. */
   onChunk(reader: (chunk: Uint8Array) => void): void
-  /** Pauses reading. The other side can fill at most its window; one or two more chunks may still arrive. */
+  /**
+   * Pauses reading. The sender can then send at most its flow-control window. One or two more chunks may still be
+   * delivered after this call.
+   */
   pause(): void
   resume(): void
 }

@@ -16,11 +16,11 @@ import { protocolIds } from './protocol-ids.js'
  */
 
 /**
- * Page of view links read during voter discovery.
+ * Size of one page of view links that is read during voter discovery.
  * @limit bytes: The answer is discarded.
  */
 export const VIEWS_ANSWER_BYTES_MAX = 4 * MIB
-/** A view's id has at most nine digits. */
+/** Maximum size of a request: a view id of up to nine digits, plus the newline. */
 const REQUEST_BYTES_MAX = 10
 const NEWLINE = 10
 
@@ -32,9 +32,15 @@ export class BadAnswer extends Error {}
  */
 export interface ViewSource {
   readonly peerId: string
-  /** Its IP address or DNS name. Absent on a connection that this replica dialled, where it could be a relay's. */
+  /**
+   * The node's IP address or DNS name. Absent on a connection that this replica dialled, because the dialled address
+   * could belong to a relay.
+   */
   readonly host: string | undefined
-  /** Resolves to UTF-8 JSON. `onChunk` is called with the size of each part that arrives. */
+  /**
+   * Requests the view links after a view, and resolves to the response as UTF-8 JSON. `onChunk` is called with the size
+   * of each part that arrives.
+   */
   ask(after: ViewId, signal: AbortSignal, onChunk?: (bytes: number) => void): Promise<Buffer>
 }
 
@@ -94,7 +100,7 @@ function readLine(
 }
 
 export interface ProberOptions {
-  /** The key of this replica, because peers refuse any other. */
+  /** This replica's transport key. It is needed because peers refuse connections with an unknown key. */
   readonly privateKey: TransportKey
   readonly networkId: string
   readonly security: Security
@@ -115,7 +121,7 @@ export class Prober {
     this.#options = options
   }
 
-  /** Rejects if nothing at the address proves a transport key. */
+  /** Connects to an address. Rejects if no node there authenticates with a transport key. */
   async dial(address: string, signal: AbortSignal): Promise<ViewSource> {
     this.#host ??= this.#open()
     const host = await this.#host

@@ -13,12 +13,12 @@ export const UNREAD_CHUNKS_MAX = 32_768
  */
 const CREDIT_INTERVAL_MS = 2_000
 /**
- * Smallest amount of credit worth returning, in bytes. An idle connection needs none as a sign of life, because its
- * pings are not delayed.
+ * Smallest amount of credit that is returned as a sign of life, in bytes. A nearly idle connection needs no such sign,
+ * because no bulk data delays its pings.
  */
 const CREDIT_BYTES_MIN = 8 * 1024
 
-/** What a stream needs of its `Muxer`. */
+/** The methods of `Muxer` that a stream uses. */
 interface FrameSender {
   readonly receivedBytes: number
   sendData(stream: MuxedStream, pieces: readonly Uint8Array[]): boolean
@@ -31,7 +31,8 @@ interface FrameSender {
  * One stream of a multiplexed connection, with credit-based flow control.
  *
  * Invariants:
- * - It never sends more than the peer's credit allows, and fails if the peer does.
+ * - It never sends more than the peer's credit allows, and fails if the peer sends more than the credit that it was
+ *   given.
  * - Credit is returned only for data that has been read, so unread data never exceeds one window.
  */
 export class MuxedStream extends AbstractStream {
@@ -40,7 +41,7 @@ export class MuxedStream extends AbstractStream {
   readonly #windowBytes: number
   /** Number of bytes that this side may still send before it needs more credit. */
   #credit: number
-  /** Bytes that arrived since the peer last got credit. */
+  /** Bytes that have arrived and have not been returned to the peer as credit yet. */
   #received = 0
   #unreadChunks = 0
   #creditGivenMs = performance.now()
@@ -65,7 +66,7 @@ export class MuxedStream extends AbstractStream {
     this.#reader = reader
   }
 
-  /** Bytes that have arrived on the whole connection, credit included. */
+  /** Total bytes that have arrived on the whole connection, including credit messages. */
   get connectionBytes(): number {
     return this.#muxer.receivedBytes
   }

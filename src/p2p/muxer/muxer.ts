@@ -63,7 +63,10 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   #next: number
   readonly #header = Buffer.alloc(HEADER_BYTES)
   #headerBytes = 0
-  /** Stream of the data message that is being read, and the number of bytes that are still missing. */
+  /**
+   * `#target` is the stream that the current data message belongs to, and `#missing` is the number of the message's
+   * bytes that have not arrived yet.
+   */
   #target: MuxedStream | undefined
   #missing = 0
   #unsentControls = 0
@@ -100,7 +103,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
       id: `${number}`,
       direction,
       log: this.log.newScope(`${number}`),
-      // A paused stream still receives a whole window.
+      // Leave room in the read buffer, because a paused stream may still receive a whole window of data.
       maxReadBufferLength: 2 * windowBytes,
       maxWriteBufferLength: windowBytes,
     })
@@ -194,7 +197,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
     const kind = KINDS[this.#header.readUInt8()]
     const number = this.#header.readUIntBE(1, 3)
     const value = this.#header.readUInt32BE(4)
-    // Messages for a closed stream may still arrive.
+    // The stream may be `undefined`, because messages can still arrive after it has closed.
     const stream = this.#open.get(number)
     if (kind === 'data') {
       this.#target = stream

@@ -5,13 +5,13 @@ import { TokenBucket } from '../../base/token-bucket.js'
 /**
  * CPU time for a connection's small chunks, and for bytes that no stream reads.
  *
- * This covers 4,000 writes.
+ * The budget covers 4,000 small writes per second.
  * @limit ms per second: The replica pauses reading from the connection.
  */
 const READ_MS_PER_SECOND = 40
 /**
- * Burst capacity of a connection's read budget, in ms. A new connection starts with only `FIRST_MS`, so that
- * reconnecting gains a peer less than it is charged for it.
+ * Burst capacity of a connection's read budget, in ms. A new connection starts with only `FIRST_MS`, so that a peer
+ * gains less budget by reconnecting than it is charged for the new connection.
  */
 const SAVED_MS_MAX = 1_000
 const FIRST_MS = 5

@@ -26,7 +26,7 @@ interface DialOptions {
 const authorityOf = ({ host, port }: Pick<PeerAddress, 'host' | 'port'>): string =>
   `${isIPv6(host) ? `[${host}]` : host}:${port}`
 
-/** A socket can fail between two steps. The next step then fails too, and reports it. */
+/** Ignores a socket error that occurs between two dial steps. The next step then fails too, and reports the problem. */
 const ignoreError = (): void => undefined
 
 /** Opens a WebSocket, through the forward proxy if one applies. @throws DialError */
@@ -69,7 +69,7 @@ export async function dialWebSocket(
   }
 }
 
-/** Uses Node's trusted roots, which include `NODE_EXTRA_CA_CERTS`. */
+/** Starts TLS on a socket. The server is verified against Node's trusted roots, which include `NODE_EXTRA_CA_CERTS`. */
 async function secure(socket: Socket, host: string, signal: AbortSignal): Promise<Socket> {
   const secured = connectTls({ socket, host, ...(isIP(host) === 0 && { servername: host }) }).on('error', ignoreError)
   await once(secured, 'secureConnect', { signal })

@@ -13,7 +13,7 @@ import type { TransportLimits } from '../limits.js'
 import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
 
 /**
- * Sockets at a WebSocket peer address that have not sent their HTTP request yet.
+ * Number of sockets at a replica's WebSocket listener that have not sent their HTTP request yet.
  * @limit sockets: The oldest one is closed.
  */
 const UNUPGRADED_SOCKETS_MAX = 128

@@ -11,7 +11,7 @@ export interface ForwardProxy {
   readonly host: string
   readonly port: number
   readonly isSecure: boolean
-  /** The header `Proxy-Authorization`. */
+  /** Value of the `Proxy-Authorization` header, if the proxy URL has credentials. */
   readonly authorization: string | undefined
 }
 
@@ -38,7 +38,10 @@ export function proxyVariable(address: PeerAddress): string | undefined {
 export const isProxied = (address: PeerAddress | undefined): boolean =>
   address !== undefined && isProxyEnabled() && proxyVariable(address) !== undefined
 
-/** An entry is `*`, or a host with an optional port. A name also covers its subdomains. */
+/**
+ * Returns whether a `NO_PROXY` entry covers an address. An entry is `*`, or a host with an optional port. A name also
+ * covers its subdomains.
+ */
 function isExempt(entry: string, address: PeerAddress): boolean {
   const [, name = entry, port = address.port] =
     /^\[(.*)\](?::(\d+))?$/.exec(entry) ?? /^([^:]*):(\d+)$/.exec(entry) ?? []
@@ -49,7 +52,11 @@ function isExempt(entry: string, address: PeerAddress): boolean {
   )
 }
 
-/** @throws DialError if the variable is malformed. It may hold a password, so the error does not quote it */
+/**
+ * Returns the forward proxy for an address, if one applies.
+ * @throws DialError if the proxy variable is malformed. It may hold a password, so the error does not quote it
+ * @throws DialError if the variable is malformed. It may hold a password, so the error does not quote it
+ */
 export function proxyFor(address: PeerAddress): ForwardProxy | undefined {
   const name = isProxyEnabled() ? proxyVariable(address) : undefined
   if (name === undefined) return undefined

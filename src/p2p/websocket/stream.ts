@@ -9,12 +9,12 @@ import { KIB, MIB } from '../../base/units.js'
  */
 const SENT_MESSAGE_BYTES = 64 * KIB
 /**
- * WebSocket message from a peer.
+ * Size of one WebSocket message from a peer.
  * @limit bytes: The connection is closed.
  */
 const WEB_SOCKET_MESSAGE_BYTES_MAX = 256 * KIB
 /**
- * WebSocket messages from a peer. A ping, or a message before the handshake has ended, counts as 100.
+ * Rate of WebSocket messages from a peer. A ping, or a message before the handshake has ended, counts as 100 messages.
  * @limit per second: The connection is closed.
  */
 const WEB_SOCKET_MESSAGES_MAX = 20_000
