@@ -20,13 +20,16 @@ export interface Correction extends Estimate {
    * refuel size on which the correction is based.
    */
   readonly response: number
-  /** Bias that a typical dead zone at the top of the tank would cause at this station, regardless of the fit. */
+  /**
+   * The bias that a typical sensor dead zone at the top of the tank would cause at this station. It is computed from
+   * the refuels' features alone, without the fitted coefficients.
+   */
   readonly exposure: number
 }
 
 /** Step in ln(billed volume) for estimating `response` by finite differences. */
 const PROBE = 0.1
-/** Lower bound on `response`. Deviations are divided by it, so a poor fit could otherwise magnify them. */
+/** Lower bound on `response`. Deviations are divided by `response`, so a poor fit could otherwise magnify them. */
 const RESPONSE_MIN = 0.8
 
 export interface Adjusted {
@@ -45,7 +48,7 @@ interface Visits {
   readonly slope: Vector
 }
 
-/** @param all of one product and method */
+/** @param all the series of all vehicles for one product and method */
 export function adjust(all: readonly Series[]): Adjusted {
   const adjusted: Series[] = []
   const sums = new Map<
@@ -136,7 +139,7 @@ function sampleOf({ vehicle, observations }: Series) {
 /** Relative error of a correction. More refuels do not reduce it, because the model only approximates a real sensor. */
 const MODEL_ERROR = 0.3
 
-/** Typical correction that noise alone can cause. */
+/** Typical size of a correction that is caused by noise alone. */
 const CORRECTION_NOISE = 0.015
 /** Cap on the standard deviation that is added for unmodelled errors. */
 const UNSEEN_MAX = 0.01
@@ -162,13 +165,13 @@ export function doubtOf(correction: Correction | undefined): number {
   return variance + Math.max(MODEL_ERROR * Math.abs(deviation), EXPOSURE.share * (exposure - EXPOSURE.chance)) ** 2
 }
 
-/** Turns the estimate from a station's adjusted refuels into the one to publish. */
+/** Converts the estimate from a station's adjusted refuels into the estimate to publish. */
 export function published(estimate: Estimate, correction: Correction | undefined, method: SurveyMethod): Estimate {
   if (correction === undefined) return estimate
   const { deviation, variance } = estimate
   // Undetected partial fills make small refuels look generous when measured by a counter or an odometer. Correcting for
-  // that would wrongly accuse a station where even full refuels are small, so with these methods a correction is never
-  // applied against a station.
+  // that effect would wrongly accuse a station where even full refuels are small. With these two methods, a correction
+  // is therefore undone if it would make the station look worse.
   if (method !== 'level') return { deviation: deviation + Math.max(0, correction.deviation), variance }
   return { deviation: deviation / correction.response, variance: variance / correction.response ** 2 }
 }

@@ -7,16 +7,17 @@ import type { Observation } from './observations.js'
 import { type Estimate, sumOf } from './statistics.js'
 
 /**
- * Two innocent explanations for an apparent shortage: fuel above the level sensor's range, and vehicles that change
- * over time. Calculation 4 allows for both, and neither can make a station look worse.
+ * Allowances for two innocent explanations of an apparent shortage: fuel above the level sensor's range, and vehicles
+ * that change over time. Calculation 4 (see `CALCULATIONS` in survey.ts) applies both allowances, and neither can make
+ * a station look worse.
  */
 
 export interface Allowances {
   /** Allowance for fuel above the level sensors' range, as ln(1 + unmeasured fuel / measured fuel). */
   readonly credit: number
   /**
-   * How much more often full tanks reach the sensor's maximum reading here than elsewhere, as a difference of
-   * fractions.
+   * The fraction of full tanks that reach the sensor's maximum reading at this station, minus that fraction at other
+   * stations.
    */
   readonly fuller: number
   /**
@@ -29,8 +30,8 @@ export interface Allowances {
 /** Fraction of the tank that is assumed to lie above a level sensor's maximum reading (its "stop"). */
 const HEADROOM = 0.04
 /**
- * Relative uncertainty of the credit. It is higher at stations where tanks get fuller than elsewhere, because the extra
- * amount is unknown.
+ * Relative uncertainty of the credit. It is higher at stations where tanks get fuller than elsewhere, because it is
+ * unknown how much extra fuel they take.
  */
 const CREDIT_ERROR = { base: 0.1, ifFuller: 0.3 } as const
 /**

@@ -46,7 +46,7 @@ const CORRECTED_REFUELS_MIN = 30
 
 /**
  * Returns each station's strongest significant contrast, if any.
- * @param series for one product and method
+ * @param series the series of all vehicles for one product and method
  * @param habit standard deviation of one vehicle's persistent bias at one station
  * @param creditOf the part of a shortage that fuller tanks could explain
  */

@@ -63,8 +63,8 @@ function writeClub(
 const silent = (): void => undefined
 
 /**
- * An authority registers a town's stations, and three fleets detect the one that under-delivers. A club's data reveals
- * a second one.
+ * The demo scene for surveys. An authority registers a town's stations, and three fleets detect the station that
+ * under-delivers. A club's data reveals a second such station.
  */
 export const surveyScene: Scene = {
   name: 'surveys',

@@ -85,7 +85,7 @@ export function resultOf<Result>(receipt: VerifiedReceipt<Result>): Result {
 /** Maximum number of calls in flight. More would slow down blocks and delay other clients. */
 const CALLS_AT_ONCE = 4
 
-/** Submits changes to the list. After a failure, planning again yields only the remaining ones. */
+/** Submits changes to the list. After a failure, planning again yields only the changes that are still missing. */
 export async function listStations(
   client: EtalonClient,
   region: string,

@@ -27,7 +27,7 @@ export class Matches {
   readonly #path: string
   readonly #matcher: Matcher
   readonly #corrections: ReadonlyMap<string, Correction>
-  /** The most used place comes first. */
+  /** Each place with its number of refuels, the most used place first. */
   readonly #counts: readonly (readonly [Place, number])[]
 
   /** @throws EtalonError `cli/bad-table` if a correction names no listed station */

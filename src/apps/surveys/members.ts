@@ -14,7 +14,7 @@ export const MEMBER_NOISE_MIN = 0.04
 /** Minimum number of members for a result, including the highest and the lowest, which are dropped. */
 export const RESULT_MEMBERS_MIN = 6
 
-/** How a vehicle's refuels at one station differ from its others. */
+/** How a vehicle's refuels at one station differ from its refuels at other stations. */
 export interface Difference {
   readonly member: string | undefined
   readonly value: number

@@ -9,7 +9,10 @@ export interface Observation {
   readonly place: Place
   readonly product: FuelProduct
   readonly method: SurveyMethod
-  /** Level sensors stop rising before the tank is full, so refuels that fill it are compared only with each other. */
+  /**
+   * Whether the level after the refuel counts as full. Level sensors stop rising before the tank is full, so refuels
+   * that fill it are compared only with each other.
+   */
   readonly isSaturated: boolean
   /** The vehicle's highest level reading, or 0 if it has none. */
   readonly topLevel: number
@@ -121,7 +124,7 @@ function methodsOf(refuel: Refuel): SurveyMethod[] {
 
 /**
  * Returns an observation for each refuel of a vehicle and each method that can judge it.
- * @param isInPeriod selects the refuels to observe. Earlier ones are still used to tell when the tank was last full
+ * @param isInPeriod selects the refuels to observe. Earlier refuels are still used to tell when the tank was last full
  */
 export function observe(
   refuels: readonly Refuel[],

@@ -18,7 +18,7 @@ import type { Survey } from './survey.js'
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
 
 /**
- * Results on a survey's page.
+ * Number of results on a survey's web page.
  * @limit results: The page says how many more there are. `--json` lists all.
  */
 const PAGE_RESULTS_MAX = 200

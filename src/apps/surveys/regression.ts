@@ -8,7 +8,7 @@ import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
 
 export interface Sample {
   readonly member: string | undefined
-  /** Centred, so the model has no intercept. */
+  /** The features and value of each refuel. They are centred, so the model has no intercept. */
   readonly rows: readonly { readonly features: Vector; readonly value: number }[]
   /** Degrees of freedom left after centring. */
   readonly freedom: number
@@ -21,7 +21,7 @@ export interface Fit {
 
 /** One vehicle's fit. Its covariance is conditional on the fleet's coefficients. */
 export interface VehicleFit extends Fit {
-  /** Variance of one refuel. */
+  /** Variance of the noise in one refuel's value. */
   readonly noise: number
   /** Effective number of parameters determined by the vehicle's own refuels. */
   readonly decided: number
@@ -71,7 +71,7 @@ const distanceMax = ({ decided }: VehicleFit, spread: number): number => VEHICLE
 /** Performs one iteration of the maximum-likelihood estimate of the spread (MacKay 1992). */
 function spreadOf(vehicles: readonly VehicleFit[], fleet: Fit, last: number): number {
   const distances = sumOf(vehicles, (it) => Math.min(distanceOf(it, fleet), distanceMax(it, last)))
-  // The previous estimate acts as one pseudo-observation, so it is kept if the data are uninformative.
+  // The previous estimate acts as one pseudo-observation, so the spread stays the same if the data are uninformative.
   const spread = (distances + last) / (sumOf(vehicles, ({ decided }) => decided) + 1)
   return Math.max(SPREAD_MIN, Math.min(SPREAD_MAX, spread))
 }

@@ -9,7 +9,8 @@ import { writeNewJson } from '../../node/files/new-file.js'
 
 /**
  * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. Its hash
- * is the report's id on the ledger, so the fleet cannot change either file later.
+ * is the report's id on the ledger, so the fleet cannot later change the record or the statement, whose file hashes it
+ * contains.
  */
 
 const Texts = Type.Array(Type.String())
@@ -51,8 +52,8 @@ const ReportFile = Type.Object(
     /** Pairs of a station and the month of its last inspection or sale. Absent if the network ran fuel 1.1.0. */
     since: Type.Optional(Type.Array(Type.Tuple([Type.String(), Month]))),
     /**
-     * Prevents others from guessing the statement and checking the guess against the report id. It is empty until the
-     * file is written.
+     * A random value that prevents others from guessing the statement and checking the guess against the report id. It
+     * is empty until the file is written.
      */
     salt: Type.String(),
   },

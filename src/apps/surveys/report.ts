@@ -43,9 +43,9 @@ import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.js'
 export interface MatchedResult {
   readonly result: ReportedResult
   readonly listing: StationListing | undefined
-  /** Stations of the statement that were matched to it. */
+  /** The stations in the statement that were matched to the listed station. */
   readonly places: readonly Place[]
-  /** Whether the fleet matched any of them by hand. */
+  /** Whether the fleet matched any of `places` by hand. */
   readonly isCorrected: boolean
 }
 
@@ -69,7 +69,7 @@ function compute({ refuels }: Statement, report: ReportFile, listings: readonly 
   return { published, unmatched }
 }
 
-/** Streams the file, because a statement may not fit in memory. */
+/** Returns a file's SHA-256. It streams the file, because a statement may not fit in memory. */
 async function hashOf(path: string): Promise<string> {
   const hash = createHash('sha256')
   try {
@@ -98,7 +98,7 @@ async function inputsOf(
   }
 }
 
-/** A fleet may have more logs than a process can open at once. */
+/** Hashes the files one at a time, because a fleet may have more logs than a process can open at once. */
 async function hashesOf(paths: readonly string[]): Promise<string[]> {
   const hashes: string[] = []
   for (const path of paths) hashes.push(await hashOf(path))
@@ -257,7 +257,7 @@ function optionsOf(
 
 /**
  * Returns the stations where a later report has replaced this one's result. Without this check, a fleet could publish a
- * false report after an honest one, and show the inspector only the honest one.
+ * false report after an honest one, and show the inspector only the honest report.
  */
 async function replacedOf(
   client: EtalonClient,

@@ -46,7 +46,7 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
 }
 
 /**
- * Surveys only the most recent months. So short a period may underestimate the spread between honest stations, so the
+ * Surveys only the most recent months. Such a short period may underestimate the spread between honest stations, so the
  * whole period's spread is used as a minimum.
  */
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
@@ -55,8 +55,8 @@ function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: 
   return ({ place, product, method, balance }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
     if (found === undefined) return undefined
-    // If the whole period needed a balance, require one here too. The recent months alone may be too few to reveal the
-    // problem.
+    // If the whole period needed a balance, require one here too. The recent months alone may be too few to reveal why
+    // a balance is needed.
     if (balance?.isRequired && !found.balance?.isRequired && found.balance?.verdict !== 'confirmed') return undefined
     const unseen = Math.max(0, (whole.scatterPpm[method] ?? 0) ** 2 - (last.scatterPpm[method] ?? 0) ** 2)
     const uncertaintyPpm = toPpm(Math.sqrt(found.uncertaintyPpm ** 2 + unseen) / 1e6)

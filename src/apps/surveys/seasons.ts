@@ -6,13 +6,16 @@ import type { Observation } from './observations.js'
 
 /** Minimum number of a vehicle's refuels at one station for estimating seasonal effects. */
 const VISITS_MIN = 4
-/** Minimum number of such refuels, across the fleet, for correcting a month. */
+/**
+ * Minimum number of refuels in a month, across the fleet, for correcting that month. Only refuels at stations where
+ * their vehicle has at least `VISITS_MIN` refuels count.
+ */
 const MONTH_REFUELS_MIN = 30
 
 /** Returns whether a time falls on a Saturday or Sunday. Day 0, 1 January 1970, was a Thursday. */
 export const isWeekend = (timeMs: number): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
 
-/** Counts the months since January of the year 0. */
+/** Returns the month of an observation, as the number of months since January of the year 0. */
 export function monthNumberOf({ refuel }: Observation): number {
   const date = new Date(refuel.timeMs)
   return 12 * date.getUTCFullYear() + date.getUTCMonth()

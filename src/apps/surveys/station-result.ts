@@ -34,9 +34,9 @@ export interface StationResult {
   readonly detectablePpm: number | null
   /** Set if the station delivers less at some times than at others, which also makes it a lead. */
   readonly contrast?: Contrast
-  /** A shortage was reduced by up to this much, for fuel that may lie above the level sensors' range. */
+  /** The credit for fuel that may lie above the level sensors' range. Any shortage was reduced by up to this amount. */
   readonly creditPpm?: number
-  /** Absent before calculation 4. */
+  /** The result of the fuel balance check. Absent in calculation versions before 4. */
   readonly balance?: BalanceCheck
 }
 
@@ -44,7 +44,7 @@ const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
 
 type Finding = Estimate & Pick<StationResult, 'place' | 'product' | 'refuels' | 'vehicles'>
 
-/** @param creditPpm already included in the deviation */
+/** @param creditPpm the credit for saturated sensors, which is already included in the deviation */
 export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0): StationResult {
   const { place, refuels, vehicles, product, deviation, variance } = finding
   const estimate = { deviationPpm: toPpm(deviation), uncertaintyPpm: toPpm(Math.sqrt(variance)) }
@@ -67,8 +67,8 @@ export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0):
 
 /**
  * Number of standard deviations by which a shortage must exceed the threshold to be detected four times out of five. A
- * normal distribution would need only 0.84, but in a small statement the shortage also lowers the typical station that
- * it is compared with.
+ * normal distribution would need only 0.84, but in a small statement the shortage also lowers the typical deviation
+ * that the station is compared with.
  */
 const FOUR_OF_FIVE = 1.3
 

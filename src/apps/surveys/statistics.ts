@@ -45,7 +45,10 @@ export function centreOf(estimates: readonly Estimate[], scatter: number): numbe
   return 0
 }
 
-/** Weight of the prior scatter, in stations. It dominates in statements with few stations. */
+/**
+ * Weight of the prior scatter, as an equivalent number of stations. The prior dominates in statements with few
+ * stations.
+ */
 const USUAL_SCATTER_STATIONS = 2
 /** Outliers above the centre, such as the fleet's own depot, are clipped at this many standard deviations. */
 const OUTLIER_DEVIATIONS = 3

@@ -45,7 +45,7 @@ export function headline({ results, isPool }: Survey): string {
   return `${leads} of ${counted(stations, 'station')} ${leads === 1 ? 'shows' : 'show'} a shortage beyond chance.`
 }
 
-/** Credits below this are not mentioned in the summary. */
+/** Credits for saturated sensors below this size are not mentioned in the summary. */
 const NOTABLE_CREDIT_PPM = 5_000
 
 /** Explains why results are less sensitive than their number of refuels suggests. */

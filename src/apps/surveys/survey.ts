@@ -46,7 +46,7 @@ export interface Survey {
   readonly isPool: boolean
   /** Sorted by the evidence of a shortage, strongest first. */
   readonly results: readonly StationResult[]
-  /** Refuels that were compared. */
+  /** Number of refuels that were compared. */
   readonly refuels: number
   readonly vehicles: number
   /**
@@ -63,9 +63,9 @@ const PLAUSIBLE_DEVIATIONS = 4
 const BASELINE_REFUELS_MIN = 3
 
 export interface SurveyOptions {
-  /** By default, the newest. */
+  /** The calculation version. Defaults to the newest. */
   readonly calculation?: number
-  /** Also compares each station with itself. */
+  /** Whether to also compare each station with itself at other times (see contrasts.ts). */
   readonly withContrasts?: boolean
   /** Called for each excluded row. By default, it records the reason in the row's file. */
   readonly leaveOut?: LeaveOut
@@ -79,7 +79,7 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   assert(calculationsFor(refuels).includes(calculation), 'the calculation must suit the refuels')
   const isAdjusted = calculation >= CALCULATIONS.adjusted
   const isPool = isPooled(refuels)
-  // Skip contrasts for a pool. They can be based on as few as three vehicles, so a single member could fake one.
+  // Skip contrasts for a pool. A contrast can be based on as few as three vehicles, so a single member could fake one.
   const withContrasts = options.withContrasts === true && !isPool
   const fromMs = monthStartMs(monthNumber(period.from))
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
@@ -151,8 +151,8 @@ function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[]
 }
 
 /**
- * Returns an outlier filter. Its threshold grows with the noise, because a fixed one would drop ordinary refuels and
- * understate a shortage.
+ * Returns an outlier filter. Its threshold grows with the noise, because a fixed threshold would drop ordinary refuels
+ * and understate a shortage.
  */
 function plausibility(group: readonly Observation[], factor: number): (observation: Observation) => boolean {
   const middle = median(group.map(({ value }) => value))

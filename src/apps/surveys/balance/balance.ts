@@ -60,7 +60,7 @@ export function balanceOf(loops: readonly Loop[], method: ConsumptionMethod): Ba
   if (freedom < FREEDOM_MIN || !(information > 0)) return undefined
 
   const error = errorOf(clusters)
-  // Subtracting 2 gives the variance of Student's t distribution.
+  // Dividing by `freedom - 2` instead of `freedom` gives the variance of Student's t distribution.
   const noise = sumOf(points, (it) => residualOf(it, error) ** 2 / it.volume) / (freedom - 2)
   const ordinary = noise * sumOf(clusters, (it) => it.weight ** 2 * spreadOf(it))
   const clustered = (sumOf(clusters, (it) => scoreOf(it, error) ** 2) * clusters.length) / (clusters.length - 1)

@@ -10,17 +10,17 @@ import { loopsOf } from './loops.js'
 import { hasUnevenFills } from './uneven-fills.js'
 
 /**
- * Chooses each station's result in calculation 4. A fuel balance (see balance.ts) can confirm or overrule the
- * comparison with other stations, but never accuses a station by itself.
+ * Chooses each station's result in calculation 4 (see `CALCULATIONS` in survey.ts). A fuel balance (see balance.ts) can
+ * confirm or overrule the comparison with other stations, but never accuses a station by itself.
  */
 
-/** A balance overrules a result only if it is higher by more than this many standard errors. */
+/** A balance overrules a result only if the balance's deviation is higher by more than this many standard errors. */
 const VETO_ERRORS = 2
 /** A balance confirms a shortage if it falls below its method's margin by more than this many standard deviations. */
 const CONFIRMING_DEVIATIONS = 2
 /**
- * Minimum uncertainty of a result that needs a balance but has none. It keeps the odds near 1, so that many such
- * results cannot add up to an accusation.
+ * Minimum uncertainty of a result that needs a balance but has none. It keeps the odds near 1, so that even many
+ * unconfirmed results cannot add up to an accusation.
  */
 const UNCONFIRMED_UNCERTAINTY = 0.5
 
@@ -42,7 +42,8 @@ interface Candidate {
 }
 
 /**
- * Returns a function that turns the results of all methods for one station and product into the one to publish.
+ * Returns a function that turns the results of all methods for one station and product into the single result to
+ * publish.
  * @param histories each vehicle's refuels in the period, in chronological order
  */
 export function balanceChecker(

@@ -22,7 +22,7 @@ export interface Loop {
 
 /**
  * Returns a vehicle's loops, except those with a gap, a partial fill at either end, or an implausible consumption.
- * @param refuels of one vehicle, in chronological order
+ * @param refuels the refuels of one vehicle, in chronological order
  */
 export function loopsOf(refuels: readonly Refuel[], method: ConsumptionMethod): Loop[] {
   const loops: Loop[] = []

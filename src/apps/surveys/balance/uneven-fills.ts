@@ -4,13 +4,13 @@ import type { Refuel } from '../../readers/fuel/refuel.js'
 import type { Series } from '../comparison.js'
 import { sumOf } from '../statistics.js'
 
-/** Fills are uneven if the autocorrelation at lag 1 is this much lower than at lag 2. */
+/** Fills count as uneven if the autocorrelation at lag 1 is lower than at lag 2 by more than this amount. */
 const AUTOCORRELATION_GAP = 0.2
 
 /**
  * Detects unmarked partial fills. A partial fill makes the next refuel larger, so consecutive ratios of burnt to billed
  * fuel are negatively correlated. Lag 2 serves as a control for slow changes, such as seasons.
- * @param series for one product, by counter or odometer
+ * @param series the series of all vehicles for one product, measured by counter or by odometer
  * @param positions index of each refuel in its vehicle's history
  */
 export function hasUnevenFills(series: readonly Series[], positions: ReadonlyMap<Refuel, number>): boolean {

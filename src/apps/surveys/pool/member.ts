@@ -18,7 +18,7 @@ import { readMemberFile, TABLE_NAME } from './member-file.js'
 /** Reads the folder of one club member: the exports of one car's fuel log, and its OBD logs. */
 
 /**
- * Nested folders inside a club member's folder.
+ * Depth of nested folders inside a club member's folder.
  * @limit folders: The folder is left out.
  */
 const MEMBER_DEPTH_MAX = 4
@@ -34,7 +34,7 @@ export interface Member {
   readonly ignored: readonly string[]
   /** Why a file, the logs or the whole folder were left out. */
   readonly problems: readonly EtalonError[]
-  /** The oldest first. */
+  /** The member's refuels, oldest first. */
   readonly refuels: readonly LoggedRefuel[]
 }
 
@@ -112,7 +112,7 @@ export async function readMember(folder: string, options: Omit<FuelLogOptions, '
     const remedy = 'Keep one car for each member, and remove the files of the other.'
     throw badTable(`${folder} seems to have two cars: ${sign}`, remedy)
   })
-  // The join keeps every field of a bill.
+  // The cast is safe, because `joinFiles` keeps every field of the refuels from the fuel-log exports.
   const refuels = ((joined ?? []) as LoggedRefuel[]).sort(inOrder)
   return {
     folder: basename(folder),
@@ -125,7 +125,8 @@ export async function readMember(folder: string, options: Omit<FuelLogOptions, '
 }
 
 /**
- * Marks a gap before the first refuel of each further export, because a skipped file may have had refuels in between.
+ * Marks a gap wherever a refuel comes from a different export than the refuel before it, because a skipped file may
+ * have had refuels in between.
  */
 const withGapBetweenExports = (refuel: LoggedRefuel, i: number, all: readonly LoggedRefuel[]): LoggedRefuel =>
   i > 0 && all[i - 1]?.file !== refuel.file ? { ...refuel, followsGap: true } : refuel

@@ -136,7 +136,8 @@ export function poolText(members: readonly PooledMember[]): string {
         const { id = '', name = '', address = '', city = '', taxId = '' } = it.station ?? {}
         const date = new Date(it.timeMs).toISOString().slice(0, 16).replace('T', ' ')
         const product = it.product === 'gas' ? 'LPG/CNG' : it.product
-        // The survey drops rows without a product, so the row after one must be marked as following a gap.
+        // The survey drops rows without a product, so the row that follows such a row must be marked as following a
+        // gap.
         const isFirst = it.followsGap === true || (it.hasProduct && refuels[i - 1]?.hasProduct === false)
         const full = it.isRound ? 'no' : isFirst ? 'first' : 'yes'
         const readings = [fixed(it.odometer, 1), fixed(it.level - it.rise, 2), fixed(it.level, 2)]

@@ -10,7 +10,7 @@ import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.
  */
 
 /**
- * Distance from a refuel's position to its station. No other station may be within twice this.
+ * Distance from a refuel's position to its station. No other station may be within twice this distance.
  * @limit metres: The refuel is matched by name, or not at all.
  */
 const STATION_METRES_MAX = 50
@@ -51,7 +51,8 @@ export class StationFinder {
     if (nearest === undefined || metresTo(nearest) > STATION_METRES_MAX) {
       return only(named.filter((it) => metresTo(it) <= NAMED_METRES_MAX))?.entry
     }
-    // The driver may have entered the refuel later, while at another station.
+    // If the typed name matches other stations in town but not the nearest one, match nothing. The driver may have
+    // entered the refuel later, while at another station.
     const inTown = named.filter((it) => metresTo(it) <= TOWN_METRES)
     return inTown.length === 0 || inTown.includes(nearest) ? nearest.entry : undefined
   }
