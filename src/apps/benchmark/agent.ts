@@ -131,7 +131,7 @@ export class Agent {
   #probe: VerifyProbe | undefined
   #isStopped = false
 
-  /** Describes this machine. `address` is the one at which ssh reached it. */
+  /** Describes this machine. `address` is the IP address at which ssh reached it. */
   hello(): { readonly machine: Machine; readonly address: string | undefined; readonly nowMs: number } {
     return { machine: describeMachine(), address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }
   }

@@ -20,7 +20,10 @@ interface AttackGroup {
 
 const formatted = (value: number): string => round(value).toLocaleString('en')
 
-/** Charts the share served, the latency and the longest stall of each attack. All groups share their scales. */
+/**
+ * Charts the share of transactions served, the latency and the longest stall for each attack. All groups use the same
+ * scales.
+ */
 export function attackChart(title: string, groups: readonly AttackGroup[], notes: readonly string[]): BarChart {
   const all = groups.flatMap(({ outcomes }) => outcomes)
   const barOf = (outcome: AttackOutcome, figure: 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs', unit: string): Bar => {

@@ -10,8 +10,8 @@ export interface CostSample {
 }
 
 /**
- * CPU time after which V8 has compiled most of a replica's code, in µs. Replicas that share a core reach it late, and
- * until then their cost may fall too slowly to detect.
+ * CPU time after which V8 has compiled most of a replica's code, in µs. Replicas that share a core take long to use
+ * this much CPU time, and until then their cost may fall too slowly for the decline to be detected.
  */
 const WARM_MICROS_MIN = 15_000_000
 

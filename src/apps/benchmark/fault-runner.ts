@@ -16,7 +16,8 @@ export class FaultRunner {
   readonly #catchUps: Promise<CatchUp>[] = []
   readonly #partitions = new Set<ScheduledFault>()
   /**
-   * Serializes each replica's kills and restarts, because a start may still be in progress when the next one is due.
+   * Serializes each replica's kills and restarts, because a restart may still be in progress when the replica's next
+   * fault is due.
    */
   readonly #turns = new Map<number, Promise<void>>()
   /** The replicas that are currently killed or restarting. */

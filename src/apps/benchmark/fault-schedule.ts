@@ -21,10 +21,11 @@ export interface TimelineEvent {
 export interface CatchUp {
   readonly replica: number
   /**
-   * Time until it had caught up and was voting again. `null` if the measurement ended, or another fault hit it, first.
+   * Time until the replica had caught up and was voting again. `null` if the measurement ended or another fault hit the
+   * replica before that.
    */
   readonly ms: number | null
-  /** Samples of the rate at which it finalized transactions while catching up. */
+  /** Samples of the rate at which the replica finalized transactions while catching up. */
   readonly rates: readonly (readonly [atMs: number, perSecond: number])[]
 }
 

@@ -15,7 +15,7 @@ import { Agent } from './agent.js'
 export interface Place {
   /** The ssh destination. Absent for the local machine. */
   readonly destination?: string
-  /** The IP address at which the others reach it, if that differs from the one that ssh uses. */
+  /** The IP address at which the other machines reach this machine, if that differs from the address that ssh uses. */
   readonly address?: string
   /** A module and its arguments, to run on this machine instead of `etalon bench agent`. */
   readonly agent?: readonly string[]
@@ -42,7 +42,7 @@ interface Reply {
 
 const HEARTBEAT_MS = 1_000
 /**
- * Silence after which `etalon bench run` and its agents consider their connection lost.
+ * Time without any message after which `etalon bench run` and its agents consider their connection lost.
  * @limit seconds: `cluster/host-failed`, and the agent stops its replicas.
  */
 const SILENT_SECONDS_MAX = 30

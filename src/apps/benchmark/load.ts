@@ -46,19 +46,19 @@ export interface Workload<Sent = Next> {
 export type MixedWorkload = Workload<Next | NextQuery>
 
 /**
- * Number of clients in a warm-up and in an open loop. With a single client, V8 would take half an hour to compile the
- * replica's code.
+ * Number of clients in a warm-up and in an open loop. With a single client, the load would be so low that V8 would take
+ * half an hour to compile the replica's code.
  */
 export const USUAL_CLIENTS = 100
 /**
- * Unanswered transactions per load generator.
+ * Number of unanswered transactions per load generator.
  * @limit transactions: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000
 /** How long the generator waits for outstanding responses at the end of a measurement. */
 const DRAIN_MS = 5_000
 /**
- * Wait for a warm-up's last responses.
+ * Time a load generator waits for the last responses of a warm-up.
  *
  * The wait is longer than the validity period of the warm-up's transactions.
  * @limit ms: `cluster/load-failed`
@@ -90,7 +90,7 @@ export class Load {
   readonly #pending = new Set<Pending>()
   /** Number of this generator's first closed-loop client. It determines which replicas the clients use. */
   readonly #firstClient: number
-  /** The target number of closed-loop clients. Any beyond it stop after their current transaction. */
+  /** The target number of closed-loop clients. Any clients beyond this number stop after their current transaction. */
   #clients = 0
   #open: { readonly stepMs: number; dueMs: number; client: number } | undefined
   #measurement: Measurement | undefined

@@ -65,7 +65,8 @@ export async function measure(running: Running): Promise<Omit<Observed, 'warmUp'
       Promise.all(hosts.map((host) => host.call('endUsage'))),
       bytesSentBy(living.filter(({ id }) => !faults.restarted.has(id))),
     ])
-    // If every replica has been killed or restarted, wait for the faults to finish, so that one of them can respond.
+    // If every replica has been killed or restarted, wait for the faults to finish, so that a replica is running again
+    // and can report its status.
     if (living.every(({ id }) => faults.restarted.has(id))) await striking
     living = living.toSorted((a, b) => Number(faults.down.has(a.id)) - Number(faults.down.has(b.id)))
     return { costs, usages, sent, after: await status() }

@@ -48,7 +48,7 @@ export interface Founding {
   found?(options: DevelopmentOptions): Promise<string>
 }
 
-/** The network needs at least four organizations, so that it includes the meter manufacturer. */
+/** Minimum number of organizations in the network. Four are needed for it to include the meter manufacturer. */
 const ORGANIZATIONS_MIN = 4
 
 /** Returns the replicas that get no load, and whose ledgers are not compared with the others. */

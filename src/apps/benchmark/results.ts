@@ -56,7 +56,7 @@ export const delaysOf = ({ delays, delayMs }: Pick<Settings, 'delays' | 'delayMs
 
 export interface Figures {
   readonly tps: number
-  /** `null` if every transaction was refused. */
+  /** The latency figures are `null` if every transaction was refused. */
   readonly p50Ms: number | null
   readonly p90Ms: number | null
   readonly p99Ms: number | null
@@ -83,8 +83,8 @@ export interface Figures {
   /** Duration of the warm-up in ms, including the wait for its last responses. */
   readonly warmedUpMs?: number
   /**
-   * Present only with observers. `null` if too many samples are missing because the observers could not reach enough
-   * voters to measure their lag.
+   * The 99th percentile of the observers' lag. Present only with observers. `null` if too many samples are missing
+   * because the observers could not reach enough voters to measure their lag.
    */
   readonly observerLagP99Ms?: number | null
   // The remaining fields are absent in results from release 0.6.0.
@@ -115,7 +115,7 @@ export interface Figures {
 export interface Run extends Partial<FaultReport> {
   readonly settings: Settings
   readonly figures: Figures
-  /** Receipts in each interval of 250 ms. */
+  /** Number of receipts in each interval of 250 ms. */
   readonly timeline: readonly number[]
   /** The latencies in µs, as a compressed HdrHistogram. */
   readonly histogram: string
@@ -145,13 +145,13 @@ export interface Observed extends Partial<FaultReport> {
 /** A generator that is busy for this share of the time is the bottleneck. */
 const BUSY_MAX = 0.9
 /**
- * A generator also counts as the bottleneck if its own sending lag exceeds both half the p99 latency and this normal
- * timer delay.
+ * Normal delay of a timer. A generator also counts as the bottleneck if its p99 sending lag exceeds both this delay and
+ * half the p99 latency.
  */
 const TIMER_LAG_MS = 10
 /** A run is marked if the cost per transaction fell by more than this fraction during its warm-up or measurement. */
 const COST_FALL_MAX = 0.1
-/** Time that a network gets to react to an attack. `tpsAfter10s` covers only the time after it. */
+/** Time that a network gets to react to an attack. `tpsAfter10s` covers only the rest of the measurement. */
 const REACTION_MS = 10_000
 /**
  * A backlog counts as `level` (stable) if it changed by no more than `count` transactions or `share` of all

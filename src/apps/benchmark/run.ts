@@ -132,8 +132,9 @@ export function settleMs(warmUpMs: number, passedMs: number): number {
 }
 
 /**
- * Warms up the replicas by saturating them, so that V8 has compiled as much for a low-rate run as for a high-rate one.
- * All those transactions are answered before the target load begins, so they neither count towards it nor delay it.
+ * Warms up the replicas by saturating them, so that V8 has compiled as much code for a low-rate run as for a high-rate
+ * run. All warm-up transactions are answered before the target load begins, so they neither count towards that load nor
+ * delay it.
  */
 async function warmUp(running: Running): Promise<Observed['warmUp']> {
   const { generators, settings, variation } = running

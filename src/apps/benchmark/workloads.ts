@@ -17,7 +17,9 @@ export const WORKLOADS = ['order', 'log', 'readings'] as const
 /** A built-in workload, or `module` for the user's own. */
 export type WorkloadName = (typeof WORKLOADS)[number] | 'module'
 
-/** Path of the contract module that the `order` workload calls. It is the same when running from the bundle. */
+/**
+ * Path of the contract module that the `order` workload calls. The path also works when the CLI runs from its bundle.
+ */
 export const ORDERING_CONTRACT = fileURLToPath(compiledFile('src/apps/benchmark/ordering-contract.js'))
 
 /** The organization that registers meters in a development network. */

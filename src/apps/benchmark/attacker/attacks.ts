@@ -9,10 +9,10 @@ import { type Behaviour, faultyOf } from '../behaviours.js'
 import { textWorkload } from '../workloads.js'
 import type { Attack, Insider } from './run.js'
 
-/** An attack whose replica behaves correctly until `begin`. */
+/** An attack in which the replica behaves correctly until `begin` is called. */
 export interface TimedAttack extends Attack {
   begin(): void
-  /** Returns the number of frames that it has changed, delayed, dropped or added. */
+  /** Returns the number of frames that the attack has changed, delayed, dropped or added. */
   actions(): number
 }
 
@@ -42,8 +42,8 @@ function acting(makeActor: MakeActor, { transport, context, signer, members }: I
 }
 
 /**
- * Sends its batches to only one replica, so that all others must fetch them. That replica is the leader, or the victim
- * if the attacker itself leads.
+ * An attack in which the attacker sends its batches to only one replica, so that all others must fetch them. The
+ * receiving replica is the leader, or the victim if the attacker itself leads.
  */
 function withholding(insider: Insider): TimedAttack {
   const { networkId, organization, self } = insider.context

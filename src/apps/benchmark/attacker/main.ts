@@ -8,8 +8,8 @@ import { runAttacker } from './run.js'
 
 /**
  * The faulty replica of `etalon bench run --byzantine`. It is a separate program, so that `etalon start` contains no
- * attack code. The parent process sends `begin` to start the attack, and any other message requests the number of
- * actions so far.
+ * attack code. The parent process sends `begin` to start the attack. Any other message asks how many times the attacker
+ * has misbehaved so far.
  */
 const [name, configPath] = process.argv.slice(2)
 const behaviour = BEHAVIOURS.find((it) => it === name)
