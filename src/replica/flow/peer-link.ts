@@ -39,7 +39,6 @@ export class PeerLink {
   /**
    * Records that a batch was sent to the peer.
    * @param isProbe whether the lane had nothing else in flight, so that this batch measures the base delay
-   * @param isProbe the lane had nothing else in flight, so the batch measures the base delay
    */
   sent(batch: Digest, { sequence, sentMs }: Transmission, isProbe = false): void {
     this.#inTransit.delete(batch)
@@ -69,7 +68,6 @@ export class PeerLink {
 
   /**
    * Handles a pong: batches sent before the ping are no longer in transit.
-   * @param pingMs when the answered ping was sent
    * @param pingMs when the answered ping was sent
    */
   pong(pingMs: number): void {

@@ -20,7 +20,6 @@ export interface ImportSource extends Pick<Ledger, 'finality' | 'held' | 'recove
   /**
    * Reads a block with its receipts.
    * @param sealed used in place of the block's header if the source has lost that header
-   * @param sealed used in place of the block's header if the source has lost it
    */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
 }

@@ -63,7 +63,6 @@ export class Lane {
 
   /**
    * @param start counter that increases each time this replica starts
-   * @param start start counter of this replica
    */
   constructor(context: ReplicaContext, modules: LaneModules, options: LaneOptions, start: number) {
     this.#context = context

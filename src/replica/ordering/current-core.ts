@@ -56,7 +56,6 @@ export class CurrentCore {
 
   /**
    * @param log what the write-ahead log contained at startup
-   * @param log what the write-ahead log held at the start
    */
   constructor(
     context: ReplicaContext,

@@ -34,7 +34,6 @@ export class BlockDescent {
   /**
    * @param anchor what is proven about block `first`. Without an anchor, blocks are skipped until one has its own valid
    * certificate
-   * @param anchor without one, blocks are skipped until one has its own valid certificate
    */
   constructor(context: ReplicaContext, ingress: Ingress, first: Height, anchor: Anchor | undefined) {
     this.#context = context

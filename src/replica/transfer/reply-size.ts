@@ -49,7 +49,6 @@ export class ReplySize {
   /**
    * Updates the estimate with the size and duration of a reply.
    * @param roundTripMs the shortest recent ping time, or 0 if there is none
-   * @param roundTripMs the shortest recent ping, or 0 if there is none
    */
   measure(bytes: number, elapsedMs: number, roundTripMs: number): void {
     this.#baseMs = Math.min(roundTripMs, elapsedMs, BASE_MS_MAX)

@@ -58,7 +58,6 @@ export class SnapshotBlocks {
   /**
    * Verifies and stages the blocks of a peer's reply.
    * @returns `none` if the reply was empty, `bad` if a block was invalid
-   * @returns `none` if the answer was empty, `bad` if a block was invalid
    */
   async take(blocks: readonly Uint8Array[]): Promise<'taken' | 'none' | 'bad'> {
     if (blocks.length === 0) return 'none'
