@@ -35,7 +35,6 @@ export interface SalvagedLedger {
   /**
    * Reads a block with its receipts.
    * @param sealed used in place of the block's header if that header is lost
-   * @param sealed used in place of the block's header if that is lost
    */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
   close(): Promise<void>

@@ -55,7 +55,6 @@ export class ScrubProgress {
   /**
    * Records the progress of a scrub step.
    * @param position where the next step starts, or `undefined` if the pass has ended
-   * @param position absent at the end of a pass
    */
   advance(position: ScrubPosition | undefined, nowMs: TimeMs): void {
     // Clamp the start time to now. A start time that was recorded while the clock was ahead would otherwise suppress
