@@ -55,7 +55,6 @@ function isExempt(entry: string, address: PeerAddress): boolean {
 /**
  * Returns the forward proxy for an address, if one applies.
  * @throws DialError if the proxy variable is malformed. It may hold a password, so the error does not quote it
- * @throws DialError if the variable is malformed. It may hold a password, so the error does not quote it
  */
 export function proxyFor(address: PeerAddress): ForwardProxy | undefined {
   const name = isProxyEnabled() ? proxyVariable(address) : undefined
