@@ -92,7 +92,10 @@ export interface TaskJob {
 /** Threads that run the tasks of contracts ahead of execution. */
 export interface TaskWorkers {
   readonly count: number
-  /** Returns the outputs as JSON, in the order of the jobs. An output is missing if the workers lack its task, or it threw. */
+  /**
+   * Returns the outputs as JSON, in the order of the jobs. An output is `undefined` if the workers do not have that
+   * job's task, or if the task threw.
+   */
   run(jobs: readonly TaskJob[]): Promise<readonly (string | undefined)[]>
 }
 
@@ -117,7 +120,7 @@ export type FrameHandler = (from: ReplicaId, traffic: TrafficClass, frame: Uint8
 export interface Transport {
   /** Accepts frames from peers and keeps connecting to them, with back-off, until `stop`. */
   start(handler: FrameHandler): Promise<void>
-  /** Replaces the set of admitted peers. Closes the connections of others. */
+  /** Replaces the set of admitted peers, and closes the connections to any peer that is no longer in it. */
   setPeers(peers: readonly ReplicaInfo[]): void
   /**
    * Queues a frame. Returns `false` when the outbox of this peer and class is full, the peer is not connected, or the
@@ -142,7 +145,10 @@ export interface Transport {
   stop(): Promise<void>
 }
 
-/** Append-only and checksummed. Records are opaque here; codec/wal.ts defines them. */
+/**
+ * An append-only log with checksummed records. The records are opaque bytes here, and codec/wal.ts defines their
+ * content.
+ */
 export interface WriteAheadLog {
   /** The surviving records, oldest first. A torn tail is truncated at opening. Earlier damage makes opening fail. */
   records(): Iterable<Uint8Array>
@@ -252,7 +258,7 @@ export interface SnapshotStaging {
 
 export interface ScrubOptions {
   readonly nowMs?: TimeMs
-  /** Verifies the checksums and links of blocks, but not each receipt and its index entry. */
+  /** If set, only the checksums and hash links of blocks are verified, and not each receipt and its index entry. */
   readonly isQuick?: boolean
 }
 
@@ -274,7 +280,8 @@ export interface ScrubStep {
 }
 
 /**
- * Describes damage found in the ledger. If none of `height`, `isIndex` and `table` is set, it is in the contract state.
+ * Describes damage found in the ledger. If none of `height`, `isIndex` and `table` is set, the damage is in the
+ * contract state.
  */
 export interface Damage {
   readonly detail: string
@@ -361,7 +368,10 @@ export interface Ledger extends StateReader {
   pin(): PinnedState
   /** Returns the value of a key at the tip, if any, with its proof under the tip's state root. */
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof }
-  /** Returns the siblings on the path of a key hash at the tip, and the leaf at its end: key hash and value hash. */
+  /**
+   * Returns the sibling hashes on the path to a key hash in the tip's state tree, and the leaf at the end of that path.
+   * A leaf is a key hash followed by a value hash.
+   */
   path(keyHash: Uint8Array): Pick<StateProof, 'siblings'> & { readonly leaf?: Uint8Array | undefined }
   /** A block with its receipts. */
   whole(height: Height): WholeBlock | undefined
@@ -382,10 +392,13 @@ export interface Ledger extends StateReader {
    * links to it
    */
   fill(descending: readonly WholeBlock[]): Promise<void>
-  /** Returns what the replica last saved about its peers. */
+  /** Returns the opaque notes about its peers that the replica last stored with `savePeerNotes`. */
   peerNotes(): Uint8Array | undefined
   savePeerNotes(notes: Uint8Array): Promise<void>
-  /** Checks the next rows, and starts over at the end. The position survives restarts. */
+  /**
+   * Runs one step of the background integrity check, which verifies about `rows` further rows. After the last row, the
+   * check starts over. Its position survives restarts.
+   */
   scrub(rows: number, options?: ScrubOptions): Promise<ScrubStep>
   scrubTimes(): ScrubTimes
   /** Blocks that are marked as damaged (rule H5). They still count as held, and a read of one may succeed. */

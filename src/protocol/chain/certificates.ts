@@ -25,7 +25,8 @@ export function certificateProblem(certificate: Certificate, kind: VoteKind, vie
   if (certificate.kind !== kind) return `a certificate of kind ${certificate.kind}, not ${kind}`
   if (certificate.view !== view.id) return `of view ${certificate.view}, not ${view.id}`
   if (certificate.cid < 1 || certificate.regency < 1) return 'instances and regencies count from 1'
-  // The signature covers only the integer part, so a fractional regency would otherwise verify.
+  // Reject a fractional regency. The signed statement contains only its integer part, so the signatures would still
+  // verify.
   if (!Number.isSafeInteger(certificate.regency)) return 'the regency is not an integer'
   const members = new Set(view.replicas.map((replica) => replica.id))
   let previous = -1

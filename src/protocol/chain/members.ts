@@ -5,7 +5,7 @@ import type { ReplicaId, ReplicaInfo, View } from '../types/index.js'
 /** A replica of a view with its decoded key. */
 export interface Member {
   readonly info: ReplicaInfo
-  /** 32 bytes. */
+  /** The replica's Ed25519 public key for votes, 32 bytes. */
   readonly consensusKey: Uint8Array
 }
 

@@ -28,7 +28,7 @@ import { isValidSignature } from './signatures.js'
 /** The view that a recovery replaces. */
 export interface OldView {
   readonly view: View
-  /** First height that it orders. */
+  /** First height that the view orders. */
   readonly from: Height
   /** The view's hash. The last header before the view commits to it. */
   readonly hash: Digest
@@ -81,8 +81,8 @@ export function statementProblem(link: RecoveryLink, old: OldView, checks: Recov
 }
 
 /**
- * Checks a recovery's base. It must be a block of the old view other than its last, or the block just before the old
- * view.
+ * Checks a recovery's base. It must be a block of the old view other than that view's last block, or the block just
+ * before the old view.
  */
 function baseProblem({ sealed, certificate }: RecoveryLink, { view, from, hash, below }: OldView): string | undefined {
   const { height } = sealed.header

@@ -192,7 +192,10 @@ export function decodeValue(sha256: Sha256, bytes: Uint8Array): Value | undefine
   return { digest: valueDigest(sha256, bytes), timestampMs, batches, bytes: unpinned(bytes) }
 }
 
-/** @param batches encoded batches, in the order of the value */
+/**
+ * Encodes a block body from the encoded value and batches.
+ * @param batches encoded batches, in the order in which the value lists them
+ */
 export function encodeBlockBody(value: Uint8Array, batches: readonly Uint8Array[]): Uint8Array {
   return encodeWire(wire.BlockBody, { value, batches: batches as Uint8Array[] })
 }

@@ -11,7 +11,7 @@ import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
  * transactions and may have many in flight. Answers are grouped by block, with header and certificate sent once.
  */
 export interface ChannelSubmission {
-  /** Chosen by the client and echoed in the answer; 32 bits. */
+  /** A 32-bit reference number that the client chooses, and that the replica echoes in its answer. */
   readonly ref: number
   /** Encoded transaction. */
   readonly transaction: Uint8Array
@@ -47,12 +47,12 @@ export interface ChannelAnswer {
 }
 
 /**
- * Channel message, in either direction.
+ * Size of a channel message, in either direction.
  * @limit bytes: The channel is closed.
  */
 export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
 /**
- * Transactions per channel message.
+ * Number of transactions per channel message.
  * @limit transactions: The channel is closed.
  */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096
@@ -110,7 +110,7 @@ export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelA
   return views && { blocks, refusals, views }
 }
 
-/** Converts a receipt of the channel to the form that the client verifies and stores. */
+/** Converts a receipt that arrived over the channel to the form that the client verifies and stores. */
 export function provenFromChannel(block: ChannelBlock, carried: ChannelReceipt): ProvenReceipt | undefined {
   const receipt = decodeReceipt(carried.receipt)
   if (receipt === undefined) return undefined

@@ -17,7 +17,7 @@ export interface ComparedBlock {
   readonly header: Uint8Array
   /** SHA-256 of each encoded receipt, in order. */
   readonly receipts: readonly Digest[]
-  /** Ascending by key. */
+  /** Hashes of the block's state changes, sorted by key. */
   readonly changes: readonly ChangeHash[]
 }
 
@@ -36,7 +36,10 @@ export const comparedToWire = ({ height, header, receipts, changes }: ComparedBl
   changes: changes.map(({ key, value }) => (value === undefined ? { key } : { key, value: digestBytes(value) })),
 })
 
-/** @returns `undefined` when malformed or too long */
+/**
+ * Decodes a block summary.
+ * @returns `undefined` if it is malformed, or if one of its lists is too long
+ */
 export function comparedFromWire(carried: wire.Compared.$Properties): ComparedBlock | undefined {
   const { height = 0, header = EMPTY, receipts = [], changes = [] } = carried as Partial<wire.Compared>
   if (!isCount(height) || receipts.length > COMPARED_ITEMS_MAX || changes.length > COMPARED_ITEMS_MAX) return undefined

@@ -88,8 +88,8 @@ function encodeStopData({ regency, base, locks }: StopData): Uint8Array {
 }
 
 /**
- * Strips the attached certificates from a STOPDATA, for embedding in a SYNC. The SYNC carries the necessary ones only
- * once.
+ * Strips the attached certificates from a STOPDATA, for embedding in a SYNC. The SYNC carries the certificates that it
+ * needs in a list of its own, so that none is repeated.
  */
 function withoutProofs({ bytes, proofs = [] }: Signed<StopData>): Uint8Array {
   const envelope = proofs.length === 0 ? undefined : decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)
@@ -246,7 +246,7 @@ function decodeNested(context: CodecContext, bytes: Uint8Array): Signed<StopData
   return signed as Signed<StopData>
 }
 
-/** Returns the statement of a nested STOPDATA, to verify its signature. */
+/** Returns the bytes that the sender of a nested STOPDATA signed, so that its signature can be verified. */
 export function signedStatement(context: CodecContext, signed: Signed): Uint8Array | undefined {
   const envelope = decodeWire(wire.Envelope, signed.bytes, FIELDS_MAX.lists)
   return envelope && messageStatement(context, signed.view, signed.message, envelope.body)

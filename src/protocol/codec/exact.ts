@@ -1,7 +1,7 @@
 import { fromUtf8 } from '../../base/bytes.js'
 import { LIMITS } from '../types/index.js'
 
-/** Types of fields by their encoding. Strings are bytes here. */
+/** Protobuf field types, as far as they differ in their encoding. A string field is declared as `bytes`. */
 type FieldType = 'uint32' | 'uint64' | 'fixed32' | 'bytes'
 
 /**
@@ -13,7 +13,10 @@ const WIRE_TYPES: Readonly<Record<FieldType, number>> = { uint32: 0, uint64: 0, 
 
 /** Mask for the payload bits of a varint byte. The high bit signals that more bytes follow. */
 const VALUE_BITS = 0x7f
-/** Maximum lengths of a varint, in bytes. Eight bytes hold 56 bits, enough for any safe integer. */
+/**
+ * Maximum length of a varint, in bytes, for a `uint64` field and for a length prefix. Eight bytes hold 56 bits, enough
+ * for any safe integer.
+ */
 const UINT64_LENGTH = 8
 const SIZE_LENGTH = 4
 
@@ -92,7 +95,7 @@ export class ExactReader {
     return (this.#ends[field] as number) - (this.#starts[field] as number)
   }
 
-  /** Returns a varint. One above 2^53 is rounded. */
+  /** Returns the value of a varint field. A value above 2^53 is rounded. */
   number(field: number): number {
     return numberAt(this.#bytes, this.#starts[field] as number, this.#ends[field] as number)
   }

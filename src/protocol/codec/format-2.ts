@@ -5,10 +5,10 @@ import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../t
 import { digestBytes } from './statements.js'
 
 /**
- * The genesis schema and signed statements of the first release, whose ledgers have format 2. They cannot be loaded on
- * demand, because `parseGenesis` and the light client are synchronous. For the same reason, src/client/format-2.ts
- * verifies its certificates and src/node/storage/format-2-genesis.ts computes its block 0. src/apps/ledger-format-2/
- * reads the ledger.
+ * The genesis schema and signed statements of the first release, whose ledgers have format 2. src/apps/ledger-format-2/
+ * reads such a ledger. The code here is kept out of that folder, because `parseGenesis` and the light client are
+ * synchronous and cannot load it on demand. The same applies to src/client/format-2.ts, which verifies format-2
+ * certificates, and to src/node/storage/format-2-genesis.ts, which computes block 0.
  *
  * Only the genesis decides which protocol applies. The network id is its hash, and every signature covers that id, so
  * no file of a later network can verify under these rules.
@@ -96,7 +96,10 @@ export function format2Statement(networkId: Uint8Array, statement: Format2Statem
   return concatBytes(utf8('etalon/consensus/1'), networkId, new Uint8Array(numbers.buffer), digest)
 }
 
-/** @param what the network or its ledger, as the subject of a sentence */
+/**
+ * Returns the error for an attempt to continue a format-2 network.
+ * @param what names the network or its ledger, and becomes the subject of the error message
+ */
 export function oldProtocol(what: string): EtalonError {
   const message = `${what} is of release 138621a, whose blocks were signed under another protocol; this release reads them, but cannot continue them`
   return new EtalonError('release/old-protocol', message)

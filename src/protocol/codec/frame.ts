@@ -36,7 +36,7 @@ export interface SnapshotRequest {
   /** Height of the snapshot; 0 for the newest. */
   readonly height: Height
   readonly manifest: boolean
-  /** Paths of chunks. */
+  /** Paths of the requested chunks. */
   readonly chunks: readonly string[]
   /** First and last height of the blocks requested with their receipts; 0 for none. */
   readonly fromHeight: Height
@@ -76,11 +76,15 @@ export type Frame =
   | { readonly kind: 'installation'; readonly stops: readonly Uint8Array[] }
   /** Two encoded, contradicting messages of one replica (rule R10). */
   | { readonly kind: 'evidence'; readonly first: Uint8Array; readonly second: Uint8Array }
-  /** @property timeMs clock of the sender */
+  /**
+   * @property timeMs the sender's wall-clock time when it answered the ping
+   */
   | { readonly kind: 'pong'; readonly ping: number; readonly timeMs: TimeMs }
   /** Requests the newest votes that the sender itself signed in this view (rule T1). */
   | { readonly kind: 'ask'; readonly view: ViewId }
-  /** Encoded envelopes: the newest ACCEPT and the newest STOPDATA, without proofs. */
+  /**
+   * The response to `ask`: the encoded envelopes of the requester's newest ACCEPT and newest STOPDATA, without proofs.
+   */
   | { readonly kind: 'told'; readonly view: ViewId; readonly envelopes: readonly Uint8Array[] }
   /**
    * An encoded link to a view started by a recovery, sent to a replica that is still in the previous view (rule T3).
@@ -217,7 +221,7 @@ function decodeInstallation({ stops }: wire.Installation.$Properties): Frame | u
   return (stops?.length ?? 0) > LIMITS.replicasMax ? undefined : { kind: 'installation', stops: stops ?? [] }
 }
 
-/** At most one ACCEPT and one STOPDATA. */
+/** Maximum number of envelopes in a `told` frame: one ACCEPT and one STOPDATA. */
 const TOLD_ENVELOPES_MAX = 2
 
 function decodeTold({ view, envelopes }: wire.Told.$Properties): Frame | undefined {

@@ -18,7 +18,10 @@ export const NONCE_BYTES = 12
 export const keyedNonce = (sha256: Sha256, client: string, key: string): Uint8Array =>
   sha256(utf8(JSON.stringify(['etalon idempotency key', client, key]))).slice(0, NONCE_BYTES)
 
-/** Sorts the object keys in a JSON string by UTF-16 code units. Arguments too deep to execute are left unchanged. */
+/**
+ * Sorts the object keys in a JSON string by UTF-16 code units. JSON that exceeds the nesting limit for arguments is
+ * returned unchanged, since such a call cannot execute anyway.
+ */
 export function withSortedKeys(json: string): string {
   const value: unknown = JSON.parse(json)
   return nestingProblem(value) === undefined ? canonicalText(value) : json

@@ -21,9 +21,9 @@ import type { wire } from './wire.js'
 
 /** The status message that peers exchange: the core's status, plus the fields that the runtime adds. */
 export interface Status extends PeerStatus {
-  /** First height from which it holds every block. */
+  /** Lowest height from which the sender holds every block up to its tip. */
   readonly oldest: Height
-  /** Height of the newest snapshot that it serves; 0 if there is none. */
+  /** Height of the newest snapshot that the sender serves; 0 if there is none. */
   readonly snapshot: Height
   /** Certificate for `final`, sent to abstaining peers that need proof of the height. Not verified yet. */
   readonly finality?: FinalityCertificate
@@ -37,9 +37,9 @@ export interface Status extends PeerStatus {
   readonly roundTrips: readonly RoundTrip[]
   /** Sent by a replica that is about to join, once it has caught up. */
   readonly ready?: SignedReady
-  /** Absent if the sender runs release 0.1.0. */
+  /** The software that the sender claims to run. Absent if the sender runs release 0.1.0. */
   readonly release?: Release
-  /** Absent if the sender runs a release up to 0.6.0. */
+  /** Which blocks the sender claims to hold and wants. Absent if the sender runs a release up to 0.6.0. */
   readonly history?: HistoryClaim
   /**
    * Set while a disk operation on the sender is hanging. It only informs operators, and no protocol rule depends on it.
@@ -56,9 +56,9 @@ export interface HistoryClaim {
   readonly isFull: boolean
   /** The replica does not want any blocks below this height. */
   readonly floor: Height
-  /** The tip of its ledger. */
+  /** Height of the replica's ledger tip. */
   readonly written: Height
-  /** The blocks below the tip that it lacks. */
+  /** The heights below the tip whose blocks the replica lacks. */
   readonly gaps: HeightRanges
 }
 

@@ -11,11 +11,15 @@ import { decodeWire, encodeWire, wire } from './wire.js'
  */
 
 /**
- * Receipt as a QR code: the capacity of the largest code at its lowest error correction.
+ * Length of a receipt that is encoded for a QR code. This is the capacity of the largest QR code at the lowest level of
+ * error correction.
  * @limit digits: The receipt has no QR code.
  */
 export const RECEIPT_CODE_DIGITS_MAX = 7_089
-/** Maximum size of the message, in bytes. A hostile code can expand to a thousand times its size. */
+/**
+ * Maximum size of the decompressed Protobuf message, in bytes. A hostile QR code can expand to a thousand times its
+ * compressed size.
+ */
 export const RECEIPT_CODE_MESSAGE_BYTES_MAX = 64 * 1024
 
 const VERSION = '01'
@@ -65,7 +69,7 @@ export async function parseReceiptCode(sha256: Sha256, code: string): Promise<st
   if (packed === undefined) return undefined
   try {
     // The digit limit already caps the output at about 3 MB. That is quick to inflate but slow to parse, so check the
-    // size in between.
+    // size after inflating and before parsing.
     const message = await transformed(packed, new DecompressionStream('deflate-raw'))
     return message.length > RECEIPT_CODE_MESSAGE_BYTES_MAX ? undefined : readMessage(sha256, message)
   } catch {

@@ -4,15 +4,15 @@ import { viewHash } from './block.js'
 import { type Sha256, taggedHash } from './statements.js'
 
 /**
- * The fields of a link that its statement covers: the old view, the base, the new view, the reason and the time (rule
- * T3).
+ * The fields of a view link that the administrators' recovery statement covers: the old view, the base, the new view,
+ * the reason and the time (rule T3).
  */
 export type RecoveryStatement = Pick<ViewLink, 'view' | 'sealed'> & {
   readonly recovery: { readonly reason: string; readonly timeMs: number }
 }
 
 /**
- * Reason in a recovery statement.
+ * Length of the reason in a recovery statement.
  * @limit characters: The statement is invalid.
  */
 export const RECOVERY_REASON_LENGTH_MAX = 1_000

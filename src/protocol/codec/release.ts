@@ -11,7 +11,7 @@ import type { wire } from './wire.js'
 /** The software that a replica claims to run. */
 export interface Release {
   readonly version: string
-  /** The contract versions that it has, excluding the built-in ones from release 0.1.0. */
+  /** The contract versions that the replica has, excluding the built-in ones from release 0.1.0. */
   readonly contracts: readonly ContractVersion[]
   /** Set if the replica cannot run deployed code. Releases before 0.6.0 do not check this, and never set it. */
   readonly lacksSandbox?: true

@@ -4,7 +4,7 @@ import type { KeyType, TimeMs } from '../types/index.js'
 /** A member's signature on a request to read restricted data. */
 export interface SignedRead {
   readonly keyType: KeyType
-  /** Hexadecimal, as in the identity contract. */
+  /** The member's public key in hexadecimal, as the identity contract stores it. */
   readonly publicKey: string
   /** When the signature expires, in network time. */
   readonly validUntilMs: TimeMs

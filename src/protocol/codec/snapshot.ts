@@ -35,7 +35,7 @@ export interface StateChunk {
 /** A block together with its receipts, for a replica that stores the block without executing it. */
 export interface WholeBlock {
   readonly record: BlockRecord
-  /** Encoded, in order. */
+  /** The encoded receipts, in execution order. */
   readonly receipts: readonly Uint8Array[]
 }
 
@@ -50,7 +50,10 @@ export function encodeManifest({ sealed, finality, chunks, views }: SnapshotMani
   })
 }
 
-/** Checks only form and order. The caller verifies the content against the certificate and the state root. */
+/**
+ * Decodes a manifest, checking only its form and the order of its chunks. The caller verifies the content against the
+ * certificate and the state root.
+ */
 export function decodeManifest(sha256: Sha256, bytes: Uint8Array): SnapshotManifest | undefined {
   const carried = decodeWire(wire.SnapshotManifest, bytes, FIELDS_MAX.bulk)
   const sealed = carried && decodeHeader(sha256, carried.header)
@@ -61,7 +64,7 @@ export function decodeManifest(sha256: Sha256, bytes: Uint8Array): SnapshotManif
   for (const { path = '', slot } of carried.chunks) {
     if (path === null || !isTreePath(path) || (slot?.length !== 32 && slot?.length !== 64)) return undefined
     const last = chunks.at(-1)
-    // Ascending, with no path inside another.
+    // The paths must be in ascending order, and no chunk's subtree may lie inside another's.
     if (last !== undefined && (path <= last.path || path.startsWith(last.path))) return undefined
     chunks.push({ path, slot })
   }

@@ -14,7 +14,7 @@ import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
 export interface CodecContext {
-  /** 32 bytes. */
+  /** The network id, 32 bytes. */
   readonly networkId: Uint8Array
   readonly sha256: Sha256
 }

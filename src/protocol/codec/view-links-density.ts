@@ -1,7 +1,7 @@
 import { exceedsJsonValues } from '../../base/json-values.js'
 
 /**
- * JSON values in the view links that a replica sends, plus one per 32 bytes.
+ * Number of JSON values in the view links that a replica sends. One more value is allowed for every 32 bytes of JSON.
  * @limit values: The links are rejected without being parsed.
  */
 export const LINK_VALUES_MAX = 65_536

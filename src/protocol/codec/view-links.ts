@@ -26,12 +26,12 @@ import { isTooDenseForLinks } from './view-links-density.js'
 /** A certificate as JSON, with binary data in base64. */
 export interface CertificateDocument {
   readonly view: ViewId
-  /** The regency in which it was signed. Absent in files of the format-2 release. */
+  /** The regency in which the certificate was signed. Absent in files of the format-2 release. */
   readonly regency: number
   /** The signatures of a quorum. */
   readonly signatures: readonly {
     readonly replica: ReplicaId
-    /** Signature of its ACCEPT, in base64. */
+    /** The replica's signature on its ACCEPT, in base64. */
     readonly signature: string
   }[]
 }
@@ -219,12 +219,12 @@ export function encodeViewLinks(links: readonly ViewLink[]): Uint8Array {
 }
 
 /**
- * View links per response.
+ * Number of view links per response.
  * @limit links: Request the rest with `after`.
  */
 export const PAGE_LINKS_MAX = 100
 /**
- * View links in a receipt, a state file or a snapshot.
+ * Number of view links in a receipt, a state file or a snapshot.
  * @limit links: It is rejected.
  */
 const CHAIN_LINKS_MAX = 65_536

@@ -34,7 +34,7 @@ export interface SealedHeader {
 /** An event emitted by a contract, as included in the receipt. */
 export interface ContractEvent {
   readonly name: string
-  /** UTF-8 JSON. */
+  /** The data that the contract attached to the event, as UTF-8 JSON. */
   readonly data: Uint8Array
 }
 
@@ -46,9 +46,9 @@ export interface Receipt {
   readonly status: 'done' | 'refused'
   /** Stable refusal code such as `pki/not-endorsed`; empty when the status is `done`. */
   readonly code: string
-  /** Human-readable; empty when the status is `done`. */
+  /** Human-readable explanation of the refusal; empty when the status is `done`. */
   readonly detail: string
-  /** UTF-8 JSON. */
+  /** The method's return value, as UTF-8 JSON. */
   readonly result: Uint8Array
   readonly events: readonly ContractEvent[]
 }
@@ -87,7 +87,7 @@ export interface RecoverySignature {
   readonly organization: string
   readonly keyType: KeyType
   readonly publicKey: string
-  /** 64 bytes. */
+  /** The admin's signature on the recovery statement, 64 bytes. */
   readonly signature: Uint8Array
   /** The key's record in the `identity` contract. */
   readonly key: ProvenRecord

@@ -120,7 +120,7 @@ export interface Lock {
 
 /**
  * A promise not to vote in any lower regency, together with the sender's locks (rule R4). The certificates that prove
- * them are attached unsigned.
+ * the base and the locks are attached to the message, but its signature does not cover them.
  */
 export interface StopData {
   readonly kind: 'stop-data'
@@ -164,7 +164,7 @@ export interface Evidence {
   readonly replica: ReplicaId
   /** The kind of misbehaviour. */
   readonly reason: 'equivocation' | 'bad-sync' | 'bad-batch'
-  /** Encoded envelopes. */
+  /** The signed messages as received: encoded envelopes, or the encoded batch for `bad-batch`. */
   readonly messages: readonly Uint8Array[]
 }
 
@@ -185,8 +185,8 @@ export type WalRecord =
   /** A regency that this replica requested. */
   | { readonly kind: 'stop'; readonly regency: Regency }
   /**
-   * An ACCEPT with everything needed to serve the block again: the lock, its value and the header. The batches precede
-   * it.
+   * An ACCEPT with everything needed to serve the block again: the lock, its value and the header. The value's batches
+   * are logged before this record.
    */
   | {
       readonly kind: 'accept'
@@ -224,8 +224,8 @@ export type WalRecord =
  */
 export interface LostBounds {
   readonly view: ViewId
-  /** H: the highest final height. */
+  /** H: the highest final height of this replica or of any peer in that quorum. */
   readonly height: Height
-  /** G: the highest regency that any of them had requested or installed. */
+  /** G: the highest regency that any peer in that quorum had requested or installed. */
   readonly regency: Regency
 }

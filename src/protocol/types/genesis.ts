@@ -91,12 +91,12 @@ export interface ContractVersion {
 export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/
 export const CONTRACT_VERSION = /^\d+\.\d+\.\d+$/
 /**
- * Contract or release version.
+ * Length of a contract or release version.
  * @limit characters: `config/contract-module` or `genesis/invalid`
  */
 export const VERSION_LENGTH_MAX = 64
 /**
- * Contract versions in one replica.
+ * Number of contract versions in one replica.
  * @limit versions: `config/contract-module`
  */
 export const CONTRACT_VERSIONS_MAX = 256

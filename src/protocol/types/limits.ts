@@ -4,11 +4,14 @@
  */
 export const LIMITS = {
   /**
-   * Replicas in a view.
+   * Number of replicas in a view.
    * @limit replicas: The genesis file or view change is rejected.
    */
   replicasMax: 100,
-  /** W, the number of open heights. It also bounds the headers between a block and its certificate in a proof. */
+  /**
+   * Upper bound on the window W, which is the number of open heights. It also bounds the number of headers between a
+   * block and its certificate in a proof.
+   */
   windowMax: 64,
   /**
    * Size of an encoded transaction.
@@ -16,7 +19,7 @@ export const LIMITS = {
    */
   transactionBytesMax: 64 * 1024,
   /**
-   * Transaction arguments, as UTF-8 JSON.
+   * Size of a transaction's arguments, as UTF-8 JSON.
    * @limit bytes: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
@@ -33,7 +36,7 @@ export const LIMITS = {
    */
   nonceBytesMax: 32,
   /**
-   * Name of an organization, client, contract or method.
+   * Length of the name of an organization, client, contract or method.
    * @limit characters: `transaction/malformed`
    */
   nameLengthMax: 64,
@@ -55,7 +58,7 @@ export const LIMITS = {
   /** Size at which a fetch response is truncated. The requester then asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
-   * Chunks per snapshot, each with up to 1 MiB of state.
+   * Number of chunks per snapshot, each with up to 1 MiB of state.
    * @limit chunks: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,

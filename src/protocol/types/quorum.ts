@@ -5,13 +5,13 @@ export interface Quorum {
   readonly n: number
   readonly f: number
   /**
-   * Votes that form a certificate, and STOPs that install a regency: ceil((n + f + 1) / 2). Any two such sets share a
-   * correct replica.
+   * Number of votes that form a certificate, and of STOPs that install a regency: ceil((n + f + 1) / 2). Any two such
+   * sets share a correct replica.
    */
   readonly votes: number
   /** Number of STOPs that make a replica join a regency change: f + 1, so at least one sender is correct. */
   readonly join: number
-  /** STOPDATA in a SYNC: n - f, the number that is sure to arrive. */
+  /** Number of STOPDATA messages in a SYNC: n - f, which is as many as are sure to arrive. */
   readonly stopData: number
 }
 

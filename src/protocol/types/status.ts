@@ -55,7 +55,7 @@ export interface PeerStatus {
 /** A member from which a replica receives nothing directly (rule L10). */
 export interface BrokenLink {
   readonly replica: ReplicaId
-  /** The peer that should relay its messages, or the member itself if there is none. */
+  /** The peer that should relay this member's messages, or the member itself if no relay is available. */
   readonly via: ReplicaId
 }
 

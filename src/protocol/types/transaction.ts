@@ -16,7 +16,7 @@ export const REPLICA_CLIENT = 'replica'
 
 /** A decoded transaction: one call of one method. */
 export interface Transaction {
-  /** SHA-256 of the signed bytes, without the signature. */
+  /** The transaction's id: a SHA-256 hash that covers its body and the network id, but not its signature. */
   readonly id: Digest
   readonly organization: string
   readonly authentication: Authentication
@@ -27,7 +27,7 @@ export interface Transaction {
   readonly validUntilMs: TimeMs
   /** The encoded envelope as received, which the block stores. */
   readonly bytes: Uint8Array
-  /** Empty for vouched transactions. */
+  /** The client's signature. Empty for vouched transactions. */
   readonly signature: Uint8Array
 }
 

@@ -1,8 +1,8 @@
 declare const verified: unique symbol
 
 /**
- * A value whose size and signatures, nested ones included, this replica has verified. Only the ingress creates such
- * values, which the import check enforces.
+ * A value whose size and signatures, nested ones included, this replica has verified. Only replica/intake/ingress.ts
+ * creates such values. The project's import rules enforce that.
  */
 export type Verified<T> = T & { readonly [verified]: true }
 

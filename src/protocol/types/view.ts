@@ -25,7 +25,7 @@ export interface ReplicaInfo {
   readonly id: ReplicaId
   /** Id of the organization that runs the replica. */
   readonly organization: string
-  /** Ed25519 public key that verifies its votes, 64 hex characters. */
+  /** Ed25519 public key that verifies the replica's votes, 64 hex characters. */
   readonly consensusKey: string
   /** libp2p peer id of its transport key. */
   readonly peerId: string
