@@ -3,17 +3,17 @@ import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lo
 
 /** How long a lookup's result is reused before the name is looked up again, in milliseconds. */
 const FRESH_MS = 1_000
-/** Like `FRESH_MS`, for a name that is being avoided because it does not resolve. */
+/** Like `FRESH_MS`, but for `hasAddresses`: how long it waits before it retries a name that did not resolve, in ms. */
 const AVOIDED_MS = 10_000
 /**
- * Wait for a lookup when there is a fallback: the name's last addresses, or another replica.
+ * Time to wait for a DNS lookup when there is a fallback, such as the name's last addresses, or another replica.
  * @limit ms: The fallback is used, and the lookup continues.
  */
 export const DETOUR_MS_MAX = 500
 /**
  * Time a connection to a replica waits for a name with no known addresses.
  *
- * It is below the SDK's default timeout, so the SDK knows that nothing was sent.
+ * It is shorter than the SDK's default timeout, so the connection fails first, and the SDK knows that nothing was sent.
  * @limit ms: Connections to the name fail immediately until the lookup ends.
  */
 const UNKNOWN_NAME_MS_MAX = 7_000
@@ -25,7 +25,7 @@ export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
 /**
  * Connection timeout per address, if the name has more addresses.
  *
- * Node's 250 ms is less than an intercontinental round trip.
+ * Node's default of 250 ms is too short for an intercontinental round trip.
  * @limit ms: The next address is tried.
  */
 export const ADDRESS_MS_MAX = 1_500
@@ -140,11 +140,14 @@ export class Names {
 /** The cache shared by this whole process. */
 export const names = new Names()
 
-/** @param family 4 or 6. Any other value allows both. */
+/**
+ * Returns the addresses of one IP version.
+ * @param family 4 or 6. Any other value allows both.
+ */
 export const ofFamily = (addresses: readonly string[], family: unknown): readonly string[] =>
   family === 4 || family === 6 ? addresses.filter((address) => familyOf(address) === family) : addresses
 
-/** Uses the same error code as Node does for an unresolvable name. */
+/** Returns the error for a name that does not resolve. It has the same code as Node's own error. */
 export const unresolved = (name: string): Error =>
   Object.assign(new Error(`the name ${name} does not resolve`), { code: 'ENOTFOUND', hostname: name })
 

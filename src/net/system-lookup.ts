@@ -20,9 +20,10 @@ let running: Set<ChildProcess> | undefined
  * servers would therefore block all others. `getent` calls the same C library in a separate process, which can be
  * killed. It does not report why it found nothing, so callers keep a name's last addresses after any failure.
  *
- * A library cannot raise `UV_THREADPOOL_SIZE`, and a hanging lookup would still delay the exit. `dns.resolve` needs no
- * thread, but ignores `/etc/hosts` and `nsswitch.conf`. The library passes this lookup to each socket, and changes
- * nothing global. Only the CLI replaces `dns.lookup`, which covers its PostgreSQL and MQTT sockets.
+ * The alternatives do not work. A library cannot raise `UV_THREADPOOL_SIZE`, and even with more threads a hanging
+ * lookup would delay the exit. `dns.resolve` needs no thread, but ignores `/etc/hosts` and `nsswitch.conf`. The library
+ * passes this lookup to each socket, and changes nothing global. Only the CLI replaces `dns.lookup`, which covers its
+ * PostgreSQL and MQTT sockets.
  */
 export async function systemLookup(name: string): Promise<readonly string[]> {
   // No host name starts with a hyphen. `getent` would treat it as an option, and Alpine's does not support `--`.
