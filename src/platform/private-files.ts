@@ -55,6 +55,7 @@ export function isPrivate(
 ): boolean {
   if ((mode & 0o077) === 0) return true
   const isReadOnly = user.uid !== 0 || (mode & 0o200) === 0
-  // The group is root if an access control list grants the user access instead, as with systemd credentials.
+  // Accept the root group too. A file has that group if an access control list grants the user access instead, as with
+  // systemd credentials.
   return (mode & 0o077) === 0o040 && uid === 0 && isReadOnly && (gid === 0 || user.groups.includes(gid))
 }

@@ -19,11 +19,15 @@ export function makeExpendable({ pid }: ChildProcess): void {
     if (IS_LINUX) writeFileSync(`/proc/${pid}/oom_score_adj`, '1000')
     setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL)
   } catch {
-    // The child has already ended, or the parent's own priority is even lower.
+    // Ignore the error. Either the child has already ended, or it has inherited an even lower priority, which may not
+    // be raised.
   }
 }
 
-/** Without an output stream, `readline` does not echo what is typed. */
+/**
+ * Script for the child process of `readHiddenLine`. It gives `readline` no output stream, so typed characters are not
+ * echoed.
+ */
 const READ_HIDDEN_LINE = `
   const lines = require('node:readline').createInterface({ input: process.stdin, terminal: true })
   process.stderr.write(process.argv[1])

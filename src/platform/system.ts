@@ -1,4 +1,7 @@
-/** Operating system detection. Code outside this folder does not read `process.platform`. */
+/**
+ * Operating system detection. Code outside this folder does not read `process.platform`, except for
+ * net/system-lookup.ts.
+ */
 
 export const IS_WINDOWS: boolean = process.platform === 'win32'
 export const IS_LINUX: boolean = process.platform === 'linux'

@@ -40,8 +40,8 @@ export function restrictOnWindows(path: string): void {
 const BROAD_GROUP = /^(WD|AN|AU|IU|NU|BU|BG|DU|DG|S-1-5-21-[\d-]+-51[34])$/
 
 /**
- * Returns whether an access control list in SDDL (security descriptor definition language) grants access to such a
- * group.
+ * Returns whether an access control list in SDDL (security descriptor definition language) grants access to a group
+ * that `BROAD_GROUP` matches.
  */
 export function grantsToStrangers(list: string): boolean {
   const grants = [...list.matchAll(/\(A;[^()]*;([^;()]+)\)/g)]
