@@ -59,7 +59,7 @@ export const findingHash = evaluation.findingHash
 export const inputHash = evaluation.inputHash
 /** @deprecated Use `etalon measure reevaluate`. @internal */
 export const isShipped = evaluation.isShipped
-/** @deprecated A `ViewRecord` has the same facts. @internal */
+/** @deprecated A `ViewRecord` holds the same information. @internal */
 export const scheduledView = records.scheduledView
 
 /** A contract in the older format, which may use `parameters` instead of `settings`, and a string for each refusal. */

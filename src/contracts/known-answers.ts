@@ -69,7 +69,10 @@ export const KNOWN_TRANSACTIONS: readonly Transaction[] = ARGUMENTS.map((args, i
   signature: new Uint8Array(),
 }))
 
-/** SHA-256 of the encoded receipts in hexadecimal, joined by commas, as release 0.1.0 computes them. */
+/**
+ * The expected hash of the receipts, as release 0.1.0 computes it. Each receipt is encoded and written in hexadecimal,
+ * the strings are joined by commas, and the result is hashed with SHA-256.
+ */
 export const KNOWN_RECEIPTS = '3fd4be64c6c3fcf6d87a8cbce0478f088f906dba41dc6dabdfc3cc5c4d810aa8'
 
 const SPEED = {

@@ -278,7 +278,7 @@ const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string
 /** Round-trips a value through JSON, as a real connection would. */
 const transmitted = (value: unknown): unknown => JSON.parse(argumentsText(value))
 
-/** Signatures are not verified, so any 32 bytes will do as a key. */
+/** Derives a placeholder public key. The test network does not verify signatures, so any 32 bytes will do. */
 const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | 'publicKey'> => ({
   keyType: 'ed25519',
   publicKey: toHex(sha256(utf8(`${organization} ${holder}`))),

@@ -20,12 +20,12 @@ import { ENGINE } from '../sandbox/engine.js'
  */
 
 /**
- * Code file, in printable ASCII with tabs and line feeds.
+ * Size of a code file, which consists of printable ASCII, tabs and line feeds.
  * @limit bytes: `code/invalid`
  */
 export const CODE_LENGTH_MAX = 256 * 1024
 /**
- * Declaration at the top of a code file.
+ * Size of the declaration at the top of a code file.
  * @limit bytes: `code/invalid`
  */
 const DECLARATION_LENGTH_MAX = 65_536
@@ -35,7 +35,7 @@ const DECLARATION_LENGTH_MAX = 65_536
  */
 export const DEPLOYED_COST_MAX = 500
 /**
- * Methods, queries, refusals or events that deployed code declares, of each kind.
+ * Number of methods that deployed code may declare. The same limit applies to its queries, refusals and events.
  * @limit entries: `code/invalid`
  */
 const DECLARED_MAX = 64
@@ -158,7 +158,7 @@ function declarationIn(text: string): Declaration {
   expect(text.startsWith(OPENING) && text.indexOf('*/') === end + 1, 'it does not begin with a declaration')
   expect(end <= DECLARATION_LENGTH_MAX, `its declaration is longer than ${DECLARATION_LENGTH_MAX} characters`)
   const parsed = JSON.parse(text.slice(OPENING.length, end)) as Json
-  // Encoding also enforces the nesting limit.
+  // The result is searched for control characters. Encoding it also enforces the nesting limit.
   const canonical = encodeCanonical(parsed)
   const isHidden = /(?<!\\)(\\\\)*\\[bfnrtu]|[\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/
   expect(!isHidden.test(canonical), 'a text of its declaration has a control character')

@@ -23,7 +23,7 @@ import { hostOf, keyIn, sortedMembers } from './host.js'
 /** Wraps a code file as a contract whose handlers run in the sandbox. The engine treats it like any other contract. */
 
 /**
- * Deployed contracts in force at once.
+ * Number of deployed contracts in effect at the same time.
  *
  * All of them stay loaded, in at most 3 MiB each.
  * @limit contracts: `governance/bad-deployment`

@@ -27,7 +27,7 @@ export class Deployments implements DeployedCode {
   /** The deployment list as last read from the state, cached both as JSON and parsed. */
   #text: string | undefined
   #list: readonly Deployment[] = NONE
-  /** The deployments in effect once the latest decision applies. */
+  /** The deployments that are in effect once every approved change has reached its activation height. */
   #newest: readonly Deployment[] = NONE
   readonly #contracts = new Map<Digest, Registered>()
 

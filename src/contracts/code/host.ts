@@ -73,8 +73,8 @@ function factOf(ctx: Context, name: unknown, asker: unknown): unknown {
   if (name === 'network') return ctx.network
   if (name === 'parameters') return sortedMembers(ctx.parameters)
   if (name === 'caller') return sortedMembers(ofMethod(ctx).caller)
-  // Queries in code files built before 0.7.0 do not pass `asker`. Reading `height` or `timeMs` must still fail for
-  // them, as it did in those releases.
+  // A query sets `asker` to `'query'` when it reads `height` or `timeMs`. Code files built before 0.7.0 do not, and
+  // reading those values must still fail for them, as it did in the earlier releases.
   if (asker === 'query' && !('caller' in ctx) && (name === 'height' || name === 'timeMs'))
     return (ctx as BlockQueryContext)[name]
   if (name === 'height' || name === 'timeMs' || name === 'transaction') return ofMethod(ctx)[name]

@@ -19,7 +19,7 @@ import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.js'
 
 /** Maximum characters per part. Even after JSON escaping, a part fits in a transaction's arguments. */
 export const PART_LENGTH = 20_000
-/** Number of parts needed for the largest allowed file. */
+/** Number of parts needed for the largest allowed code file. */
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
  * Unapproved code files per organization and contract.

@@ -42,6 +42,7 @@ export const loadLogsOf = (code: Code): readonly string[] =>
   debugRun(code, { host: () => () => '', drive: (machine) => machine.send('') }).logs
 
 /**
+ * Replays a run with the debug prelude, and returns its console output and stack frames.
  * @param exhaustedFuel the fuel that the original run used, if it ran out, so that this run stops at about the same
  * place
  */

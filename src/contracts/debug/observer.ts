@@ -59,7 +59,7 @@ export class Observer {
     try {
       this.#runs.push({ code, kind: 'load', name: '', fuel: loadFuelOf(file), logs })
     } catch (error) {
-      // If the file does not load, every call to it reports that.
+      // Nothing to report here: if the file does not load, every call to it fails with the same fault.
       if (!(error instanceof SandboxFault)) throw error
     }
   }

@@ -4,7 +4,7 @@ import type { Digest } from '../../protocol/types/index.js'
 /** The source map that `etalon code build` writes next to a code file. */
 export interface SourceMap {
   readonly version: number
-  /** `null` stands for a module of etalon itself. */
+  /** The source file names. An entry is `null` for one of etalon's own modules. */
   readonly sources: readonly (string | null)[]
   readonly names: readonly string[]
   readonly mappings: string

@@ -28,7 +28,10 @@ export class Admissions {
   readonly #identity: SystemContracts['identity']
   readonly #registry: Registry
   readonly #versions: Versions
-  /** Filled only by `ahead`. For `admit`, keeping the parsed arguments would cost more than parsing them again. */
+  /**
+   * Results of the stateless checks, by transaction. Only `ahead` stores them. `admit` does not, because keeping the
+   * parsed arguments would cost more than parsing them again.
+   */
   readonly #judged = new WeakMap<Transaction, Judged>()
   #admission: Admission | undefined
 

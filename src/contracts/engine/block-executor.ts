@@ -28,7 +28,7 @@ interface ContractSet {
   readonly hash: Digest
 }
 
-/** The state that is carried over from one block to the next, so that callers stay cached. */
+/** What the executor keeps from one block to the next, so that the caller cache can be reused. */
 interface Executing {
   readonly reader: StateReader
   readonly callers: Callers
@@ -75,7 +75,10 @@ export class BlockExecutor {
    * `genesis` is detected at startup.
    */
   readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
-  /** Shared by all blocks, because a small block fills only a fraction of a chunk. */
+  /**
+   * Buffer for the encoded results and events. All blocks share it, because a small block fills only a fraction of one
+   * of its chunks.
+   */
   readonly #sink = new TextSink()
   /** The caller cache, as of the last executed block. */
   #executing: Executing | undefined

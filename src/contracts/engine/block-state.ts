@@ -6,12 +6,12 @@ import type { Json, StateView } from './contract.js'
 import { ContractMistake } from './mistakes.js'
 
 /**
- * State key in UTF-8, including the contract name.
+ * Size of a state key in UTF-8, including the contract name.
  * @limit bytes: `runtime/contract-fault`
  */
 export const STATE_KEY_BYTES_MAX = 512
 /**
- * State value, as canonical JSON.
+ * Length of a state value, as canonical JSON.
  * @limit characters: `runtime/contract-fault`
  */
 export const STATE_VALUE_LENGTH_MAX = 65_536
@@ -154,7 +154,7 @@ export class TransactionState {
     this.#change(key, undefined)
   }
 
-  /** `undefined` if nothing changed. */
+  /** The buffered changes by key, or `undefined` if there are none. */
   get changes(): ReadonlyMap<string, Text> | undefined {
     return this.#changes
   }
@@ -170,7 +170,7 @@ export class TransactionState {
 
 function assertKey(key: string): void {
   if (!key.isWellFormed()) throw new ContractMistake('a key contains a lone surrogate')
-  // UTF-8 needs at most three bytes per code unit.
+  // UTF-8 needs at most three bytes per UTF-16 code unit, so short keys do not have to be measured.
   if (key.length * 3 > STATE_KEY_BYTES_MAX && utf8Length(key) > STATE_KEY_BYTES_MAX) {
     throw new ContractMistake(`a key is longer than ${STATE_KEY_BYTES_MAX} bytes`)
   }

@@ -26,12 +26,12 @@ import { inputText, type PreparedCall, runTask } from './task.js'
  */
 export const EVENTS_MAX = 64
 /**
- * Result or event, as canonical JSON.
+ * Length of a result or event, as canonical JSON.
  * @limit characters: `runtime/contract-fault`
  */
 export const OUTPUT_LENGTH_MAX = 65_536
 /**
- * Refusal message.
+ * Length of a refusal's message.
  * @limit characters: The rest is truncated.
  */
 export const DETAIL_LENGTH_MAX = 512
@@ -138,7 +138,10 @@ export class Call implements TaskContext {
     this.#block.warn(this.#entry, problem)
   }
 
-  /** Created on first use, because many transactions do not access the state. */
+  /**
+   * Returns the buffer for this call's changes. It is created on first use, because many transactions do not access the
+   * state.
+   */
   #overlay(): TransactionState {
     this.#changes ??= new TransactionState(this.#block.state)
     return this.#changes

@@ -10,7 +10,7 @@ export interface RefusalInfo {
   readonly detail: string
 }
 
-/** A refusal by the runtime, before or instead of the contract. */
+/** A refusal that comes from the runtime itself rather than from a contract's handler. */
 export interface RuntimeRefusal extends RefusalInfo {
   readonly code: RuntimeRefusalCode
 }

@@ -7,7 +7,7 @@ import type { Json } from './contract.js'
  */
 
 /**
- * Nesting of a value, result or event.
+ * Nesting depth of a state value, result or event.
  * @limit levels: `runtime/contract-fault`
  */
 export const JSON_DEPTH_MAX = 32
@@ -126,9 +126,12 @@ function encodeObject(object: object, depth: number): string {
 
 /** Cache of encoded property names. Contracts use the same few names repeatedly. */
 const names = new Map<string, string>()
-/** The cache is cleared at this size. It needs a bound, because clients choose some of the names. */
+/**
+ * Number of entries at which the name cache is cleared. The cache needs a bound, because clients choose some of the
+ * names.
+ */
 const NAMES_MAX = 2_048
-/** Longer names are not cached. */
+/** Maximum length of a property name that is cached. */
 const NAME_LENGTH_MAX = 32
 
 function encodeName(name: string): string {

@@ -164,9 +164,9 @@ export interface BlockQueryContext<R extends string = string> extends QueryConte
 
 /** A contract's settings: a single document that organizations can change by vote. */
 export interface ContractSettings {
-  /** Must be closed and bounded, like an argument schema. */
+  /** The schema of the settings. Like an argument schema, it must forbid unknown properties and bound every value. */
   readonly schema: Schema
-  /** Must match the schema. */
+  /** The settings that apply until a vote changes them. They must match the schema. */
   readonly defaults: Json
 }
 
@@ -290,16 +290,19 @@ export function defineQuery<A, const R extends string, const J extends Json>(
 export interface Contract<R extends string = string> {
   /** Lower-case letters, digits and hyphens. Also used as the prefix of the contract's state keys. */
   readonly name: string
-  /** A version such as 1.0.0. It must change whenever the behaviour does. */
+  /** A version such as 1.0.0. Any change in the contract's behaviour requires a new version. */
   readonly version: string
   /** The version that this one is based on. Set by {@link nextVersion}. */
   readonly follows?: string
   readonly summary: string
   /** If set, the contract takes effect only at a height approved by vote, unless the genesis lists it. */
   readonly byVotes?: true
-  /** Contracts whose state it may read. */
+  /** Other contracts whose state this contract may read. */
   readonly reads: readonly string[]
-  /** Contracts whose state it may write. Only `governance` uses it, to admit and expel organizations. */
+  /**
+   * Other contracts whose state this contract may write. Only `governance` sets this field, to admit and expel
+   * organizations.
+   */
   readonly writes?: readonly string[]
   /** A description of each event, keyed by name (`<contract>/<what-happened>`). */
   readonly events: Readonly<Record<string, string>>

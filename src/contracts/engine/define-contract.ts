@@ -64,7 +64,10 @@ export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contrac
   readonly queries: { readonly [K in keyof QA & keyof Q]: Query<ArgsOf<QA[K]>, ResultOf<Q[K]>> }
 }
 
-/** Allows only the fields of `D` in each call. Otherwise `role` instead of `roles` would compile, and let anyone call. */
+/**
+ * Rejects fields that the type `D` does not have in each method or query of `C`. Otherwise a typo such as `role` for
+ * `roles` would compile, and would let anyone call the method.
+ */
 type OnlyFieldsOf<D, C> = {
   readonly [K in keyof C]: { readonly [F in keyof C[K]]: F extends keyof D ? unknown : never }
 }
@@ -156,7 +159,10 @@ function undescribed<T>(
 const mapValues = <A, B>(calls: Calls<A>, change: (call: A) => B): Calls<B> =>
   Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, change(call)]))
 
-/** Normalizes `args` to a schema. An argument named `type` causes no confusion, because its schema is not a string. */
+/**
+ * Normalizes `args` to a schema. A string in `args.type` means that `args` already is a schema. An argument that
+ * happens to be named `type` is not mistaken for that, because its value is a schema object.
+ */
 const schemaOf = (args: Properties | Schema = {}): Schema =>
   typeof args.type === 'string' ? (args as Schema) : object(args as Properties)
 

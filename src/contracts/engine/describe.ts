@@ -2,7 +2,10 @@ import type { ContractVersion, Member, Role } from '../../protocol/types/index.j
 import type { Contract, Method, Query, RefusalEntry, Refusals } from './contract.js'
 import { plainSchema } from './schema.js'
 
-/** Description of a contract set as data. OpenAPI, the help of the CLI and the documentation are generated from it. */
+/**
+ * Describes a contract set as plain data. The OpenAPI document, the CLI help and the documentation are generated from
+ * this description.
+ */
 
 /** A JSON Schema. */
 export type JsonSchema = Readonly<Record<string, unknown>>
@@ -11,7 +14,7 @@ export type JsonSchema = Readonly<Record<string, unknown>>
 export interface Meaning {
   /** The refusal's code, or the event's name. */
   readonly code: string
-  /** What it means. */
+  /** The meaning of the refusal or event, for display. */
   readonly text: string
 }
 
@@ -25,7 +28,7 @@ export interface RefusalMeaning extends Meaning {
 export interface QueryDescription {
   /** Name within the contract. */
   readonly name: string
-  /** What it does. */
+  /** What the method or query does. */
   readonly summary: string
   readonly args: JsonSchema
   readonly refusals: readonly RefusalMeaning[]

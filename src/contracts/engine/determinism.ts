@@ -7,7 +7,10 @@ import type { Outcome } from './run-call.js'
  * differ, so a method may still log the time or keep a cache.
  */
 
-/** Number of earlier calls to run again, so that any variable they set outside the ledger takes a different value. */
+/**
+ * Number of earlier calls that are run again before a call is repeated. If the contract keeps a variable outside the
+ * ledger, those calls change it, and the repeated call then has a different outcome.
+ */
 const REPEATED_CALLS = 2
 
 export const OUTSIDE_THE_LEDGER =
@@ -22,7 +25,7 @@ class NotDeterministic extends Error {
 type Run = () => Outcome
 
 export class DeterminismCheck {
-  /** Newest first. */
+  /** The most recent calls, newest first. */
   #earlier: readonly Run[] = []
 
   /**

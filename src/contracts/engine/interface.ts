@@ -27,7 +27,7 @@ export interface Block {
 export interface Execution {
   /** One receipt per transaction, in the same order. */
   readonly receipts: Receipt[]
-  /** Sorted by the key's UTF-8 bytes, without duplicates. */
+  /** The state changes, sorted by the UTF-8 bytes of their keys. Each key occurs once. */
   readonly changes: StateChange[]
   /** Hash of the contract set that executed the block, as recorded in the header. */
   readonly contractSet: Digest
@@ -45,7 +45,7 @@ export interface Fault {
   readonly contract: string
   readonly method: string
   readonly error: unknown
-  /** Absent for a query. */
+  /** The id of the transaction that failed. Absent for a query. */
   readonly transaction?: Digest
 }
 
@@ -64,7 +64,7 @@ export interface RuntimeOptions {
   readonly genesis: Genesis
   /** Called for every `runtime/contract-fault`, to log and count it. Must not throw. */
   readonly onFault?: (fault: Fault) => void
-  /** Called at most once for each method or query. Must not throw. */
+  /** Receives warnings about likely mistakes, at most once for each method or query. Must not throw. */
   readonly onWarning?: (warning: Warning) => void
   /**
    * Runs each call to a custom contract several times to check that it is deterministic. A call whose outcome depends
@@ -108,7 +108,10 @@ export interface Runtime {
   readonly contractSetHash: Digest
   /** Every contract version that this runtime can execute. */
   readonly versions: readonly ContractVersion[]
-  /** The `versions` that have a `genesis`, but would start without its state if they were added by vote. */
+  /**
+   * The entries of `versions` that define a `genesis` function, but would start with an empty state if they were added
+   * by vote.
+   */
   readonly withoutInitialState?: readonly ContractVersion[]
   /**
    * Returns the contracts in force at a height.
@@ -141,8 +144,8 @@ export interface Runtime {
   /** Returns a transaction's highest cost under any version that this runtime has. */
   highestCostOf(transaction: Transaction): number
   /**
-   * Returns the cost of a transaction that runs deployed code, based on the latest decisions in `state`. Returns 0 for
-   * other transactions.
+   * Returns the cost of a transaction that runs deployed code, based on the most recently approved deployments in
+   * `state`. Returns 0 for other transactions.
    */
   codeCostOf?(transaction: Transaction, state: StateReader): number
   /**

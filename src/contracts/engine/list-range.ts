@@ -30,8 +30,8 @@ export async function listRange(
   const group = partsOf(within)
   const literal = prefixOf(group)
   const formatted = formatGroup(format, group)
-  // A string of digits may be an already formatted number, so treat it as unformatted only if the format merely pads
-  // it.
+  // `within` may hold a number as a string of digits, which may or may not be formatted already. Format it as a number
+  // only if the result is the same digits with padding in front.
   const numeric = formatGroup(format, withNumbers(group))
   const padded = numeric?.endsWith(literal) ? numeric : undefined
   const prefixes = typeof within === 'object' ? [formatted] : [literal, formatted, padded]
@@ -39,7 +39,8 @@ export async function listRange(
   if (after === undefined) return [prefix, undefined]
   if (formatsAlone(format, group, after)) return [prefix, format(after as never)]
 
-  // A formatted `within` can hold several parts, and its numbers have become strings.
+  // An already formatted `within` can hold several parts, and its numbers have become strings. Try each plausible way
+  // to turn it back into parts, and use the first one that the format accepts.
   const segments = prefix.split('/').slice(0, -1)
   const groups = [...(prefix === literal ? [segments] : []), group, withNumbers(segments), segments.map(() => 1)]
   const restOf = (rest: Parts): string | undefined =>

@@ -78,9 +78,10 @@ export function queryContext(
       })
     },
   }
-  // Only tables use this, so it is not part of the public context.
+  // Only tables call `warn`, so it is not part of the public context.
   Object.defineProperty(ctx, 'warn', { value: warn })
-  // Hide `timeMs` from enumeration if there is no time, so that a handler that merely copies its context does not fail.
+  // If the reader provides no block time, reading `timeMs` throws. Make it non-enumerable in that case, so that a
+  // handler that merely copies its context does not fail.
   return Object.defineProperty(ctx, 'timeMs', { enumerable: timeMs !== undefined })
 }
 

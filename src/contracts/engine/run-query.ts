@@ -9,7 +9,7 @@ import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } 
 import type { Entry } from './registry.js'
 
 /**
- * Result of a `defineContract` query, as canonical JSON. Other queries have the same limit as method results.
+ * Length of a `defineContract` query's result, as canonical JSON. Other queries have the same limit as method results.
  * @limit characters: `runtime/answer-too-large`
  */
 const ANSWER_LENGTH_MAX = 1_048_576

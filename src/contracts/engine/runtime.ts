@@ -135,7 +135,7 @@ class ContractRuntime implements Runtime {
     const checked = checkArguments(args)
     if ('problem' in checked) return { ok: false, ...invalidArguments(checked.problem) }
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
-    // The time is read in the same tick as the pin, so both belong to one block.
+    // Read the block time in the same tick in which the state is pinned below, so that both belong to the same block.
     const timeMs = reader.tip?.().header.timeMs
     const warn = (problem: string): void => this.#supervisor.warn(entry, problem)
     const environment = {

@@ -24,7 +24,10 @@ export class Settings {
     this.#suite = suite
   }
 
-  /** @param read returns the canonical JSON stored under a full state key, including its `<contract>/` prefix */
+  /**
+   * Returns a contract's effective settings, and the hashes that identify its code and those settings.
+   * @param read returns the canonical JSON stored under a full state key, including its `<contract>/` prefix
+   */
   inForce({ contract, code }: Pick<Entry<Method>, 'contract' | 'code'>, read: ReadText): InForce {
     const { contract: governance, settings } = this.#governance
     const text = contract.settings === undefined ? undefined : read(`${governance}/${settings.key(contract.name)}`)

@@ -3,7 +3,10 @@ import type { BlockState } from './block-state.js'
 /** Tracks how many bytes each transaction in a block adds to the state. */
 export class StateGrowth {
   readonly #state: BlockState
-  /** Indexed by position in the block. `undefined` for a transaction that was refused before its handler ran. */
+  /**
+   * Each transaction's growth in bytes, indexed by its position in the block. `undefined` for a transaction that was
+   * refused before its handler ran.
+   */
   readonly #bytes: (number | undefined)[]
   /** Keys that were written without being read. Most are new, so looking them up in the ledger would be wasted work. */
   readonly #unread: { readonly key: string; readonly position: number }[] = []

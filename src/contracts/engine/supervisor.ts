@@ -23,7 +23,10 @@ export class Supervisor {
     this.#check = options.checkContracts === true ? new DeterminismCheck() : undefined
   }
 
-  /** An async method only causes a warning, because an existing ledger may depend on the contract's other methods. */
+  /**
+   * Warns about methods that are declared `async`. The contract is not rejected, because an existing ledger may depend
+   * on its other methods.
+   */
   warnOfAsyncMethods(): void {
     for (const contract of this.#foreign) {
       for (const name of asyncMethods(contract))

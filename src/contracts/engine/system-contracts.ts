@@ -29,7 +29,7 @@ export interface IdentityTables {
   /** Name of the contract that owns the tables. */
   readonly contract: string
   readonly organizations: Table<OrganizationEntry>
-  /** Ids are public keys, in lower-case hexadecimal. */
+  /** The members' keys. Each record's id is the public key in lower-case hexadecimal. */
   readonly keys: Table<KeyEntry>
   /** The contract's methods that add a key to an organization. */
   readonly addingKeys: readonly string[]
@@ -63,9 +63,9 @@ export interface GovernanceTables {
 /** An approved contract version. */
 export type VersionEntry = {
   readonly version: string
-  /** SHA-256 of its code. */
+  /** SHA-256 of the version's code. */
   readonly code: string
-  /** The first height at which it is in effect. */
+  /** The first height at which the version is in effect. */
   readonly from: number
 }
 

@@ -37,7 +37,7 @@ export const inputText = (input: unknown): string => JSON.stringify(input ?? nul
 /** The work that can be done for a transaction before it is ordered. */
 export interface TransactionAhead {
   readonly transaction: Transaction
-  /** State keys that it will read. */
+  /** State keys that the transaction will read. */
   readonly keys: readonly string[]
   /** Returns the transaction's task, with its input derived from `state`. */
   job(state: StateReader): TaskJob | undefined

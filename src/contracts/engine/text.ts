@@ -4,7 +4,7 @@ import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 const CHUNK_BYTES = 65_536
-/** The most common result. */
+/** The encoding of `null`, which is the most common result. */
 const NULL = utf8('null')
 
 /**

@@ -3,7 +3,7 @@
  * argument does not compile. The types are kept small so that programs that import a contract compile quickly.
  */
 
-/** Carries the type of the values. Exists only for the compiler. */
+/** Key of the property that carries a schema's value type. It exists only for the compiler. */
 declare const VALUE: unique symbol
 const OPTIONAL = Symbol('optional')
 
@@ -18,7 +18,7 @@ export interface Schema<T = unknown> {
   readonly items?: Schema
   readonly minItems?: number
   readonly maxItems?: number
-  /** Measured in code points. */
+  /** Minimum length of a string, in code points. */
   readonly minLength?: number
   readonly maxLength?: number
   readonly pattern?: string

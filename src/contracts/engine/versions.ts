@@ -32,7 +32,8 @@ function costsOf(versions: readonly Registered[], initial: Registered | undefine
 /** Determines each contract's version at a height: the latest approved version, or else the initial one (ADR 7). */
 export class Versions {
   /**
-   * Returns the state key of an installed contract's approved versions. Memoized, because every block reads them all.
+   * Returns the state key of an installed contract's approved versions. Memoized, because every block reads this key
+   * for every contract.
    */
   readonly #keyOf: (contract: string) => string
   readonly #deployed: DeployedCode
@@ -55,7 +56,8 @@ export class Versions {
       if (registry.get(name, version) === undefined)
         throw contractMissing(`the contract ${name} ${version} is missing, which the genesis names`)
     }
-    // Networks whose genesis lists no versions hash their contract set in registration order.
+    // The order affects the hash of the contract set. It is the registration order if the genesis lists no versions,
+    // and otherwise the order of the names.
     const names = named === undefined ? registry.names : registry.names.toSorted()
     const initial = (name: string): Registered | undefined => {
       const version = this.#named.get(name)
@@ -66,7 +68,8 @@ export class Versions {
   }
 
   /**
-   * @returns `undefined` if the contract does not exist, or is not in force yet
+   * Returns the version of an installed or deployed contract that is in effect at a height.
+   * @returns `undefined` if the contract does not exist, or is not in effect yet
    * @throws EtalonError `runtime/contract-missing`
    */
   inForce(contract: string, height: Height, read: ReadText): Registered | undefined {

@@ -11,7 +11,7 @@ import { groupsOf, likelyFraud } from './statistics/shares.js'
 export interface Suspect {
   readonly dispenser: string
   readonly epoch: number
-  /** Finding of the previous analysis, if the epoch is the same. */
+  /** The previous analysis's finding for this dispenser, unless an inspection has started a new epoch since then. */
   readonly before: DispenserFinding | undefined
 }
 
@@ -32,7 +32,8 @@ interface Breadth {
 /**
  * Judges all of a region's dispensers together. A dispenser is suspect if it is flagged by the sequential test with
  * e-BH, by the posterior probability or by the CUSUM. It must also have readings from enough vehicles and
- * organizations, an anchored level, and evidence that holds up when any single organization's vehicles are excluded.
+ * organizations, a link to an inspected reference dispenser (anchor), and evidence that holds up when any single
+ * organization's vehicles are excluded.
  */
 export function judge(
   readings: Readings,

@@ -20,12 +20,12 @@ export const ENROLLERS_MAX = 64
  */
 export const OPEN_REFUELS_MAX = 4
 /**
- * Dispensers that a vehicle votes on in one window.
+ * Dispensers at which a vehicle's readings count in one voting window.
  * @limit dispensers: The reading does not count (`many-visits`).
  */
 export const VISITS_MAX = 32
 /**
- * Readings per page for a dispenser.
+ * Readings in one stored page of a dispenser's readings.
  * @limit readings: A new page begins.
  */
 export const PAGE_READINGS_MAX = 32
@@ -42,7 +42,7 @@ export const FINDINGS_SIZE = 16
 export type RegionRecord = {
   readonly region: string
   readonly country: string
-  /** Organization that opened it. */
+  /** The organization that opened the region. */
   readonly organization: string
   readonly dispensers: number
 }
@@ -85,7 +85,7 @@ export type DispenserRecord = {
 export type VehicleRecord = {
   readonly vehicle: string
   readonly number: number
-  /** The organization that enrolled it, and that organization's number. */
+  /** The organization that enrolled the vehicle. `enroller` is that organization's index in `enrollerList`. */
   readonly organization: string
   readonly enroller: number
   readonly tankMicrolitre: number
@@ -97,7 +97,10 @@ export type VehicleRecord = {
   readonly sequence: number
   /** Commitments of unsettled refuels, with their expiry times. */
   readonly open: readonly { readonly commitment: string; readonly staleMs: TimeMs }[]
-  /** The voting window, and the dispensers that the vehicle has voted on in it. */
+  /**
+   * Number of the latest voting window in which one of the vehicle's readings counted. `visits` lists the dispensers at
+   * which its readings counted in that window.
+   */
   readonly window: number
   readonly visits: readonly string[]
   readonly counted: number
@@ -123,9 +126,9 @@ export type ReadingList = readonly number[]
 export const READING_WIDTH = 3
 
 export type HeadRecord = {
-  /** Number of inspections. Only readings since the last one are kept. */
+  /** The current epoch, which is the number of inspections so far. Only readings since the last inspection are kept. */
   readonly epoch: number
-  /** Readings counted in the epoch. */
+  /** Number of readings that have counted in this epoch. */
   readonly counted: number
   /** Number of full pages written in this epoch. Page p is stored in slot p mod PAGES_MAX. */
   readonly pages: number
@@ -170,7 +173,9 @@ export type DispenserFinding = {
   /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
   readonly conformingPpm: number
   readonly cusumMilli: number
-  /** Score and information at this analysis, from which the CUSUM continues. */
+  /**
+   * The estimate's `Score` fields at this analysis. The next analysis advances the CUSUM by the change in these values.
+   */
   readonly score: number
   readonly information: number
 }
@@ -185,7 +190,7 @@ export type AnalysisRecord = {
   readonly dispensers: number
   readonly readings: number
   readonly anchors: number
-  /** Estimated standard deviations. */
+  /** Estimated standard deviations of a single reading's noise, and of the vehicles' systematic errors. */
   readonly readingNoisePpm: number
   readonly vehicleNoisePpm: number
   readonly fraudSharePpm: number
@@ -193,7 +198,10 @@ export type AnalysisRecord = {
   readonly producer: Producer
 }
 
-/** The id of a record that several dispensers in a region share. Any of their numbers maps to the same key. */
+/**
+ * The id of a record that several dispensers in a region share. `number` can be the number of any of these dispensers,
+ * because they all map to the same key.
+ */
 type Shard = [region: string, number: number]
 
 const shardOf =

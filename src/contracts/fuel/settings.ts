@@ -3,7 +3,7 @@ import type { ContractSettings } from '../engine/contract.js'
 import { object, type Static, Type } from '../engine/type.js'
 
 /**
- * Countries with limits.
+ * Countries for which the settings list maximum permissible errors.
  * @limit countries: The settings are refused.
  */
 const COUNTRIES_MAX = 64
@@ -20,13 +20,16 @@ export const settingProperties = {
     minItems: 1,
     maxItems: COUNTRIES_MAX,
   }),
-  /** A vehicle has one vote per dispenser in each window. */
+  /** Length of a voting window. In each window, at most one of a vehicle's readings counts per dispenser. */
   windowMs: duration(YEAR),
-  /** How many of a vehicle's readings at one dispenser get full weight. Any more share the same total weight. */
+  /**
+   * How many of a vehicle's readings at one dispenser get full weight. If there are more, they are scaled down so that
+   * their total weight stays the same.
+   */
   votesPerVehicle: Type.Integer({ minimum: 1, maximum: 100 }),
   /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
   organizationSharePpm: ppm(900_000, 100_000),
-  /** Minimum number of fuel level samples behind each of a reading's medians. */
+  /** Minimum number of fuel level samples that a reading must be based on. Each level is the median of its samples. */
   samplesMin: Type.Integer({ minimum: 1, maximum: 10_000 }),
   /**
    * The highest fuel level after a refuel at which a reading still counts. Many sensors read "full" above about 90 %,
@@ -43,7 +46,7 @@ export const settingProperties = {
   revealMs: duration(30 * DAY_MS),
   /** How long a vehicle's pseudonym key is valid. */
   keyMs: duration(YEAR),
-  /** The longest time for which an inspection can serve as an anchor. */
+  /** The longest time for which an inspected dispenser can serve as a reference (anchor). */
   anchorMs: duration(2 * YEAR),
   /** Minimum time between two analyses of a region. */
   analysisMs: duration(30 * DAY_MS),

@@ -4,7 +4,7 @@ import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.
 import { object, type Schema, Type } from '../engine/type.js'
 
 /**
- * Contract settings in a proposal.
+ * Length of the contract settings in a proposal.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const PARAMETERS_LENGTH_MAX = 16_384
@@ -14,12 +14,12 @@ export const PARAMETERS_LENGTH_MAX = 16_384
  */
 const ADDRESSES_MAX = 2
 /**
- * Replica address in a proposal.
+ * Length of a replica address in a proposal.
  * @limit characters: `runtime/invalid-arguments`
  */
 const ADDRESS_LENGTH_MAX = 128
 /**
- * Full name of an organization.
+ * Length of an organization's full name.
  * @limit characters: `runtime/invalid-arguments`
  */
 const ORGANIZATION_NAME_LENGTH_MAX = 200

@@ -137,8 +137,8 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
     }
     case 'replace-admin':
     case 'keep-admins': {
-      // Treat an organization that this same proposal admits as unknown. It has no record yet, and needs no replacement
-      // admin.
+      // Treat an organization that this same proposal admits as unknown. That organization has no record yet, and needs
+      // no replacement admin.
       if (!isOrganization(ctx, change.organization, soFar) || soFar.organizations.has(change.organization))
         return unknownOrganization(change.organization)
       const detail = takeoverProblem(ctx, change, soFar.takenOver)

@@ -64,7 +64,8 @@ function enact(ctx: Context, { id, changes }: ProposalRecord, newest: ViewRecord
   const replicas = withNextKeys(newest.replicas, (replica) => nextKeys.get(ctx.state, replica))
   if (changesProblem(ctx, changes, replicas) !== undefined) return 'void'
   applyChanges(ctx, id, changes, { ...newest, replicas })
-  // These are closed without events, because there may be more of them than a transaction can emit.
+  // Close the open proposals that these changes have made void. No events are emitted for them, because their number
+  // could exceed the limit on events per transaction.
   for (const stranded of strandedBy(ctx, changes)) close(ctx, { ...stranded, status: 'void' })
   return 'approved'
 }

@@ -45,7 +45,7 @@ export type Change =
       /** The admin's signature, claiming its key for this organization. */
       readonly possession?: string
     }
-  /** Nobody can act for the organization after this change. */
+  /** Expels an organization. Nobody can act for it afterwards. */
   | { readonly kind: 'expel'; readonly organization: string }
   | { readonly kind: 'roles'; readonly organization: string; readonly roles: readonly Role[] }
   | { readonly kind: 'parameters'; readonly contract: string; readonly values: Json }
@@ -85,7 +85,7 @@ export type ProposalRecord = {
   readonly changes: readonly Change[]
   readonly expiresMs: number
   readonly proposed: { readonly height: number; readonly timeMs: number }
-  /** Organizations that voted, in ascending order. */
+  /** The organizations that voted for the proposal (`approvals`) and against it (`rejections`), sorted by id. */
   readonly approvals: readonly string[]
   readonly rejections: readonly string[]
   readonly status: ProposalStatus
@@ -114,7 +114,7 @@ export type VersionsRecord = readonly ApprovedVersion[]
 /** A contract version approved by vote. */
 export type ApprovedVersion = {
   readonly version: string
-  /** SHA-256 of its code. Replicas refuse to execute any other code as this version. */
+  /** SHA-256 of the version's code. Replicas refuse to execute any other code as this version. */
   readonly code: string
   readonly from: number
   readonly proposal: number

@@ -8,7 +8,7 @@ import { deployedNow, inForceAt } from './v2-4/records.js'
 
 /** A contract version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {
-  /** First height at which it executes. For an open proposal, this may still change on approval. */
+  /** First height at which the version executes. For an open proposal, approval may still move this height. */
   readonly from: Height
   /** Number of the proposal. */
   readonly proposal: number

@@ -12,7 +12,7 @@ export type OrganizationRecord = {
   readonly roles: readonly Role[]
   /** Number of admins that are not retired. */
   readonly admins: number
-  /** The block in which it was expelled. Nobody can act for it after that. */
+  /** The block in which the organization was expelled. Nobody can act for it after that. */
   readonly ended?: { readonly height: number; readonly timeMs: number }
   /**
    * Set while a takeover is pending. The new admin takes over at `untilMs`, and until then the organization cannot

@@ -13,7 +13,7 @@ export type ChainRecord = Moment & { readonly counter: number; readonly last: st
 /** A calibrated item with its identifications. */
 export type DccItem = {
   readonly name: string
-  /** For example, the manufacturer's serial number. */
+  /** Values that identify the item, such as the manufacturer's serial number. */
   readonly identifications: readonly { readonly issuer: string; readonly value: string }[]
 }
 
@@ -29,7 +29,7 @@ export type DccRecord = {
   readonly hash: string
   /** Version of the DCC schema, such as 3.3.0. */
   readonly schemaVersion: string
-  /** Organization that registered it. */
+  /** The organization that registered the certificate. */
   readonly organization: string
   /** The calibration laboratory named in the certificate. */
   readonly laboratory: string
@@ -75,7 +75,8 @@ export const certificateIssuers = table<string, [identifierHash: string, organiz
 export const logbookKeys = {
   /** Returns the state key of a certificate. */
   dcc(organization: string, identifier: string): string {
-    // A key that lacked the organization would yield a valid but misleading proof that the certificate is absent.
+    // JavaScript callers may pass only the identifier. The resulting key would yield a valid but misleading proof that
+    // the certificate is absent.
     assert(identifier !== undefined, `expected an organization and an identifier, got only ${organization}`)
     return `logbook/${certificates.key([organization, identifier])}`
   },

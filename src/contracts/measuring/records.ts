@@ -23,7 +23,7 @@ export type SoftwareRecord = {
   readonly certificate: string
   readonly certificateHash: string | null
   readonly organization: string
-  /** First height at which it may be used. */
+  /** First height at which the version may be used. */
   readonly allowedFrom: Height
   /** The version that this one supersedes once it is approved and allowed. */
   readonly supersedes: string | null
@@ -49,9 +49,9 @@ export type SystemRecord = {
   readonly system: string
   /** The system's software. Each measurement specifies the version. */
   readonly software: string
-  /** Organization that registered it. */
+  /** The organization that registered the system. */
   readonly organization: string
-  /** Organization that submits its raw data. */
+  /** The organization that submits the system's raw data. */
   readonly operator: string
   /** The `pki` instrument that must sign the system's raw data. */
   readonly instrument?: string
@@ -72,7 +72,7 @@ export type LogRecord = Moment & { readonly counter: number; readonly last: stri
 export const APPROVALS_MAX = 100
 
 export const softwareVersions = table<SoftwareRecord, [software: string, version: string]>('software')
-/** The organization that proposed the first version, by software name. */
+/** Maps a software name to the organization that proposed its first version. */
 export const makers = table<string>('makers')
 export const systems = table<SystemRecord>('systems')
 /** The end of each system's event log. */

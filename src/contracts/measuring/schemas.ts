@@ -29,12 +29,13 @@ export const BANDS_MAX = 32
  */
 export const OFFSETS_MAX = 32
 /**
- * Intervals per energy measurement: the quarter hours of an October in which summer time ends.
+ * Intervals per energy measurement. This covers the longest month in quarter hours: an October in which summer time
+ * ends.
  * @limit intervals: `runtime/invalid-arguments`
  */
 export const INTERVALS_MAX = 2_980
 /**
- * Sensor time. About 104 days fit in an integer.
+ * A sensor's timestamp. The largest safe integer corresponds to about 104 days.
  * @limit ns: `runtime/invalid-arguments`
  */
 export const SENSOR_NANOSECOND_MAX = Number.MAX_SAFE_INTEGER
@@ -58,7 +59,7 @@ export const SpeedInputsSchema = object({
 
 export const SpeedParametersSchema = object({
   baseLengthMicrometre: upTo(100_000_000, 1),
-  /** Standard uncertainties. */
+  /** Standard uncertainties of the base length and of the time measurement. */
   baseLengthUncertaintyMicrometre: upTo(1_000_000),
   timeUncertaintyNanosecond: upTo(1_000_000_000),
   mpe: object({
@@ -90,7 +91,7 @@ export const BrakeParametersSchema = object({
 export const EnergyInputsSchema = object({
   startMs: Time,
   intervalMinutes: Type.Union([Type.Literal(15), Type.Literal(30), Type.Literal(60)]),
-  /** Consecutive intervals without gaps. */
+  /** The energy in each interval. The intervals follow each other without gaps, beginning at `startMs`. */
   energyWattHour: Type.Array(upTo(1_000_000_000), { minItems: 1, maxItems: INTERVALS_MAX }),
 })
 

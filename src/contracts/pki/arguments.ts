@@ -9,7 +9,7 @@ import { object, Type } from '../engine/type.js'
 /** Length in base64 of the longest signature, which is 139 bytes of DER on P-521. */
 export const SIGNATURE_LENGTH_MAX = 188
 /**
- * Reason for a status change.
+ * Length of the reason for a status change.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const REASON_LENGTH_MAX = 128
@@ -24,7 +24,7 @@ export const KEYS_MAX = 16
  */
 export const SEALS_MAX = 8
 /**
- * Seal number.
+ * Length of a seal number.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const SEAL_LENGTH_MAX = 32

@@ -27,14 +27,14 @@ import { examineKey } from './tasks.js'
  */
 
 /**
- * Events per instrument.
+ * Events in an instrument's history.
  *
  * Each takes up to about 400 characters, and all must fit in one state value.
  * @limit events: `pki/history-full`
  */
 export const HISTORY_MAX = 120
 /**
- * An instrument's last events, reserved for revocations.
+ * Number of events at the end of an instrument's history that are reserved for revocations.
  * @limit events: `pki/history-full`
  */
 export const REVOCATIONS_RESERVE_MAX = 32

@@ -19,7 +19,7 @@ export type LastRecord = Moment & {
   readonly trustedTimeMs: TimeMs | null
   /** Latest values of the cumulative registers. */
   readonly registers: readonly RegisterValue[]
-  /** Whether a transaction had started but not ended. */
+  /** Whether a metering transaction, such as a charging session, had started but not yet ended. */
   readonly isOpen: boolean
 }
 
@@ -40,9 +40,9 @@ export type RecordChain = { readonly counter: number; readonly last: Digest }
 export type ApprovalRecord = {
   readonly approval: string
   readonly type: string
-  /** Organization whose instruments it covers. */
+  /** The organization whose instruments the approval covers. */
   readonly manufacturer: string
-  /** Organization that granted it. */
+  /** The organization that granted the approval. */
   readonly organization: string
   /** SHA-256 of the certificate. */
   readonly documentHash: string

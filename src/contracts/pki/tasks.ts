@@ -24,7 +24,7 @@ export type SigningKey = Pick<InstrumentKey, 'curve' | 'key'>
 export const signingKey = ({ curve, key }: SigningKey): SigningKey => ({ curve, key })
 
 export interface ExaminedRecord {
-  /** The parsed record, with `seals` emptied. */
+  /** The parsed record. Its `seals` list is emptied, because the signatures have already been checked. */
   readonly signed: SignedRecord
   readonly cryptographic: CryptographicVerdict
   readonly messageHash: Digest

@@ -16,12 +16,12 @@ export type PaillierKeyRecord = {
 export type CohortRecord = {
   readonly cohort: string
   readonly key: string
-  /** The key's owner, which alone can close and open the cohort. */
+  /** The organization that owns the key. Only this organization can close the cohort and open (publish) its sum. */
   readonly organization: string
   readonly minimum: number
   /** Maximum value of one contribution, in the cohort's unit. */
   readonly valueMax: number
-  /** D-SI unit. */
+  /** The unit of the contributions, in D-SI notation. */
   readonly unit: string
   readonly created: Moment
   readonly contributions: number

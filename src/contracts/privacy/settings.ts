@@ -15,7 +15,7 @@ const defaults: Settings = { cohortSizeMin: 5, checksPerBlockMax: 2 }
 
 export const settings = { schema, defaults }
 
-/** Cost units for a method with an expensive check, which is about half a block. */
+/** Cost units for a method with an expensive check. This is about half of a block's default cost limit. */
 export const CHECK_COST = 2_000
 
 /**

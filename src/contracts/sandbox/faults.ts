@@ -28,7 +28,10 @@ export class SandboxFault extends AgreedFault {
  */
 export class SandboxFailed extends StateUnreadable {}
 
-/** Number of arguments used to probe the stack, at eight bytes each. V8 alone needs 40 KB to compile a function. */
+/**
+ * Number of arguments in the call that tests for spare stack. Each takes eight bytes, so the test needs 80 KB. For
+ * comparison, V8 needs 40 KB just to compile a function.
+ */
 const SPARE_ARGUMENTS = 10_000
 
 /**

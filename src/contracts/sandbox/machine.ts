@@ -10,7 +10,7 @@ import { NO_CLOCK, PRELUDE } from './prelude.js'
  */
 const DEPTH_MAX = 1_024
 /**
- * Text that enters or leaves the sandbox at once, in UTF-8.
+ * Size of a single string that enters or leaves the sandbox, in UTF-8.
  * @limit bytes: `runtime/contract-fault`
  */
 const TEXT_BYTES_MAX = 1024 * 1024
@@ -73,7 +73,7 @@ export class Machine {
    */
   readonly #buffer: number
   readonly #entry: number
-  /** `undefined` while the engine boots. */
+  /** Serves the current call's requests. `undefined` while the engine boots. */
   #host: Host | undefined
   #budget = 0
 
@@ -133,8 +133,8 @@ export class Machine {
   }
 
   /**
-   * Checks that the depth limit is reached well before the host's stack overflows, since its size varies between
-   * machines.
+   * Checks that the depth limit is reached well before the host's stack overflows. The stack size varies between
+   * machines, so an overflow would not happen on every replica.
    */
   #testStack(text: string): void {
     this.begin(NO_IMAGE, BOOT_FUEL, () => '')

@@ -10,12 +10,12 @@ import { bytesOf, type Image } from './memory.js'
 /** Fuel granted per unit of a method's cost. */
 export const FUEL_PER_COST = 10_000
 /**
- * Fuel for loading code.
+ * Fuel for loading a code file.
  * @limit fuel: `runtime/contract-fault`
  */
 export const LOAD_FUEL_MAX = 10_000_000
 /**
- * Memory of loaded code.
+ * Memory that a code file occupies once it is loaded.
  * @limit bytes: `runtime/contract-fault`
  */
 export const LOADED_BYTES_MAX = 3 * 1024 * 1024
@@ -31,7 +31,7 @@ export interface Code {
 /** Loaded code: the memory image after its top level has run. */
 export interface Program {
   readonly image: Image
-  /** The fuel used to load it. */
+  /** The fuel that loading the code used. */
   readonly fuel: number
 }
 

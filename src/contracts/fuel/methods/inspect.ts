@@ -16,7 +16,7 @@ import {
 import { limitsOf, type Settings } from '../settings.js'
 
 /**
- * Error found by an inspection, in either direction.
+ * Size of the error that an inspection reports, in either direction.
  * @limit ppm: `runtime/invalid-arguments`
  */
 const ERROR_PPM_MAX = 500_000

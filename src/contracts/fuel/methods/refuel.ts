@@ -14,9 +14,9 @@ import { lnRatioPpm } from '../statistics/integers.js'
 import { isCommitSigned, judgeDeclaration } from '../tasks.js'
 
 /**
- * Deviation of a reading, in either direction.
+ * Deviation of a reading from the declared volume, in either direction.
  *
- * A larger one only shows that something is wrong.
+ * A larger deviation shows that something is wrong, but its exact size is not informative.
  * @limit ppm: It is clipped.
  */
 const LOG_RATIO_PPM_MAX = 300_000

@@ -6,7 +6,8 @@ import { type Noise, readingWeights, type WeightRules } from './weights.js'
 /**
  * A fit of the model y = dispenser + vehicle + noise. Dispensers are fixed effects, and vehicles are random effects
  * around a common level. The fit eliminates the vehicles from Henderson's mixed model equations (1975), and solves them
- * repeatedly with Huber's weights (1964). Anchors then determine the level common to all dispensers (level.ts).
+ * repeatedly with Huber's weights (1964). The fit yields only differences between dispensers. Inspected dispensers
+ * (anchors) then determine their absolute errors (level.ts).
  */
 export interface Fit {
   /** Effect of each dispenser, ppm, relative to the common level. */
@@ -20,7 +21,7 @@ export interface Fit {
 }
 
 export interface FitRules extends WeightRules {
-  /** The prior noise, which has the weight of `PRIOR_READINGS` readings. */
+  /** The noise that is assumed before any data is seen. This prior has the weight of `PRIOR_READINGS` readings. */
   readonly nominal: Noise
 }
 

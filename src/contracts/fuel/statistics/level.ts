@@ -3,12 +3,12 @@ import { divide, mulDiv, squareRoot } from './integers.js'
 import { Contrasts, UNIT, VARIANCE_ONE, WEIGHT_ONE } from './linear.js'
 import { at, type Readings } from './readings.js'
 
-/** Result of a recent inspection. */
+/** An anchor: a recently inspected dispenser, whose error is therefore known. */
 export interface Anchor {
   readonly dispenser: number
-  /** ln(true volume / declared), ppm. */
+  /** The error that the inspection found, as ln(true volume / declared volume) in ppm. */
   readonly errorPpm: number
-  /** Its standard uncertainty, ppm. */
+  /** Standard uncertainty of `errorPpm`, in ppm. */
   readonly uncertaintyPpm: number
 }
 
@@ -17,7 +17,10 @@ export interface Estimate {
   readonly errorPpm: number
   /** Standard deviation of the estimate. */
   readonly deviationPpm: number
-  /** The standard deviation of the anchored level. This part of the uncertainty is shared by the whole component. */
+  /**
+   * Standard deviation of the level, which is the offset that the anchors determine for the whole component. All
+   * dispensers in the component share this part of the uncertainty.
+   */
   readonly levelDeviationPpm: number
   /** The connected component that the dispenser belongs to. */
   readonly component: number
@@ -73,9 +76,15 @@ export function estimates(
 
 interface Level {
   readonly levelPpm: number
-  /** Each dispenser's share in the level, in fixed point. The shares sum to WEIGHT_ONE. */
+  /**
+   * Each dispenser's weight in the estimate of the level, in fixed point. Only anchors have a weight, and the weights
+   * sum to WEIGHT_ONE.
+   */
   readonly weights: readonly number[]
-  /** The level's variance in ppm^2, from the inspections alone (`inspected`) and including the anchors' readings. */
+  /**
+   * Variance of the level in ppm^2. `inspected` covers only the uncertainty of the inspections, and `variance` also
+   * covers the noise in the anchors' readings.
+   */
   readonly inspected: number
   readonly variance: number
 }

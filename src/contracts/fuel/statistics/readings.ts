@@ -3,7 +3,7 @@ export interface Readings {
   readonly dispensers: number
   readonly vehicles: number
   readonly organizations: number
-  /** One entry per reading in each column. */
+  /** The columns. Entry i of each column describes reading i. */
   readonly dispenser: readonly number[]
   readonly vehicle: readonly number[]
   readonly organization: readonly number[]

@@ -9,7 +9,7 @@ import type { Estimate } from './level.js'
  * probability, it is valid at any time.
  */
 export interface Groups {
-  /** Probability that the dispenser conforms, ppm. */
+  /** For each dispenser, the probability that it conforms, in ppm. */
   readonly conformingPpm: readonly number[]
   /** Share of fraudulent dispensers, ppm. */
   readonly fraudPpm: number
@@ -26,10 +26,13 @@ export interface GroupRules {
 
 /** Number of expectation-maximization steps. */
 const STEPS = 20
-/** The standard deviation of fraud around each grid shortage is that shortage divided by this value. */
+/**
+ * In the model, the fraudulent dispensers of each kind scatter around one of `SHORTAGES_PPM`. Their standard deviation
+ * is that shortage divided by this value.
+ */
 const SPREAD_PART = 6
 const ONE = 1_000_000
-/** Number of steps between updates of the centers. */
+/** Number of expectation-maximization steps between updates of the `Centers`. */
 const CENTER_EVERY = 4
 const INFORMATION_ONE = 1_000_000_000_000
 

@@ -2,7 +2,7 @@ import { mulDiv, squareRoot } from './integers.js'
 import { UNIT } from './linear.js'
 import { at, type ByVehicle, type Readings } from './readings.js'
 
-/** Standard deviations, ppm. */
+/** The two sources of noise, as standard deviations in ppm. */
 export interface Noise {
   /** Noise in a single reading. */
   readonly readingPpm: number

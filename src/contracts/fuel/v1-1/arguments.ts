@@ -7,7 +7,7 @@ export const LISTING_LENGTHS_MAX = { name: 120, address: 200, city: 64, area: 32
 /** Text on one line, without control characters. */
 export const Line = (maxLength: number) => Type.String({ maxLength, pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]*$' })
 
-/** `REGION/ID` */
+/** The id of a listed station, in the form `REGION/ID`. */
 export const ListedStation = Type.String({
   minLength: 3,
   maxLength: 129,

@@ -84,8 +84,8 @@ export class EvidenceWriter {
 }
 
 /**
- * Shortens a future verdict for an event, whose size limit full findings could exceed. It lets event consumers track
- * the verdict as results expire.
+ * Shortens a future verdict for use in an event, because full findings could exceed the size limit for events.
+ * Consumers use these entries to track the verdict as results expire.
  */
 export function abridged({ fromMs, finding, rank }: Prospect): Json {
   if (finding === null) return { fromMs, rank, stationVerdict: 'inconclusive' }

@@ -10,7 +10,7 @@ import type { ReportedResult, StationEvidence, StationFinding, StationVerdict, S
  * functions.
  */
 
-/** Shortages beyond the margin that the test looks for. */
+/** The shortages that the test looks for, in ppm beyond the margin for systematic errors. */
 const SHORTAGES_PPM = [20_000, 40_000, 80_000] as const
 /** Caps a single result's evidence, so that sums fit in the fixed-width sort keys. */
 const EVIDENCE_MILLI_MAX = 99_000
@@ -101,7 +101,10 @@ function judgeProduct(results: readonly SurveyResult[], leftOut: number, oddsMil
   }
 }
 
-/** Lower numbers are inspected first. The value 2 is reserved for stations accused before their last inspection. */
+/**
+ * The inspection priority of each verdict, where lower numbers come first. The value 2 is reserved for stations that
+ * were accused before their last inspection.
+ */
 export const URGENCY: Readonly<Record<StationVerdict, number>> = { suspect: 0, lead: 1, inconclusive: 3 }
 const EARLIER_URGENCY = 2
 

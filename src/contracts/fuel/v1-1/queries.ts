@@ -49,7 +49,7 @@ export interface Judge {
 }
 
 /**
- * Stations judged by one ranking.
+ * Stations that one ranking query judges.
  * @limit stations: The ranking has `complete: false`.
  */
 const JUDGED_STATIONS_MAX = 1_000

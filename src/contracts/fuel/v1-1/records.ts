@@ -22,7 +22,7 @@ export type StationRegister = {
 
 /** A station as listed by an authority. */
 export type StationListing = {
-  /** `REGION/ID` */
+  /** The station's id, in the form `REGION/ID`. */
   readonly station: string
   readonly name: string
   readonly address: string
@@ -42,7 +42,7 @@ export type ReportedResult = {
   readonly method: SurveyMethod
   /** ln(delivered / billed) relative to the fleet's other stations. Negative for a shortage. */
   readonly deviationPpm: number
-  /** One standard deviation, including the spread between honest stations. */
+  /** Standard deviation of `deviationPpm`, including the spread between honest stations. */
   readonly uncertaintyPpm: number
   readonly refuels: number
   readonly vehicles: number
@@ -84,18 +84,18 @@ export type StationFinding = {
   readonly uncertaintyPpm: number
   /** Natural log of the odds of a shortage, excluding the strongest accusers, in thousandths. */
   readonly evidenceMilli: number
-  /** The same figure, based only on levels and counters. */
+  /** Like `evidenceMilli`, but based only on results with the method `level` or `counter`. */
   readonly measuredMilli: number
   /** The result with the strongest evidence. */
   readonly strongest: { readonly organization: string; readonly deviationPpm: number; readonly evidenceMilli: number }
-  /** Set if a lead relies on this organization alone. */
+  /** The accusing organization if a `lead` verdict relies on only one, and otherwise `null`. */
   readonly loneAccuser: string | null
   readonly organizations: number
   readonly vehicles: number
   readonly refuels: number
-  /** When the first of its results expires. */
+  /** The earliest expiry time among the results behind this finding. */
   readonly untilMs: TimeMs
-  /** The first and last month that its results cover. Since 1.2.0. */
+  /** The first and last month that the results behind this finding cover. Since 1.2.0. */
   readonly from?: string
   readonly to?: string
   /** The median deviation over the last three months, among the results that report one. Since 1.2.0. */
@@ -118,7 +118,10 @@ export type EarlierFinding = { readonly finding: StationFinding; readonly inspec
 
 /** A station's previous owner. */
 export type FormerOwner = Pick<StationListing, 'name' | 'address' | 'taxId'> & {
-  /** When the register listed this owner (0 for the first owner), and when it listed the next. */
+  /**
+   * `fromMs` is when the register listed this owner, or 0 for the first owner. `untilMs` is when it listed the next
+   * owner.
+   */
   readonly fromMs: TimeMs
   readonly untilMs: TimeMs
   /** A lead or suspect finding from this owner's time. */
@@ -132,10 +135,12 @@ export type StationEvidence = {
   /** Last inspection. */
   readonly inspection: StationInspection | null
   readonly earlier: EarlierFinding | null
-  /** The settings in force at the last change. */
+  /** The settings that were in effect when the evidence last changed. */
   readonly rules: { readonly leftOut: number; readonly odds: number }
   readonly changed: Moment
-  /** The station's position in `station-ranks`, or `null` if there is nothing to rank. */
+  /**
+   * The sort key under which the station is stored in `station-ranks`, or `null` if there is no evidence to rank it by.
+   */
   readonly rank: string | null
   /** When the register last listed a new owner. Since 1.2.0. */
   readonly soldMs?: TimeMs
@@ -159,7 +164,8 @@ export type SurveyRecord = {
   readonly total: number
   readonly received: number
   /**
-   * Hash chain over the received results. It is kept after they are gone, so the report can be reproduced at any time.
+   * Hash chain over the received results. It is kept after the results have expired or been replaced, so that a
+   * recalculation of the report can be checked against it at any time.
    */
   readonly digest: Digest
   readonly begun: Moment

@@ -26,7 +26,7 @@ export const REPORTED_RESULTS_MAX = 16
  */
 export const STATION_RESULTS_MAX = 144
 /**
- * Minimum vehicles behind a result.
+ * Minimum number of vehicles that a result is based on.
  *
  * Fewer would reveal where one driver refuels.
  * @limit vehicles: The result is not published.

@@ -125,7 +125,8 @@ export class Dossier {
     const without = (some: readonly SurveyResult[]): readonly SurveyResult[] => some.filter((it) => !isOwn(it))
     this.#past.earlier = without(this.#past.earlier)
     this.#past.former = without(this.#past.former)
-    // Findings are recomputed from the remaining results. One made by 1.1.0 has no stored results, so it is dropped.
+    // Findings are recomputed from the remaining results. That is impossible for a finding made by version 1.1.0, which
+    // did not store its results, so such a finding is dropped if it involves this organization.
     const isVoid = isInEarlier && earlier?.finding.from === undefined
     this.#evidence = { ...this.#evidence, results: without(results), earlier: isVoid ? null : earlier }
     if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }

@@ -15,7 +15,8 @@ import type { JudgedStation } from '../v1-1/queries.js'
 import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.js'
 
 /**
- * Stored results have the same meaning as in version 1.1.0, so a program from release 0.4.0 reaches the same verdict.
+ * Judges stations in version 1.2.0. Stored results have the same meaning as in version 1.1.0, so a program from release
+ * 0.4.0 reaches the same verdict.
  */
 
 type Rules = StationEvidence['rules']
@@ -36,8 +37,8 @@ export const unmarked = ({ copyMilli, ...result }: SurveyResult): SurveyResult =
 })
 
 /**
- * Marks results with identical figures as copies, so that only one counts. The copies are kept in case that one is
- * withdrawn.
+ * Marks results with identical figures as copies, so that only one of them counts. The copies are kept, so that another
+ * can count if the counting result is withdrawn.
  */
 export function markCopies(marked: readonly SurveyResult[]): readonly SurveyResult[] {
   const results = marked.map(unmarked)
@@ -120,7 +121,8 @@ const PAST_URGENCY = 2
 const FAILED_RANK = `${PAST_URGENCY}`.padEnd(17, '0')
 
 /**
- * A failed station that is never inspected again, perhaps because it has closed, leaves the ranking after five years.
+ * How long a failed inspection keeps a station in the ranking: five years. Without a limit, a station that is never
+ * inspected again, perhaps because it has closed, would stay forever.
  */
 const FAILED_RANK_MS = 1_826 * DAY_MS
 

@@ -38,7 +38,7 @@ export const CANDIDATES_PER_ORGANIZATION_MAX = 8
 /**
  * Replicas that all open proposals would add or rekey.
  *
- * They share one state value.
+ * Their records must fit in a single state value.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_MAX = 96

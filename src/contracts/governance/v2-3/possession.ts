@@ -5,9 +5,9 @@ import { memberKeys, members, organizations } from '../../identity/records.js'
 import type { Change, NewAdmin } from '../records.js'
 
 /**
- * Anyone can enroll a public key without holding it, even the key of an admin who is about to be admitted. The key
- * therefore goes to the organization that its holder signed for (rule V3). Versions before 2.3.0 do not accept this
- * signature.
+ * Anyone can enroll a public key without holding it, even the key of an admin who is about to be admitted. An admission
+ * can therefore include a signature by the admin's key. The key then goes to the organization named in the signed
+ * statement, even if another one has enrolled it (rule V3). Versions before 2.3.0 do not accept this signature.
  */
 
 type Admission = Extract<Change, { readonly kind: 'admit' }>
@@ -24,7 +24,10 @@ export function isSignedBy({ crypto }: MethodContext, admin: NewAdmin, statement
   return admin.keyType === 'p256' ? crypto.verifyP256(...signed) : crypto.verifyEd25519(...signed)
 }
 
-/** Retires the member that holds the key, if any. Otherwise that member's admin could retire the key later. */
+/**
+ * Retires the member under whom the key is already enrolled, if any. Otherwise an admin of that member's organization
+ * could later retire the member, and with it the key.
+ */
 export function releaseKey(ctx: MethodContext, publicKey: string): void {
   const identity = ctx.writable('identity')
   const key = memberKeys.get(identity, publicKey)

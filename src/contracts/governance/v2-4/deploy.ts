@@ -11,7 +11,7 @@ import { type Deployment, deployedNow, deployments, inForceAt } from './records.
 type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 
 /**
- * Decisions to deploy code under one name.
+ * Approved deployments and retirements under one contract name.
  * @limit versions: `governance/bad-deployment`
  */
 const DEPLOYMENTS_MAX = 128
@@ -66,7 +66,8 @@ export function applyDeployment(ctx: MethodContext, proposal: number, change: De
   const { contract } = change
   const before = deployments.get(ctx.state, contract) ?? []
   const { version, code } = change.kind === 'code' ? change : { version: before.at(-1)?.version ?? '', code: null }
-  // Code that is replaced in the same block that approved it never runs.
+  // Check whether any earlier code ran under this name. Code that was replaced in the same block that approved it never
+  // ran.
   const hasRun = before.some((it, i) => it.code !== null && it.from < (before[i + 1]?.from ?? ctx.height + 1))
   const isFirst = code !== null && !hasRun
   const deployment: Deployment = { contract, version, code, from: ctx.height + 1, proposal, isFirst }

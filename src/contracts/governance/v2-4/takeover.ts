@@ -98,7 +98,8 @@ export function completeTakeover(ctx: MethodContext, takeover: Takeover, voters:
   const isConfirmed = confirmations.filter((name) => voters.has(name)).length > quorumOf(voters.size).f
   if (!isConfirmed || organizations.expect(identity, organization).admins > 0) return false
   setTakeover(ctx, organization, undefined)
-  // An attacker may have enrolled the new admin's key or name to block the takeover.
+  // If the new admin's key is already enrolled, retire that member instead of failing. A member with the same name is
+  // overwritten below. Otherwise an attacker could block the takeover by enrolling the key or the name first.
   releaseKey(ctx, admin.publicKey)
   const at = { height: ctx.height, timeMs: ctx.timeMs }
   for (const { key, value } of memberEntries(organization, { ...admin, kind: 'admin' }, at)) identity.set(key, value)

@@ -23,6 +23,6 @@ export const changes = {
 
 /**
  * Adds votes to admit observers and to set a daily budget. A takeover clears the organization's open proposals and
- * votes, and cannot be stranded by a switch back to an older version.
+ * votes, and cannot be pending together with a switch back to an older version, which could not complete it.
  */
 export const governance25 = nextVersion(governance24, changes)

@@ -3,7 +3,7 @@ import { object, Type } from '../../engine/type.js'
 /**
  * Smallest daily budget that a vote can set.
  *
- * It fits the largest transaction.
+ * It is large enough for the largest transaction.
  * @limit bytes: `governance/bad-parameters`
  */
 const DAILY_BYTES_MIN = 65_536

@@ -15,8 +15,9 @@ import { takeovers } from '../v2-4/records.js'
 
 /**
  * From version 2.5.0 on, a takeover and a switch to an older governance version cannot be pending at the same time.
- * Versions before 2.4.0 cannot retire the keys, and 2.4.0 would keep votes cast with stolen keys and allow a further
- * switch back. This holds however far ahead the switch is, because there is no telling when a height will be reached.
+ * Versions before 2.4.0 cannot retire the old keys. Version 2.4.0 would keep votes cast with stolen keys, and would
+ * allow a further switch back. The rule applies however far ahead the switch is, because there is no telling when a
+ * height will be reached.
  */
 
 const isOlder = (version: string): boolean => compareVersions(version, '2.5.0') < 0
@@ -46,7 +47,8 @@ export function wayBackProblem(
   changes: readonly Change[],
   versions: VersionsRecord | undefined,
 ): string | undefined {
-  // Version 2.4.0 may already have approved both. That must not block unrelated proposals.
+  // Check only proposals that contain a takeover or a switch back. Version 2.4.0 may already have approved one of each,
+  // and that must not block unrelated proposals.
   if (!changes.some((change) => switchesBack(change) || takesOver(change))) return undefined
   const back = switchBack(ctx, versions)
   if (back === undefined) return undefined
@@ -68,8 +70,9 @@ export const openProposals = (ctx: MethodContext): readonly ProposalRecord[] =>
     .map(({ id }) => proposals.expect(ctx.state, id))
 
 /**
- * Returns the open takeover proposals that an approved switch back must void, because the older version would still
- * enact them. If they blocked the switch instead, any member could veto it.
+ * Returns the open takeover proposals that become void when these changes approve a switch back to an older version,
+ * which would otherwise still enact them. Letting open proposals block the switch instead would give every member a
+ * veto.
  */
 export function strandedBy(ctx: MethodContext, changes: readonly Change[]): readonly ProposalRecord[] {
   if (!changes.some(switchesBack) || switchBack(ctx, undefined) === undefined) return []

@@ -22,12 +22,12 @@ export const DCC_ITEMS_MAX = 1_000
  */
 export const DCC_IDENTIFICATIONS_MAX = 16
 /**
- * Name in a certificate.
+ * Length of a name in a certificate.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const DCC_TEXT_LENGTH_MAX = 512
 /**
- * Certificate identifier.
+ * Size of a certificate identifier.
  *
  * Together with the organization name, it must fit in a state key.
  * @limit bytes: `logbook/dcc-long-identifier`

@@ -12,7 +12,7 @@ import { object, type Static, Type } from '../../engine/type.js'
 import { categories, subjects } from '../records.js'
 
 /**
- * Entry payload.
+ * Length of an entry's payload.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const PAYLOAD_LENGTH_MAX = 4096
@@ -27,7 +27,7 @@ export const REFERENCES_MAX = 16
  */
 export const QUANTITIES_MAX = 16
 /**
- * Subject of a listed entry.
+ * Length of a listed entry's subject.
  *
  * At up to four bytes per character, it fits in a state key.
  * @limit characters: `runtime/invalid-arguments`

@@ -6,7 +6,10 @@ import { ALGORITHMS } from '../algorithms.js'
 import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.js'
 import { Parameters } from '../schemas.js'
 
-/** Versions have no numerical order. `supersedes` defines their order. */
+/**
+ * A software version. Its numbers imply no order: only a proposal's `supersedes` argument says which version follows
+ * which.
+ */
 export const Version = Type.String({ minLength: 5, maxLength: 14, pattern: '^\\d{1,4}\\.\\d{1,4}\\.\\d{1,4}$' })
 const Reason = Type.String({ minLength: 1, maxLength: 256 })
 

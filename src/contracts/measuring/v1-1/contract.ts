@@ -54,7 +54,9 @@ const added = {
   },
 }
 
-/** Refuses to run custom algorithms, because anyone can send a query and the code is untrusted. */
+/**
+ * The `reevaluate` query. It refuses custom algorithms, because their code is untrusted and anyone can send a query.
+ */
 const reevaluate: typeof queries.reevaluate = {
   ...queries.reevaluate,
   handler(ctx, args: { readonly software: string; readonly version: string }) {

@@ -6,7 +6,10 @@ import type { ResultFinding } from '../../../metrology/rules/pki/findings/result
  */
 export type Origin = {
   readonly origin: 'instrument' | 'operator'
-  /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
+  /**
+   * The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the
+   * instrument's counter values that this result skips.
+   */
   readonly signed: {
     readonly instrument: string
     readonly key: number

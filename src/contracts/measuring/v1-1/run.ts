@@ -26,12 +26,12 @@ const ALGORITHM_FUEL = 9_800_000
  */
 const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
 /**
- * Values, checks or amounts in a custom algorithm's result, of each kind.
+ * Number of values in a custom algorithm's result. The same limit applies to its checks and its amounts.
  * @limit entries: `runtime/contract-fault`
  */
 const ENTRIES_MAX = 32
 /**
- * A unit, demand or problem description from a custom algorithm.
+ * Length of a unit, demand or problem description from a custom algorithm.
  * @limit characters: `runtime/contract-fault`
  */
 const TEXT_LENGTH_MAX = 256

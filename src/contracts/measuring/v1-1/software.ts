@@ -9,7 +9,7 @@ import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../r
 import { parseObject } from './run.js'
 
 /**
- * Parameters of a custom algorithm, as JSON.
+ * Length of a custom algorithm's parameters, as JSON.
  * @limit characters: `runtime/invalid-arguments`
  */
 const PARAMETERS_LENGTH_MAX = 8_192

@@ -19,7 +19,7 @@ import { evaluateCode, parseObject } from './run.js'
 import { canRun } from './software.js'
 
 /**
- * Raw data for a custom algorithm, as JSON.
+ * Length of the raw data for a custom algorithm, as JSON.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const INPUTS_LENGTH_MAX = 40_000
@@ -34,7 +34,10 @@ export const lastCounters = table<number>('counters')
 
 /** Decides which of an instrument's counters can still produce a result. */
 export interface CounterRules {
-  /** Refuses the call if the counter cannot be used. Otherwise returns whether it leaves a gap or fills one. */
+  /**
+   * Refuses the call if the counter cannot be used. Otherwise returns how many counter values it skips (`gap`), and
+   * whether an earlier result skipped this one (`fillsGap`).
+   */
   place(ctx: MethodContext, instrument: string, counter: number): { readonly gap: number; readonly fillsGap?: boolean }
   use(ctx: MethodContext, instrument: string, counter: number): void
 }
@@ -139,7 +142,10 @@ export interface MeasurementRules {
 
 const FIRST_RULES: MeasurementRules = { counters: RISING_COUNTERS }
 
-/** Every measuring method of this version calls this function, so none can bypass the instrument's signature. */
+/**
+ * Checks the origin of the raw data, and then computes and logs the result. Every measuring method of this version
+ * calls this function, so none can bypass the check of the instrument's signature.
+ */
 function measureWith(
   ctx: MethodContext,
   args: Measurement,

@@ -16,7 +16,10 @@ import {
   partCount,
 } from './records.js'
 
-/** Uploads of programs and test vectors. Parts go straight to their final keys, in any order. */
+/**
+ * Uploads of programs and test vectors. Each part is written directly to its final state key, so parts can arrive in
+ * any order.
+ */
 
 /**
  * Programs and test vectors that a manufacturer has uploaded, and that no approved version uses.

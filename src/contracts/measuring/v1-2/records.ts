@@ -6,11 +6,11 @@ import type { SoftwareRecord } from '../records.js'
 /** State that 1.2.0 adds: programs, which replicas run outside consensus, and their files. */
 
 /**
- * A measuring program.
+ * Size of a measuring program.
  * @limit bytes: `code/invalid`
  */
 export const PROGRAM_BYTES_MAX = 4 * 1024 * 1024
-/** In base64, a part of this size still fits into the arguments of a transaction. */
+/** Size of one part of an uploaded file. In base64, a part of this size still fits into a transaction's arguments. */
 export const PART_BYTES = 32 * 1024
 
 /** Returns the number of parts of a file. An empty file has one. */
@@ -30,7 +30,7 @@ export type FileRecord = {
 
 /** Files are stored per manufacturer, so that nobody can block another's upload by sending wrong parts for its hash. */
 export const files = table<FileRecord, [organization: string, hash: Digest]>('files')
-/** Parts in base64, numbered from 0. */
+/** The contents of the files, as parts in base64. Parts are numbered from 0. */
 export const fileParts = table<string, [organization: string, hash: Digest, part: number]>('file-parts')
 
 /** A test vector: the SHA-256 of a raw data file, and the result that the program must produce for it. */
@@ -58,8 +58,11 @@ export const isProgram = (record: SoftwareRecord): record is ProgramRecord => pr
  */
 export type Attestation = {
   readonly view: ViewId
-  /** Sorted by replica id. */
+  /** The voters that signed the result, sorted by replica id. */
   readonly attesters: readonly { readonly replica: ReplicaId; readonly organization: string }[]
-  /** Whether one of them belongs to neither the operator nor the manufacturer. Absent before `measuring` 1.3.0. */
+  /**
+   * Whether at least one attester belongs to neither the operator nor the manufacturer. Absent before `measuring`
+   * 1.3.0.
+   */
   readonly independent?: boolean
 }

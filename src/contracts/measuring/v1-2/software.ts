@@ -25,7 +25,8 @@ import {
  */
 export const VECTORS_MAX = 4
 /**
- * Approved programs and test vectors per manufacturer, each rounded up to 32 KiB. They are kept forever.
+ * Total size of a manufacturer's approved programs and test vectors, each rounded up to a multiple of 32 KiB. They are
+ * kept forever.
  * @limit bytes: `measuring/too-much-code`
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024

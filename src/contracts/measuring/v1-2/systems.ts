@@ -49,7 +49,8 @@ function viewInForce(ctx: MethodContext): ViewRecord {
 }
 
 /**
- * Refuses a result unless enough voters signed it. Every signature must be valid, because the result names them all.
+ * Refuses a result unless enough voters signed it. Every submitted signature must be valid, even beyond the required
+ * number, because the result lists all signers as attesters.
  */
 export function verifyAttestation(
   ctx: MethodContext,
@@ -97,7 +98,7 @@ export const measureAttested = defineMethod({
     attested: Type.Optional(SignedResult),
   }),
   roles: 'any',
-  // Verifying a voter's signature costs about one unit.
+  // Covers the instrument's signature and one signature per voter. Verifying a voter's signature costs about one unit.
   cost: SIGNATURE_COST + LIMITS.replicasMax,
   events: before.measureCode.events as readonly ('measuring/measured' | 'measuring/version-refused')[],
   refusals: [

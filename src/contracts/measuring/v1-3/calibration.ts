@@ -60,9 +60,9 @@ export const CALIBRATION_REFUSALS = [
 export interface CheckedCalibration {
   readonly system: SystemRecord
   readonly used: SoftwareRecord
-  /** The values that it replaces, or `undefined` if there are none. */
+  /** The stored values before this calibration, or `undefined` if there are none. */
   readonly before: CalibrationRecord | undefined
-  /** Only the values in the call. */
+  /** The values that this call sets, without the stored values that it leaves unchanged. */
   readonly given: DeviceValues
   readonly revision: number
 }

@@ -4,7 +4,7 @@ import { table } from '../../engine/table.js'
 import { type CounterRules, lastCounters } from '../v1-1/systems.js'
 
 /**
- * How far a counter may lie below the highest one of its instrument.
+ * How far a counter may lie below the highest counter that its instrument has used.
  * @limit counters: `measuring/counter-used`
  */
 const COUNTER_WINDOW = 4_096
@@ -14,7 +14,9 @@ const WINDOW_MASK = (1n << BigInt(COUNTER_WINDOW)) - 1n
 /** The unused counters below an instrument's highest one. */
 type Window = {
   readonly highest: number
-  /** The lowest counter with a result, or 0 if the first result came before this version. */
+  /**
+   * The lowest counter with a result, or 0 if the instrument's first result was recorded before contract version 1.3.0.
+   */
   readonly lowest: number
   /** A bitmap in hexadecimal. Bit i is set while `highest - 1 - i` is unused. */
   readonly unused: string

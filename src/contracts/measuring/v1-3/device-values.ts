@@ -52,7 +52,8 @@ export function calibrationFor(
   const owner = system.instrument ?? system.system
   const record = calibrations.get(state, calibrationId(system))
   if (record === undefined) return { problem: `${owner} has no device values yet` }
-  // Another version may have declared further parameters.
+  // Pass on only the values that this version declares. The record may also hold values for another version's
+  // parameters.
   const isDeclared = ([name]: [string, number]): boolean => declared.some((parameter) => parameter.name === name)
   const values = Object.fromEntries(Object.entries(record.values).filter(isDeclared))
   const problem = completeValuesProblem(declared, values)

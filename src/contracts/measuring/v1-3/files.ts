@@ -5,7 +5,7 @@ import { softwareVersions } from '../records.js'
 import * as before from '../v1-2/files.js'
 import { files, type ProgramRecord } from '../v1-2/records.js'
 
-/** Keeps the files of pending proposals, which 1.2.0 deletes like any other old draft. */
+/** Keeps the files of pending proposals. Version 1.2.0 deletes those files like any other old draft. */
 
 /**
  * Files per manufacturer that are kept only because pending proposals need them, besides its ten newest uploads.

@@ -36,7 +36,7 @@ export const deviceParametersOf = (record: SoftwareRecord): readonly DeviceParam
 /** The device values behind a result. */
 export type Calibration = {
   readonly values: DeviceValues
-  /** Counts the changes, starting at 1 for the first values. */
+  /** The number of this revision of the values. It is 1 for the first values, and grows by one with each change. */
   readonly revision: number
   /** The transaction that made the latest change. */
   readonly entry: Digest
@@ -49,10 +49,16 @@ export type CalibrationRecord = Calibration & Moment & { readonly organization: 
 
 type CalibrationId = [software: string, owner: 'instrument' | 'system', id: string]
 
-/** Each software has its own values, so a manufacturer cannot set or block those of another's software. */
+/**
+ * The current device values. Each software has its own, so that a manufacturer cannot set or block the values for
+ * another manufacturer's software.
+ */
 export const calibrations = table<CalibrationRecord, CalibrationId>('device-values')
 
-/** The values belong to a system's instrument if it has one, so registering another system does not reset them. */
+/**
+ * Returns the id of a system's record in `calibrations`. The values belong to the system's instrument if it has one, so
+ * registering another system for that instrument does not reset them.
+ */
 export const calibrationId = ({ software, system, instrument }: SystemRecord): CalibrationId =>
   instrument === undefined ? [software, 'system', system] : [software, 'instrument', instrument]
 

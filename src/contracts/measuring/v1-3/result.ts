@@ -3,12 +3,12 @@ import type { Computed } from '../algorithms.js'
 import { resultWithUpTo } from '../v1-1/run.js'
 
 /**
- * Values, checks or amounts in the result of a program with a profile, of each kind.
+ * Number of values in the result of a program with a profile. The same limit applies to its checks and its amounts.
  * @limit entries: `measure/program-failed`
  */
 const PROGRAM_ENTRIES_MAX = 256
 /**
- * The result of a program with a profile, as canonical JSON.
+ * Size of the result of a program with a profile, as canonical JSON.
  *
  * It must fit into a transaction with its signatures.
  * @limit bytes: `measure/program-failed`

@@ -93,7 +93,8 @@ export const proposeProgram = defineMethod({
     }
     softwareVersions.set(ctx.state, id, record)
     holdFiles(ctx, record)
-    // The SQL tables are built from receipts, and never see the state.
+    // Repeat these fields in the result, because the exported SQL tables are built from receipts and cannot read the
+    // state.
     return { ...result, profile: profile ?? null, deviceParameters: declared }
   },
 })

@@ -48,7 +48,9 @@ const Measurement = object({
 
 /** The rules for a program's result that differ between versions of the contract. */
 export interface ProgramRules extends signing.MeasurementRules {
-  /** Returns the device values for raw data with this counter, which is `undefined` if the raw data is not signed. */
+  /**
+   * Returns the device values that apply to raw data with this counter. `counter` is `undefined` for unsigned raw data.
+   */
   readonly calibrationFor: (
     state: StateView,
     system: SystemRecord,

@@ -24,7 +24,8 @@ function firstCounter(
   if (stated !== undefined) return stated
   const highest = lastCounters.get(ctx.state, system.instrument)
   const firstUnrecorded = highest === undefined ? 0 : Math.min(highest + 1, Number.MAX_SAFE_INTEGER)
-  // Raw data from before the previous calibration is older than this one too, even if it has not been recorded yet.
+  // Do not start below the counter from which the previous calibration applies. Raw data with a lower counter predates
+  // that calibration, and so this one too, even if it has not been recorded yet.
   return Math.max(firstUnrecorded, currentSinceCounter(ctx.state, system))
 }
 
@@ -56,7 +57,10 @@ export const calibrate = defineMethod({
     }),
 })
 
-/** Wraps a method that can complete a version's approval. A proposal does so if the network requires no endorsements. */
+/**
+ * Wraps a method that can complete a version's approval, so that it also calls `trackVersion`. This includes proposing,
+ * which approves the version immediately if the network requires no endorsements.
+ */
 const trackingApproval = <M extends Method<unknown, Json>>(method: M): M => ({
   ...method,
   handler(ctx, args: { readonly software: string; readonly version: string }) {

@@ -27,8 +27,8 @@ const statusAt = (state: StateView, record: SoftwareRecord, height: Height) =>
   versionProblem(record, height, (it) => canRun(state, it))
 
 /**
- * Starts to track an approved version. Earlier versions of the contract do not do this on approval, so calibrations and
- * measurements call it too.
+ * Adds an approved version to `correctingVersions` if it declares device parameters. Contract versions before 1.4.0 did
+ * not do this on approval, so calibrations and measurements call this function too.
  */
 export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, record: SoftwareRecord): void {
   const { software, version, approved } = record
@@ -44,7 +44,8 @@ export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, recor
 
 /**
  * Returns a problem if a version ignores one of the system's device values while another version in force applies it.
- * Once no version in force declares a parameter, the authorities have approved doing without it.
+ * If no version in force declares the parameter any more, its value may be ignored, because the authorities have
+ * approved only versions without it.
  */
 export function ignoredValueProblem(
   state: StateView,

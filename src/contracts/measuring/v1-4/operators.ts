@@ -17,15 +17,16 @@ export function hasOperated(pki: StateView, system: SystemRecord, organization: 
 }
 
 /**
- * Returns why a system may no longer record results, or `undefined` if it may. A transfer ends the right of the former
- * operator, and of any operator that it appointed. The instrument's current operator can appoint either again, by
- * registering a system.
+ * Returns why a system may no longer record results, or `undefined` if it may. Once an instrument is transferred, its
+ * former operator may no longer record results, and neither may an operator for whom the former operator registered a
+ * system. The instrument's current operator can authorize either of them again by registering a new system.
  */
 export function formerOperatorProblem(pki: StateView, system: SystemRecord): string | undefined {
   const instrument = instrumentOf(pki, system)
   if (instrument === undefined || [system.operator, system.organization].includes(instrument.operator)) return undefined
   const isFormer = (organization: string): boolean => operatesSince(instrument, organization, 0)
-  // The manufacturer is the first operator by default, and may register systems for its customers at any time.
+  // A system that the manufacturer registered does not count as a former operator's. The manufacturer is the first
+  // operator by default, but may register systems for its customers at any time.
   const isFormersDelegate = system.organization !== instrument.organization && isFormer(system.organization)
   if (!isFormer(system.operator) && !isFormersDelegate) return undefined
   return `${instrument.instrument} was transferred to ${instrument.operator}, which needs a system of its own`

@@ -16,7 +16,7 @@ import {
 /** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
 
 /**
- * Earlier values that an instrument keeps for one device parameter, including the current one.
+ * Values that the ledger keeps for one device parameter of an instrument, including the current value.
  * @limit values: Raw data from before the oldest one gets `measuring/not-calibrated`.
  */
 const TIMELINE_LENGTH_MAX = 64
@@ -65,7 +65,8 @@ export function addRevision(
   given: DeviceValues,
   added: Revision,
 ): void {
-  // Values from 1.3.0 get their timelines now, while `before` still names the calibration that they belong to.
+  // First create timelines for values that version 1.3.0 set. This cannot wait, because `before` identifies the
+  // calibration that they belong to, and is about to be overwritten.
   for (const [name, value] of Object.entries(before?.values ?? {})) {
     if (before !== undefined && storedTimeline(state, system, name, value) === undefined)
       timelines.set(state, timelineId(system, name), undatedTimeline(before, value))

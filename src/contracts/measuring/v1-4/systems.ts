@@ -26,7 +26,8 @@ function ownValueProblem(
 ): string | undefined {
   const operators = [system.operator, instrumentOf(ctx.other('pki'), system)?.operator]
   for (const [name, value] of valuesAt(ctx.state, system, used, signed?.counter)) {
-    // The manufacturer's values are first values, which it also sets for an instrument that it operates.
+    // Values that the manufacturer set are exempt. It can set only first values, and must do so even for an instrument
+    // that it operates itself.
     if (value !== undefined && value.organization !== used.organization && operators.includes(value.organization))
       return `${name} was set by the operator ${value.organization}, so another body must set it again`
   }

@@ -61,7 +61,8 @@ export const propose = defineMethod({
   ahead: {
     task: examineKey,
     keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`],
-    // Skip the task for existing instruments. A repeated import proposes many of them.
+    // Skip the task if the instrument already exists, because the call will be refused. Repeating an import produces
+    // many such calls.
     input: ({ organization, state }, { instrument, serial = null }) =>
       instruments.has(state, instrument) ? undefined : { organization, serial },
   },

@@ -84,7 +84,10 @@ export const rotate = defineMethod({
   },
 })
 
-/** Returns whether a key was ever activated. Its replacement inherits its endorsements, so it must have had them. */
+/**
+ * Returns whether a key was ever activated. An emergency replacement is active without endorsements of its own, so the
+ * key that it replaces must have been fully endorsed.
+ */
 const wasActive = ({ history }: InstrumentRecord, number: number): boolean =>
   history.some(({ event, key }) => event === 'activated' && key === number)
 

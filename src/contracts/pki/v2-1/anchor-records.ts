@@ -9,7 +9,10 @@ import { BATCH_RECORDS_MAX } from '../methods/anchor.js'
  * Fleet batches: a single Merkle root over records from any number of instruments. The network never sees the records.
  */
 
-/** Keyed by organization, so that no organization can block another's root by anchoring it first. */
+/**
+ * The roots that have been anchored. They are keyed by organization, so that no organization can block another's root
+ * by anchoring it first.
+ */
 const anchoredRoots = table<
   Moment & { readonly transaction: Digest; readonly count: number },
   [organization: string, root: Digest]

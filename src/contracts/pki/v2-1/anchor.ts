@@ -105,8 +105,9 @@ export const anchorIn = (
   })
 
 /**
- * Returns the time at which the key must have been entitled to sign. If the record signs only a local time, the result
- * is limited to the range of real time zones, and to the block time where that range allows.
+ * Returns the time at which the key must have been entitled to sign. If the record signs only a local time, its UTC
+ * time depends on the time zone. The result is then clamped to the times that real time zones allow, and, where
+ * possible, is no later than the block time.
  */
 function statedTime(signed: SignedRecord, blockMs: TimeMs): TimeMs {
   const timeMs = judgedTime(signed) ?? blockMs

@@ -41,8 +41,8 @@ export const verifyWith = (more: MoreFindings = (findings) => findings, read: Re
       const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
       const isOld = !isNew(signed, last)
       const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
-      // Do not compare an old record with the last one: its values and times are lower, and the start of its
-      // transaction may already be anchored.
+      // Do not compare a record that is not new with the last anchored one, because its lower values and times would
+      // cause false findings. Also drop `begin-missing`, because the start of its transaction may already be anchored.
       const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
       const findings = isOld
         ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))

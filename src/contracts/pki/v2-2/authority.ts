@@ -81,8 +81,8 @@ export const correctEndorsement = defineMethod({
       endorsed.filter((it) => it.event === event && it.key === key).map((it) => it.sinceMs)
     const [activeMs, previousActiveMs] = [Math.max(...timesOf('endorsed')), Math.min(...timesOf('activated'))]
     const isActive = Number.isFinite(previousActiveMs)
-    // Verifiers in all releases use the earliest activation. To move it earlier, add an entry. To move it later, every
-    // earlier entry must be updated.
+    // Verifiers in all releases use a key's earliest `activated` entry. So adding an entry is enough to move the
+    // activation earlier, but moving it later means updating every entry that has an earlier time.
     const history = endorsed.map((it) =>
       it.event === 'activated' && it.key === key && it.sinceMs < activeMs ? { ...it, sinceMs: activeMs } : it,
     )

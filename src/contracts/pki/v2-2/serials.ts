@@ -9,7 +9,10 @@ import { instruments } from '../records.js'
 
 /** An index of instruments by serial number. Manufacturers choose their own numbers, so they are not unique. */
 
-/** Keyed by the serial number's SHA-256, because the number may contain slashes. */
+/**
+ * Instrument ids, keyed by the SHA-256 of the serial number. The number itself may contain slashes, so it cannot be
+ * part of a key.
+ */
 const serials = table<string, [serialHash: string, instrument: string]>('serials')
 
 type Listing = Pick<MethodContext<never, 'pki/serial-listed'>, 'state' | 'crypto' | 'emit'>

@@ -22,7 +22,7 @@ import { ModuloN, ModuloNSquared } from './keys.js'
  */
 export const COHORT_SIZE_MAX = 1_000_000
 /**
- * Value of one contribution.
+ * Value of a single contribution to a cohort.
  * @limit in the unit of the cohort: `runtime/invalid-arguments`
  */
 export const VALUE_MAX = 1_000_000_000_000

@@ -5,7 +5,7 @@ import { object, Type } from '../../engine/type.js'
 import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } from '../records.js'
 
 /**
- * Ciphertext of a document on the ledger, in base64.
+ * Length of a document's ciphertext on the ledger, in base64.
  * @limit characters: Store it elsewhere. The ledger keeps its hash.
  */
 export const CIPHERTEXT_LENGTH_MAX = 32_768
