@@ -34,7 +34,9 @@ const CALM_TIMINGS = { tickMs: 200, statusMs: 2_000 } as const
 /** Size of the range of instance numbers that each machine gets. Separate ranges keep the numbers from colliding. */
 const INSTANCES_OF_MACHINE = 1_000_000
 
-/** Tiny sizes, so that even a short simulation writes and merges runs of the transaction index. */
+/**
+ * Size limits for the transaction index. They are tiny, so that even a short simulation writes and merges index runs.
+ */
 const INDEX_SIZES = { transactionsMax: 16, blocksMax: 8, pageBits: 1, mergeBits: 1 }
 
 const LOG_PATH = 'wal'
@@ -49,8 +51,8 @@ const silent: Logger = {
 }
 
 /**
- * For histories with full disks: the log's reserved space, and the free space below which clients are refused, in
- * bytes.
+ * Settings for histories with full disks, in bytes. `RESERVE_BYTES` is the space that the log reserves, and
+ * `SIM_FREE_BYTES_MIN` is the free space below which clients are refused.
  */
 const RESERVE_BYTES = 64 * 1024
 export const SIM_FREE_BYTES_MIN = 32 * 1024
@@ -66,7 +68,7 @@ export function snapshotsOf(id: ReplicaId, { full = [], ...options }: SimSnapsho
   return full.includes(id) ? keepingAll : options
 }
 
-/** Shared by all replicas of a world. */
+/** The options that all replicas of a simulated world share. */
 export interface BootOptions {
   readonly genesis: Genesis
   readonly crypto: SimCrypto
@@ -93,7 +95,7 @@ export interface Life {
   readonly machine: Machine
   readonly process: SimProcess
   readonly transport: Transport
-  /** The key's start counter, including this start. */
+  /** The replica's start counter, which counts its starts including this one. */
   readonly start: number
   readonly votesLost: boolean
   /** Checks conformance with the specification. `undefined` if this machine is not checked. */

@@ -48,8 +48,8 @@ const LOOK_MS = 4_000
  */
 const LAST_REST_MS = 75_000
 /**
- * Number of windows after which a replica with lost votes must be voting again: two under rule T2, plus a margin for it
- * to catch up on those heights.
+ * Number of windows after which a replica with lost votes must be voting again. Rule T2 requires two, and the rest
+ * gives the replica time to catch up.
  */
 const ABSTAINING_WINDOWS_MAX = 5
 /** Number of transactions sent in a burst to open many instances, and the time between them, in ms. */
@@ -287,9 +287,9 @@ export class History {
   }
 
   /**
-   * Checks that no correct replica has leftover work. A Byzantine replica can keep sending new batches behind a gap in
-   * its lane, so it is paused until they expire. If a block appears in the meantime, the apparent leftovers were real
-   * work.
+   * Checks that no correct replica has leftover work. A Byzantine replica can keep sending batches that follow a gap in
+   * its lane and so stay pending. It is therefore paused until those batches expire, and the check is repeated. If a
+   * block appears in the meantime, the leftovers were real work that had been left undone, and are reported.
    */
   async #checkLeftovers(): Promise<void> {
     const { machines, scheduler } = this.world
@@ -402,7 +402,8 @@ export class History {
       for (const machine of world.machines) {
         const status = machine.running?.replica.status()
         if (!isByzantine(machine)) this.#coverage.look(machine, status)
-        // A replica that has lost its ledger but kept its log has extra instances until the ledger is restored.
+        // Skip faulty machines. A replica that has lost its ledger but kept its log has extra open instances until the
+        // ledger is restored.
         if (status !== undefined && !machine.faulty) this.#report('bound', machine, boundProblem(status, this.#bounds))
       }
       this.#look()

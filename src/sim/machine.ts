@@ -23,23 +23,26 @@ export interface Running {
 export interface Machine {
   readonly address: Address
   readonly id: ReplicaId
-  /** Index of its organization. */
+  /** Index of the organization that operates the machine. */
   readonly organization: number
   readonly disk: SimDisk
   readonly database: SimDatabase
   readonly keys: SimKeyRing
   /** Present if its replica is an observer. */
   observer?: { readonly peerId: string }
-  /** The start counter for its key. It is stored next to the key, so it survives the loss of the disk. */
+  /**
+   * How many times the replica has started. This counter is stored next to the key, so it survives the loss of the
+   * disk.
+   */
   starts: number
   /**
    * The start counter stored on the disk. If it differs from `starts`, the disk was lost or replaced with an old copy,
    * so votes may be missing.
    */
   startsOnDisk: number
-  /** The blocks in its ledger after the last acknowledged write. */
+  /** The heights that the machine's ledger held after its last completed change. */
   held: HeightRanges
-  /** Error of its wall clock, in ms. */
+  /** Error of the machine's wall clock, in ms. */
   clockErrorMs: number
   process: SimProcess | undefined
   running: Running | undefined
@@ -68,12 +71,12 @@ export interface Machine {
   halt: string | undefined
 }
 
-/** The content of a machine's disk at some time. */
+/** A copy of a machine's disk contents. */
 export interface Backup {
   readonly disk: DiskCopy
   readonly database: DatabaseCopy
   readonly starts: number
-  /** The height of its ledger, if it was running and not faulty. */
+  /** The height of the ledger when the copy was made, if the machine was running and not faulty. */
   readonly height: Height | undefined
 }
 
@@ -109,7 +112,7 @@ export function newMachine(
   }
 }
 
-/** Returns whether checkers ignore what it sends and holds. */
+/** Returns whether a machine is Byzantine, in which case the checkers ignore what it sends and holds. */
 export const isByzantine = ({ byzantine, adversary }: Machine): boolean => byzantine || adversary !== undefined
 
 /** Returns whether the machine is a past, present or future voter, as opposed to an observer. */
@@ -123,7 +126,8 @@ export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Mach
 })
 
 /**
- * Error codes with which a replica may halt if its disk is failing. The next list is for a disk that lost synced data.
+ * Error codes with which a replica may halt if its disk is failing. `HALTS_OF_DAMAGED_DISK` lists those for a disk that
+ * has lost synced data.
  */
 const HALTS_OF_FAILING_DISK = ['wal/broken', 'ledger/write-failed', 'EIO']
 const HALTS_OF_DAMAGED_DISK = ['wal/corrupt', 'ledger/corrupt', 'ledger/state-damaged']
@@ -147,6 +151,9 @@ export function mayHalt(machine: Machine, code: string): boolean {
 export interface OldDisk {
   /** Whether the replica has voted since the disk was restored. */
   hasVoted: boolean
-  /** Whether so many peers hold its lost votes that any Q - 1 responses must reveal them. */
+  /**
+   * Whether so many peers hold the replica's lost votes that any Q - 1 responses must reveal them, where Q is the
+   * quorum size.
+   */
   mustBeTold: boolean
 }

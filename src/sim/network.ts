@@ -11,7 +11,7 @@ import { digestOf, type Trace } from './trace.js'
 /** Address of a process in the simulation. Two processes with one replica's key have two addresses. */
 export type Address = number
 
-/** Behaviour of one direction between two addresses. */
+/** The behaviour of the link from one address to another. Each direction has its own. */
 export interface LinkQuality {
   /** Share of lost frames. */
   lossRate: number
@@ -25,7 +25,7 @@ export interface LinkQuality {
   /** Share of frames delayed by up to `tailMs` more. */
   tailRate: number
   tailMs: number
-  /** Drops everything silently. */
+  /** While set, the link silently drops every frame. */
   cut: boolean
   /** Maximum bytes in flight per traffic class. `send` refuses frames beyond that. */
   outboxBytesMax: number
@@ -33,7 +33,7 @@ export interface LinkQuality {
 
 interface Link {
   readonly quality: LinkQuality
-  /** Incremented when the connection closes, which loses the frames in flight. */
+  /** Incremented whenever the connection closes. Frames that were sent in an earlier epoch are dropped on arrival. */
   epoch: number
   /** The connection is open. */
   open: boolean

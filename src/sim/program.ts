@@ -38,7 +38,10 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --json          print one JSON object as the last line of standard output
 `
 
-/** Number of printed transcript lines. */
+/**
+ * Numbers of transcript lines to print: `NOTABLE_LINES` for notable events, and `TAIL_LINES` for the last events before
+ * a failure.
+ */
 const NOTABLE_LINES = 60
 const TAIL_LINES = 120
 
@@ -137,7 +140,7 @@ function finish(result: BatchResult, json: boolean): number {
     `${seeds} seeds, ${simulatedHours} h simulated, ${realTimeFactor} times real time: ${violations} violations, ${stuck} stuck, ${states} states of the core`,
   )
   const hash = commit()
-  // Plans are long, and were printed above.
+  // Leave the plans out of the JSON output. They are long, and were printed above.
   const brief = failures.map(({ seed, kind, detail }) => ({ seed, kind, detail }))
   const whole = { ...result, failures: brief, ...(hash === undefined ? {} : { commit: hash }) }
   if (json) process.stdout.write(`${JSON.stringify(whole)}\n`)

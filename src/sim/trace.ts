@@ -81,7 +81,7 @@ export class Trace {
     this.#a ^= this.#b >>> 13
   }
 
-  /** 64 bits, hexadecimal. */
+  /** The hash of all events so far: 64 bits, in hexadecimal. */
   get hash(): string {
     return [this.#a, this.#b].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
   }

@@ -229,7 +229,8 @@ export class World {
     replica.onFinal((block) => this.events.final(machine, block))
     machine.running = running
     await replica.start()
-    // Once the replica has started, its log records any loss of votes, so the counter on the disk may catch up.
+    // Once the replica has started, its log records any loss of votes, so the start counter on the disk can now be
+    // updated.
     machine.startsOnDisk = start
   }
 
@@ -316,7 +317,7 @@ export class World {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     if (mayHalt(machine, code)) this.note(machine.address, 'halt', error instanceof Error ? error.message : text)
     else this.violate('crash', machine.address, text)
-    // The last data written to a failed disk may or may not have reached it.
+    // Treat a disk failure like a power failure, because the last data written may or may not have reached the disk.
     if (machine.disk.failed) this.losePower(machine)
     else this.kill(machine)
     this.events.halted(machine, code)
@@ -342,7 +343,10 @@ export class World {
     machine.recovering = !machine.byzantine
   }
 
-  /** Replaces the disk with an older copy. If the start counter does not reveal it, only the other replicas can. */
+  /**
+   * Replaces the disk with an older copy. If the start counter does not reveal the replacement, only the other replicas
+   * can.
+   */
   restoreDisk(machine: Machine, backup: Backup): void {
     this.kill(machine)
     machine.database.restore(backup.database)

@@ -59,7 +59,7 @@ interface Connection {
   readonly down: Capacity
   readonly sent: BytesByClass
   shareBytes: number
-  /** Whether it is already in one of the lists of connections to serve. */
+  /** Whether the connection is already in `#fresh` or `#backlogged`, waiting to be served. */
   isListed: boolean
 }
 
@@ -67,9 +67,9 @@ const canSend = ({ queue, up, down }: Connection): boolean =>
   up.budgetBytes > 0 && down.budgetBytes > 0 && !queue.isEmpty
 
 /**
- * The uplinks and downlinks of all machines. Connections share them equally, as ideal TCP flows would, and what one
- * cannot use goes to the others. A slow receiver holds back only the connections that lead to it. Time advances in
- * steps of 1 ms, and only a backlog costs timer events.
+ * The uplinks and downlinks of all machines. Connections share a link equally, as ideal TCP flows would, and capacity
+ * that one connection cannot use goes to the others. A slow receiver holds back only the connections that lead to it.
+ * Time advances in steps of 1 ms, and timer events are scheduled only while there is a backlog.
  */
 export class Bandwidth {
   readonly #scheduler: Scheduler
@@ -89,7 +89,7 @@ export class Bandwidth {
     down.limit(downMbit)
   }
 
-  /** Whether any line has been given a speed. Until then, frames need not pass through here. */
+  /** Whether any line has been given a speed. Until then, the network can deliver frames without using this class. */
   get isInUse(): boolean {
     return this.#lines.length > 0
   }

@@ -9,7 +9,7 @@ const { sha256 } = nativeSuite
 
 /** A simulated key pair. Code outside this file can sign with it, but cannot read its secret. */
 export interface SimKey extends Signer {
-  /** Hexadecimal, with the length of a real key. */
+  /** The public key in hexadecimal. It has the same length as a real key. */
   readonly publicKey: string
 }
 
@@ -20,7 +20,10 @@ export interface SimKey extends Signer {
 export class SimCrypto {
   readonly #secrets = new Map<string, Uint8Array>()
   readonly #keys = new Map<string, SimKey>()
-  /** Keys by array identity, because replicas pass the same arrays repeatedly. */
+  /**
+   * Caches the secret for each public key array. Replicas pass the same arrays repeatedly, so this saves converting
+   * them to hexadecimal.
+   */
   readonly #known = new WeakMap<Uint8Array, Uint8Array>()
 
   readonly suite: CryptoSuite = {

@@ -33,7 +33,7 @@ interface Written {
   durable: boolean
 }
 
-/** The content of a database at some time. */
+/** A copy of a database's rows. */
 export type DatabaseCopy = ReadonlyMap<string, Buffer>
 
 /**
@@ -51,10 +51,10 @@ const SKIP_CHANCE = 0.3
 const STALL_POLL_MS = 50
 
 /**
- * The database of one replica's ledger. It outlives the replica's processes. It keeps LevelDB's promises and no more: a
- * batch is whole or absent, and a batch written with `sync` survives a power failure. Any other write may be lost,
- * **even if a later synced one survives**: LevelDB syncs only its current log file, and closes the previous one without
- * a sync (google/leveldb#193).
+ * The database of one replica's ledger. It outlives the replica's processes. It gives exactly LevelDB's guarantees: a
+ * batch is applied completely or not at all, and a batch written with `sync` survives a power failure. Any other write
+ * may be lost, **even if a later synced one survives**: LevelDB syncs only its current log file, and closes the
+ * previous one without a sync (google/leveldb#193).
  */
 export class SimDatabase {
   /**
@@ -66,10 +66,10 @@ export class SimDatabase {
   readonly #random: Random
   #rows = new Map<string, Buffer>()
   readonly #snapshots = new Set<Snapshot>()
-  /** All writes since the oldest one that is not durable, oldest first. */
+  /** The recent writes, oldest first. The list starts at the oldest write that is not durable yet. */
   #written: Written[] = []
   #file = 0
-  /** A synced write in progress. */
+  /** The rows of the synced write that is in progress, if any. */
   #underWay: Rows | undefined
 
   constructor(disk: SimDisk, random: Random) {
@@ -257,7 +257,10 @@ export class SimDatabase {
     this.#rows = new Map(copy)
   }
 
-  /** Flips one bit of one row. Returns the row's key space. */
+  /**
+   * Flips one bit of a random row. Returns the row's key space, which is the first byte of its key, or an empty string
+   * if nothing was changed.
+   */
   flipBit(): string {
     const names = [...this.#rows.keys()]
     const name = names[this.#random.below(names.length)]
@@ -280,7 +283,7 @@ export class SimDatabase {
 
 const sizeOf = (rows: Rows): number => [...rows.values()].reduce((sum, value) => sum + (value?.length ?? 0), 0)
 
-/** Implements the iterators of abstract-level over known items. */
+/** Wraps a list of items in abstract-level's iterator interface. */
 function cursor<T>(items: readonly T[]) {
   let next = 0
   return {

@@ -2,12 +2,14 @@ import type { Random } from '../../base/random.js'
 import type { LogFile, LogFileSystem } from '../../ledger/index.js'
 import type { SimProcess } from '../process.js'
 
-/** Behaviour of a machine's disk, for the log and the ledger. Faults change it. */
+/**
+ * The behaviour of a machine's disk, which holds both the write-ahead log and the ledger. Faults change these fields.
+ */
 export interface DiskHealth {
   /** A sync takes `syncMs` plus a random delay of up to `jitterMs`. */
   syncMs: number
   jitterMs: number
-  /** Every write fails. */
+  /** While set, every write fails. */
   failing: boolean
   /** Bytes that can still be written. */
   roomBytes: number
@@ -27,7 +29,7 @@ const NEW_FILE = '.new'
 /** Size of a sector. A write can be torn between any two sectors. */
 const SECTOR_BYTES = 512
 
-/** A write not yet covered by a sync, with the earlier content. */
+/** A write that has not been synced yet, along with the content that it overwrote. */
 interface Unsynced {
   readonly at: number
   readonly bytes: Uint8Array
@@ -117,7 +119,7 @@ class Inode {
   }
 }
 
-/** The content of a disk at some time. */
+/** A copy of a disk's files, keyed by path. */
 export type DiskCopy = ReadonlyMap<string, Inode>
 
 /** The folder of one replica's write-ahead log. It outlives the replica's processes. */
@@ -207,7 +209,7 @@ export class SimDisk {
     return this.#entries.get(path)?.bytes.length ?? 0
   }
 
-  /** On a full disk, the beginning of the data is written and the rest is refused. */
+  /** Writes to a file. If the disk fills up, this writes as much of the data as fits and then throws `ENOSPC`. */
   #write(inode: Inode, bytes: Uint8Array, position: number): void {
     const growth = Math.max(0, position + bytes.length - inode.bytes.length)
     const refused = Math.max(0, growth - this.health.roomBytes)

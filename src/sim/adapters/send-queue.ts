@@ -5,7 +5,7 @@ export type BytesByClass = Record<TrafficClass, number>
 
 interface Queued {
   readonly traffic: TrafficClass
-  /** Position in the connection's bulk data that must be reached before this frame starts. */
+  /** Number of the connection's bulk bytes that must have been sent before this frame can start. */
   readonly afterBytes: number
   readonly onSent: () => void
   readonly bytes: number
@@ -14,7 +14,8 @@ interface Queued {
 
 /**
  * The unsent frames of one connection, in one direction. Batches and transfers (bulk data) leave in order. A consensus
- * frame overtakes the bulk data in the outbox, but not the stream window's worth that TCP has already accepted.
+ * frame overtakes queued bulk data, except for the data that TCP has already accepted, which is up to one stream
+ * window.
  */
 export class SendQueue {
   readonly #consensus: Queued[] = []
@@ -26,7 +27,7 @@ export class SendQueue {
     return this.#consensus.length === 0 && this.#bulk.length === 0
   }
 
-  /** Bytes sent so far of a partly sent transfer frame. */
+  /** Number of bytes already sent of the transfer frame that is in progress, or 0 if there is none. */
   get partialTransferBytes(): number {
     const [frame] = this.#bulk
     return frame?.traffic === 'transfer' ? frame.bytes - frame.leftBytes : 0
@@ -42,7 +43,7 @@ export class SendQueue {
     }
   }
 
-  /** Sends up to `budgetBytes`, adds them to `tally`, and returns their number. */
+  /** Sends up to `budgetBytes`, adds the bytes to `tally` by traffic class, and returns how many it sent. */
   drain(budgetBytes: number, tally: BytesByClass): number {
     let usedBytes = 0
     while (usedBytes < budgetBytes) {

@@ -16,7 +16,10 @@ import type {
 } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
-/** Higher than any machine's start counter, so that the coalition's STOPs supersede its members' own (rule R2). */
+/**
+ * The start counter in the coalition's STOPs. It is higher than any machine's real one, so these STOPs supersede the
+ * ones that the members send themselves (rule R2).
+ */
 const START = 1_000_000
 /** Time for which a leader waits for more STOPDATA to choose from, ms. */
 const CHOOSE_MS = 100
@@ -37,9 +40,9 @@ interface Plot {
  * Byzantine replicas in a fixed view that share their keys and every message they receive, and try to overturn a
  * decision.
  *
- * Under a correct leader, they never vote, and always request a leader change. When one of them leads, it gets a value
- * decided while few replicas know it, and then resigns. The next one builds the valid SYNC with the fewest locks, and
- * proposes a different value.
+ * Under a correct leader, they never vote, and always request a leader change. When a member leads, it gets a value
+ * decided without most replicas learning of the decision, and then resigns. The next member to lead builds the valid
+ * SYNC with the fewest locks, and proposes a different value.
  */
 export class Coalition {
   readonly #members = new Map<ReplicaId, Tools>()
@@ -143,7 +146,7 @@ export class Coalition {
   }
 }
 
-/** The height below the first view, which needs no proof (rule R4). */
+/** A STOPDATA base at height 0. That height lies below the first view, so the base needs no proof (rule R4). */
 const NO_BASE = { height: 0, regency: 0, digest: '00'.repeat(32), header: '00'.repeat(32) }
 
 const reachOf = ({ base, locks }: StopData): number => locks.at(-1)?.height ?? base.height

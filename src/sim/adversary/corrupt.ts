@@ -36,7 +36,7 @@ export function corrupt(world: World, target: Address, strategy: Strategy, seed:
   forgetAgain(world, machine, new Random(seed ^ 0xf09e7))
 }
 
-/** Repeatedly restarts a machine with its votes erased, without letting it notice. */
+/** Repeatedly erases a machine's votes and restarts it. The replica does not detect the loss, so it votes again. */
 function forgetAgain(world: World, machine: Machine, random: Random): void {
   world.scheduler.after(AMNESIA_MS_MIN + random.below(AMNESIA_MS_SPREAD), () => {
     if (machine.process !== undefined) {

@@ -37,7 +37,10 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
   }
 }
 
-/** Bytes left after the padding: enough for the rest of one STOPDATA without locks, but not for a second. */
+/**
+ * Bytes of the maximum message size that the padding leaves free. They are enough for the other fields of one STOPDATA
+ * without locks, but not for a second STOPDATA.
+ */
 const UNPADDED_BYTES = 256
 
 /**
@@ -76,8 +79,8 @@ export const flood: MakeActor = (tools): Actor => ({
 })
 
 /**
- * Forges a vote from another replica for a plausible height. It costs each receiver a signature check, but gives it no
- * reason to disconnect.
+ * Forges a vote in another replica's name, for a plausible height. The vote costs each receiver a signature check, but
+ * gives the receiver no reason to disconnect.
  */
 function forged(message: Message, view: number, { random, victim }: Tools): Uint8Array {
   const height = 'height' in message ? message.height : 1

@@ -3,9 +3,12 @@ import { delayedProposals } from '../../adversary/strategies.js'
 import { DEFAULT_TIMINGS } from '../../consensus/index.js'
 import { randomDigest } from './mutate.js'
 
-/** Just below the timeout after which peers replace a leader, ms. */
+/** The delay that slow adversaries add, in ms. It is just below the timeout after which peers replace a leader. */
 const SLOW_MS = 0.9 * DEFAULT_TIMINGS.turnMs
-/** Just below the time after which a chunk is requested from another peer, ms. */
+/**
+ * The delay before each snapshot chunk, in ms. It is just below the time after which the receiver requests the chunk
+ * from another peer.
+ */
 const DRIP_MS = 4_700
 const REPLAY_CHANCE = 0.2
 /** Maximum number of envelopes that the `replay` adversary keeps for resending. */

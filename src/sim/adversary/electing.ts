@@ -86,8 +86,9 @@ function withLock({ message, proofs }: Lie, { random, members }: Tools, proven: 
 type Forge = (sync: Sync) => Sync | undefined
 
 /**
- * Withholds its ACCEPTs, so that decisions depend on the others and few replicas know of them. When it leads a new
- * regency, it forges its SYNC, and proposes different values at the heights that the forged SYNC leaves unbound.
+ * An adversary that withholds its ACCEPTs, so that a decision needs the other replicas' votes and few replicas learn of
+ * it. When it leads a new regency, it forges its SYNC, and proposes different values at the heights that the forged
+ * SYNC leaves unbound.
  */
 class Usurper {
   readonly #tools: Tools

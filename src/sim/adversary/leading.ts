@@ -4,7 +4,10 @@ import { OtherValues } from '../../adversary/other-values.js'
 import { proposingTwo } from '../../adversary/strategies.js'
 import { type Digest, LIMITS, type Propose } from '../../protocol/types/index.js'
 
-/** Probability that an oversized proposal may even exceed the number of batches that the message format allows. */
+/**
+ * Probability that an oversized proposal is allowed one batch more than the message format permits, which makes it
+ * malformed.
+ */
 const MALFORMED_CHANCE = 0.1
 
 export const equivocateToOne = proposingTwo((to, { victim }) => to === victim)

@@ -152,7 +152,10 @@ export class Mutator {
     return { ...certificate, ...this.#random.pick(changes) }
   }
 
-  /** Removes an element, changes the order, or duplicates an element. */
+  /**
+   * Returns a copy of a list with its first element removed, its order reversed, or its last element replaced by the
+   * first.
+   */
   #list<T>(items: readonly T[]): readonly T[] {
     return this.#random.pick([items.slice(1), [...items].reverse(), [...items.slice(0, -1), ...items.slice(0, 1)]])
   }

@@ -61,7 +61,8 @@ function otherEnvelope(signed: Signed, field: EnvelopeField, { codec, random, si
   const kind = field === 'kind' ? random.pick(KINDS.filter((other) => other !== message.kind)) : message.kind
   const by = field === 'sender' ? victim : sender
   const wrong = field === 'signature' ? signature.map((byte) => byte ^ 1) : signature
-  // Under another kind the same body has another meaning, so it is signed accordingly.
+  // A signature covers the message kind. If the kind was changed and the body still decodes, sign the message again so
+  // that the signature is valid.
   const read = decodeEnvelope(codec, encodeEnvelope(kind, by, view, body, wrong))
   const again = field === 'kind' && read !== undefined ? signWith(read.statement) : wrong
   return encodeFrame({ kind: 'envelope', bytes: encodeEnvelope(kind, by, view, body, again) })

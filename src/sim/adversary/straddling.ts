@@ -23,7 +23,8 @@ export const straddleViews: MakeActor = (tools) => {
       attacked.add(`${view} ${to}`)
       return [...usual, ...atBorder(tools, next, message.regency, nowMs + to)]
     },
-    // After its removal, it continues to vote with its last key.
+    // After this replica has been removed from the view, it keeps voting: it signs copies of the victim's votes with
+    // its last key.
     heard: (frame) => {
       if (frame.kind !== 'envelope' || views()?.current.members.has(self) !== false) return []
       const signed = decodeEnvelope(codec, frame.bytes)?.signed

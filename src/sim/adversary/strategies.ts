@@ -57,7 +57,10 @@ export const STRATEGIES = [
    * Adds forged votes in another replica's name to each of its messages, and fetch requests to each status (rule P1).
    */
   'flood',
-  /** Pads its STOPDATA to the largest size, so that a SYNC with it would be too large. Never leads (rule R6). */
+  /**
+   * Pads its STOPDATA to almost the maximum message size, so that a SYNC that included it would be too large. Never
+   * leads (rule R6).
+   */
   'pad-stop-data',
   /** As leader of a new regency, sends a SYNC with one defect, and proposes other values as if it were valid (rule R6). */
   'botch-sync',

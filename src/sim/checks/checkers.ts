@@ -45,12 +45,12 @@ export class Agreement {
     return undefined
   }
 
-  /** Forgets the blocks that a recovery left behind. */
+  /** Forgets the blocks above `base`, which a recovery has abandoned. */
   rewind(base: Height): void {
     for (; this.#height > base; this.#height--) this.#hashes.delete(this.#height)
   }
 
-  /** The highest decided block. */
+  /** The height of the highest decided block. */
   get height(): Height {
     return this.#height
   }
@@ -70,7 +70,7 @@ export class ExactlyOnce {
     return this.#places.has(id)
   }
 
-  /** Forgets the blocks that a recovery left behind. */
+  /** Forgets the blocks above `base`, which a recovery has abandoned. */
   rewind(base: Height): void {
     for (const [id, place] of this.#places) if (Number.parseInt(place, 10) > base) this.#places.delete(id)
   }
@@ -97,7 +97,10 @@ export function acknowledgedProblem({ id, height, index, receipt }: Acknowledged
   return kept !== undefined && equalBytes(kept, receipt) ? undefined : `transaction ${id} now has a different receipt`
 }
 
-/** Checks whole blocks with the keys of the view: links, roots, signatures. Blocks must arrive in ascending order. */
+/**
+ * Checks whole blocks: their hash links, their Merkle roots, and their signatures against the keys of their view.
+ * Blocks must arrive in ascending order.
+ */
 export class ChainCheck {
   readonly #suite: CryptoSuite
   readonly #networkId: Uint8Array
@@ -124,8 +127,9 @@ export class ChainCheck {
   }
 
   /**
-   * A block may lack its own certificate if a higher one covers it, but not at the end of a view.
-   * @param parent the block below; absent if it was pruned
+   * Checks one block. A block may lack its own certificate if a higher block's certificate covers it, unless it is the
+   * last block of a view.
+   * @param parent the previous block, or `undefined` if it was pruned
    */
   check(
     record: BlockRecord,
@@ -253,8 +257,8 @@ export function boundProblem(status: ReplicaStatus, bounds: Bounds): Problem {
 }
 
 /**
- * Once every transaction is final or expired, a replica holds none. Batches named by values of open instances remain,
- * because a prepared certificate may still need them.
+ * Checks that a replica holds no transactions once all of them are final or expired. It may still hold batches that the
+ * values of open instances refer to, because a prepared certificate may need them.
  */
 export function leftoverProblem(status: ReplicaStatus): Problem {
   const names = status.openInstances > 0 ? LEFT_WITH_INSTANCES : [...LEFT_WITH_INSTANCES, 'heldBatches' as const]

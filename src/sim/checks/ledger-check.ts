@@ -30,7 +30,7 @@ export class LedgerCheck {
     const held = ledger.held()
     const genesis = ledger.header(0)
     let parent = hasHeight(held, 1) ? { hash: genesis?.hash ?? '', timeMs: genesis?.header.timeMs ?? 0 } : undefined
-    /** Blocks since the last certificate. */
+    /** Number of consecutive blocks, up to the current one, that have no certificate of their own. */
     let uncovered = 0
     const deployments = new DeploymentHistory(ledger)
     this.#chain.learn(ledger)

@@ -9,14 +9,18 @@ import type { World } from '../world.js'
 import type { Agreement } from './checkers.js'
 
 /**
- * How many heights must become final for backed-off timeouts to return to normal, and the time allowed for that, in ms.
+ * `SETTLED_HEIGHTS` heights must become final before backed-off timeouts return to normal. `SETTLE_MS_MAX` is the time
+ * allowed for that.
  */
 const SETTLED_HEIGHTS = 6
 const SETTLE_MS_MAX = 90_000
 const SETTLE_PAUSE_MS = 700
 /** Time allowed for previously lost or reordered batches to arrive, so that no lane still has a gap, in ms. */
 const LANES_WHOLE_MS = 10_000
-/** The pause between submissions to a replica, in ms: long if there are only a few, and short otherwise. */
+/**
+ * Pauses between submissions to a replica, in ms. The long pause is used if the replica gets at most `FEW`
+ * transactions, and the short one otherwise.
+ */
 const CALM_PAUSE_MS = 3_000
 const BUSY_PAUSE_MS = 400
 const FEW = 5
@@ -38,7 +42,10 @@ export interface ServiceTerms {
   readonly proposalMs: number
 }
 
-/** K: free proposals after which an unserved lane justifies a STOP (rule L3). */
+/**
+ * Returns K: once a lane has waited for more than K free proposals, replicas may send a STOP (rule L3). A proposal is
+ * free if no SYNC binds its value.
+ */
 export const dutyProposals = ({ n, window }: Pick<ServiceTerms, 'n' | 'window'>): number => n + window
 
 /**
@@ -75,7 +82,10 @@ export class LivenessCheck {
   readonly #agreement: Agreement
   readonly #roundTripMs: number
   readonly #transactionMs: number
-  /** The highest regency after the network had settled; absent if a replica has a reason to change it. */
+  /**
+   * The highest regency at the time the network settled. `undefined` outside a stable period, or if a replica has a
+   * valid reason to request another leader.
+   */
   #regency: number | undefined
 
   constructor(world: World, workload: Workload, agreement: Agreement, link: LinkQuality, transactionMs = 0) {

@@ -22,9 +22,12 @@ interface Said {
   readonly view: ViewId
   /** The message sent for each slot that permits only one, such as the WRITE for a height and regency. */
   readonly words: Map<string, string>
-  /** The highest instance that its ACCEPTs of a regency cover. Each ACCEPT includes every open height below. */
+  /**
+   * For each regency, the highest height that the replica's ACCEPTs cover. An ACCEPT also covers every open height
+   * below its own.
+   */
   readonly accepted: Map<Regency, Height>
-  /** The regency of its latest STOPDATA. It must not vote in any earlier one. */
+  /** The regency of the replica's latest STOPDATA. The replica must not vote in any earlier regency. */
   left: Regency
 }
 
@@ -99,7 +102,7 @@ export function viewProblem({ view, message }: Signed, orders: (height: Height) 
  */
 function wordProblem(said: Said, place: string, word: string, regency: Regency): Problem {
   const before = said.words.get(place)
-  // The same message, resent.
+  // Resending the same message is allowed.
   if (before === word) return undefined
   if (before !== undefined) return `${place}: ${word} after ${before}`
   if (regency < said.left) return `${place} after its STOPDATA of regency ${said.left}`

@@ -2,8 +2,8 @@ import type { Address } from '../network.js'
 import type { SimMs } from '../scheduler.js'
 
 /**
- * Violations. `stuck`, `unserved` and `needless-change` are failures to make progress; all others are safety violations
- * or bugs.
+ * The kinds of violation. `stuck`, `unserved` and `needless-change` are failures to make progress. All others are
+ * safety violations or bugs.
  */
 export type ViolationKind =
   /** Two correct replicas have different blocks at one height. */
@@ -24,7 +24,7 @@ export type ViolationKind =
   | 'stale-read'
   /** A query to deployed code returned a wrong answer. */
   | 'code'
-  /** Progress did not resume after a heal. */
+  /** Progress did not resume after all faults had been healed. */
   | 'stuck'
   /** In a stable network, a transaction that a correct replica accepted did not become final in time. */
   | 'unserved'
@@ -32,7 +32,7 @@ export type ViolationKind =
   | 'needless-change'
   /** A resource grew beyond its bound. */
   | 'bound'
-  /** A replica was accused of misbehaviour although none misbehaves. */
+  /** A replica was accused of misbehaviour although no replica in the history misbehaves. */
   | 'accused'
   /** A correct replica contradicted its earlier messages. */
   | 'broken-promise'

@@ -2,12 +2,13 @@ import { formatCodeFile } from '../../contracts/code/code-file.js'
 
 /** The names of the deployed contracts, which all run the same script. */
 export const DEPLOYED: readonly string[] = ['purses', 'wallets']
-/** The invariant: the two purses add up to this at every height. */
+/** The sum of the two purses in each contract's state. It must be the same at every height. */
 export const TOTAL = 1_000
 
 /**
  * Returns the contract's source. `move` transfers from one purse to the other, and `spill` runs out of fuel halfway
- * through. The total would also break if the variable `calls` persisted between calls.
+ * through. The purses would stop adding up to `TOTAL` if the changes of `spill` were kept, or if the variable `calls`
+ * persisted between calls.
  */
 const scriptOf = (version: number): string => `
   let calls = 0
@@ -25,7 +26,7 @@ const scriptOf = (version: number): string => `
 
 export function fileOf(contract: string, version: number): string {
   const call = { summary: '', args: { type: 'object', additionalProperties: false }, refusals: [] }
-  // The versions differ in their costs, on which replicas must also agree.
+  // Give the versions different method costs, to test that replicas also agree on those.
   const methods = ['move', 'spill'].map((name) => ({
     ...call,
     name,

@@ -16,7 +16,10 @@ const BURST_MAX = 16
 const VALID_FOR_MS = 45_000
 const SIGNING_MS_SPREAD = 30
 const WITHDRAW_CHANCE = 0.1
-/** Larger than the number of transactions in any block. */
+/**
+ * Multiplier that combines a height and an index within the block into one position. It exceeds the number of
+ * transactions in any block.
+ */
 const BLOCK_POSITIONS = 2 ** 20
 
 interface MadeCall {
@@ -26,7 +29,7 @@ interface MadeCall {
   readonly number: number
   /** Whether the program was told that this call will never execute. */
   isWithdrawn: boolean
-  /** Its position in the chain, once a correct replica has written it. */
+  /** The call's position in the chain, once a correct replica has written it. */
   position: number | undefined
 }
 
@@ -68,7 +71,10 @@ export class Programs {
     scheduler.after(1 + this.#random.below(PAUSE_MS_SPREAD), () => this.run(untilMs))
   }
 
-  /** Starts a fresh read on some replica. The hardest moment is just after a block has become final on another. */
+  /**
+   * Starts a fresh read on a random replica. Such a read is most likely to be stale just after a block has become final
+   * on another replica.
+   */
   read(): void {
     const world = this.#world
     const machine = this.#random.pick(world.machines)
@@ -105,7 +111,7 @@ export class Programs {
     }
   }
 
-  /** Forgets the blocks that a recovery left behind. */
+  /** Forgets the blocks above `base`, which a recovery has abandoned. */
   rewind(base: Height): void {
     for (const call of this.#calls.values())
       if ((call.position ?? 0) >= (base + 1) * BLOCK_POSITIONS) call.position = undefined

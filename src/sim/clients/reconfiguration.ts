@@ -19,8 +19,8 @@ const PATIENCE_MS_MAX = 600_000
 const REPLICAS_MAX = 7
 const REPLICAS_MIN = 4
 /**
- * The probability that a vote changes the proposal bounds. The cost bounds below are low enough for a history's few
- * transactions to reach them.
+ * The probability that a vote changes the proposal bounds. The proposed cost bounds, from `COST_MIN` and `COST_SPREAD`,
+ * are low enough for a history's few transactions to reach them.
  */
 const BOUNDS_CHANCE = 0.3
 const COST_MIN = 2
@@ -28,7 +28,7 @@ const COST_SPREAD = 8
 
 interface Proposed {
   readonly proposal: number
-  /** Numbers of the replicas that the proposal would add. */
+  /** Ids of the replicas that the proposal would add. */
   readonly replicas: readonly number[]
 }
 
@@ -51,7 +51,7 @@ export class Reconfiguration {
   readonly #pauseMs: SimMs | undefined
   #joiners = 0
   #stopped = false
-  /** Views that took effect because of these changes. */
+  /** Number of changes that have been approved. */
   changes = 0
 
   /** @param pauseMs time between two changes; some minutes by default */

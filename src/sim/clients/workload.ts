@@ -13,14 +13,23 @@ import type { World } from '../world.js'
 /** Called when a client receives a receipt from a machine, with the block that contains the transaction. */
 export type OnAcknowledged = (acknowledged: Acknowledged, machine: Machine, block: FinalBlock) => void
 
-/** Time after which a client without an outcome tries another replica, ms. */
+/**
+ * Minimum time after which a client without an outcome tries another replica, in ms. A random extra of up to
+ * `PATIENCE_MS_SPREAD` is added.
+ */
 const PATIENCE_MS_MIN = 2_000
 const PATIENCE_MS_SPREAD = 6_000
-/** Validity of a transaction, ms: less than the dedup window, so that clocks may differ. */
+/**
+ * Minimum validity of a transaction, in ms. Even with the random extra of up to `VALID_FOR_MS_SPREAD`, it stays below
+ * the dedup window, to allow for clock differences.
+ */
 const VALID_FOR_MS_MIN = 15_000
 const VALID_FOR_MS_SPREAD = 30_000
 
-/** Validity of a transaction that only one replica receives, ms: longer than finality may take. */
+/**
+ * Validity of a transaction that only one replica receives, in ms. It must exceed the time that the transaction may
+ * take to become final.
+ */
 const SERVED_VALID_FOR_MS = 55_000
 
 /** How many transactions are sent on each side of a partition, and the period in ms over which they are spread. */
@@ -49,12 +58,12 @@ export interface Served {
 }
 
 /**
- * The clients of all organizations, with bursts, steady traffic and silence. Remembers the receipts that they were
- * given.
+ * Simulates the clients of all organizations, whose traffic has bursts, steady phases and pauses. Remembers the
+ * receipts that they were given.
  */
 export class Workload {
   readonly acknowledged = new Map<Digest, Acknowledged>()
-  /** All transactions ever created. */
+  /** Number of transactions created so far. */
   submitted = 0
   readonly #world: World
   readonly #random: Random
@@ -85,7 +94,7 @@ export class Workload {
 
   /**
    * Creates a transaction and submits it to a replica, and to others if there is no answer, until it is final or
-   * expired. If several replicas are given, it starts with one of them.
+   * expired. If `first` lists any replicas, the first attempt goes to one of them.
    */
   submit(call?: Call, first?: readonly Address[]): Submission {
     const { scheduler } = this.#world
@@ -96,7 +105,7 @@ export class Workload {
     return submission
   }
 
-  /** Creates a transaction that only this replica receives, once. */
+  /** Creates a transaction and submits it once, to this replica only. */
   serve(machine: Machine): Served {
     const { scheduler } = this.#world
     const { organization } = machine

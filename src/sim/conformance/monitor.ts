@@ -10,7 +10,7 @@ import { SpecNode } from './node.js'
 import type { Sent } from './sent.js'
 import { Steps } from './steps.js'
 
-/** A status with one of these abstentions does not count as an answer (rule T2). */
+/** A peer's status does not count towards the quorum of answers if it reports one of these abstentions (rule T2). */
 const NO_ANSWER: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 export interface MonitorModules {
@@ -40,7 +40,10 @@ export class Monitor {
   #before: LogState | undefined
   #core: ReplicaCore | undefined
   #steps: Steps | undefined
-  /** The messages that a core has decided to send, as opposed to copies that peers return. */
+  /**
+   * The message objects that this machine's core has decided to send. This distinguishes them from copies of the same
+   * messages that peers send back.
+   */
   readonly #own = new WeakSet<Message>()
   /** The WRITEs that the last clean-shutdown record had to contain. */
   #markWrites: SpecNode['writes'] | undefined
@@ -103,10 +106,13 @@ export class Monitor {
     this.#change((state) => state.apply(record))
   }
 
-  /** A compaction is invisible to the specification, so it must keep whatever a guard reads (rule D5). */
+  /**
+   * Checks and records a log compaction. The specification has no compaction, so the new log must keep everything that
+   * a guard reads (rule D5).
+   */
   #rewrite(records: readonly LoggedRecord[]): void {
-    // A process that was killed during one compaction may still begin the next. Ignore that one, because it never
-    // reaches the disk.
+    // A process that was killed during one compaction may still begin another. Ignore that second compaction, because
+    // it never reaches the disk.
     if (this.#core !== undefined && this.#modules.running() === undefined) return
     const next = LogState.of(records)
     if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
@@ -123,8 +129,8 @@ export class Monitor {
     const unsynced = this.#unsynced
     const covered = [...unsynced]
     await done
-    // A different list means that the process has restarted. Otherwise, apply the changes that no other sync has
-    // applied yet.
+    // If `#unsynced` is a different list by now, the process has restarted and this sync no longer counts. Otherwise,
+    // apply the covered changes that no other sync has applied yet.
     if (unsynced !== this.#unsynced) return
     while (unsynced[0] !== undefined && covered.includes(unsynced[0])) unsynced.shift()?.(this.#logs.synced)
   }
@@ -146,7 +152,8 @@ export class Monitor {
     node.tip = header.height
     node.final = header.height
     node.headers.set(header.height, hash)
-    // The certificate at the tip may prove a later regency.
+    // The new core may start in a later regency than its log shows, because the certificate at the ledger's tip can
+    // prove one.
     const { regency } = core.status()
     if (regency > node.regency) this.#modules.report(this.#steps.install(regency))
   }

@@ -19,12 +19,12 @@ export interface NodeModules {
   readonly viewAt: (height: Height) => ViewId
 }
 
-/** A quorum is written as its members' numbers, such as ` 0 1 3 `. */
+/** Encodes a quorum as a string of its members' ids, such as ` 0 1 3 `. */
 export const quorumText = (members: readonly ReplicaId[]): string => ` ${members.join(' ')} `
 
 /**
- * The specification's variables for one process in one view. They follow from the replica's inputs, log records and
- * messages, and never from the core's own bookkeeping.
+ * The specification's variables for one process in one view. Their values are derived from the replica's inputs, log
+ * records and messages, and never from the core's own bookkeeping.
  */
 export class SpecNode {
   readonly view: View
@@ -72,7 +72,7 @@ export class SpecNode {
       wroteIn: (_: number, h: Height) => this.writes.get(h)?.regency ?? 0,
       barredIn: () => this.barredIn,
       barKnown: () => this.answers.size >= this.votes,
-      // The lowest H that any quorum of the answers permits.
+      // The lowest height H such that a quorum of the answers report a final height of at most H.
       barHeight: () =>
         [...this.answers.values()].map(({ height }) => height).sort((a, b) => a - b)[this.votes - 1] ?? 0,
       lost: () => logs.logged.lost !== undefined,

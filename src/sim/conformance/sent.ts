@@ -2,7 +2,10 @@ import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../
 
 /** Records the votes and requests that each replica has actually sent. This determines which certificates can exist. */
 export class Sent {
-  /** The specification lets a Byzantine replica count as having sent everything. */
+  /**
+   * Returns whether a replica is Byzantine. In the specification, such a replica counts as having sent every possible
+   * message.
+   */
   readonly #isByzantine: (replica: ReplicaId) => boolean
   readonly #writes = new Map<string, Set<ReplicaId>>()
   readonly #stops = new Map<string, Regency>()

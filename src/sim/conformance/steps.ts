@@ -33,13 +33,19 @@ export interface StepModules extends NodeModules {
 export class Steps {
   readonly node: SpecNode
   readonly #modules: StepModules
-  /** For each ACCEPT that the core has decided to send: its final height and header at that time. */
+  /**
+   * For each ACCEPT that the core has decided to send, its floor: the replica's final height at that time (but below
+   * the ACCEPT's own height), and the header hash at that height.
+   */
   readonly #floors = new Map<string, readonly [Height, Digest | undefined]>()
   readonly #queued = new Set<string>()
   readonly #sentAccepts = new Set<string>()
-  /** The last status that was checked. An idle replica repeats it. */
+  /**
+   * A summary of the last status that was checked. An idle replica keeps sending the same status, which need not be
+   * checked again.
+   */
   #answered = ''
-  /** Set while a step is evaluated that the replica has not taken. */
+  /** Set while `consider` evaluates a step that the replica has not actually taken. */
   #isHypothetical = false
 
   constructor(node: SpecNode, modules: StepModules) {
@@ -168,7 +174,7 @@ export class Steps {
       sender: (sender: ReplicaId) => sender,
       stopDataIn: (_: string, sender: ReplicaId) => sender,
       syncQuorum: () => quorumText([...all.keys()]),
-      // The ingress has verified their signatures.
+      // Always true, because the replica's ingress has verified the signatures of the STOPDATA messages.
       sentStopData: () => true,
     }
     return this.#check(write, { h, v, base, gap, highest: highestAt(h) }, meanings)
@@ -231,8 +237,8 @@ export class Steps {
 
   /**
    * Evaluates an action's guards.
-   * @param heights the heights that the guards quantify over. At any other height, the premise is false or a hash
-   * covers it.
+   * @param heights the heights that the guards quantify over. Other heights need no check, because there either the
+   * guard's premise is false or a header hash covers them.
    */
   #check(
     action: Action,

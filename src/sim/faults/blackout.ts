@@ -7,7 +7,7 @@ import type { Address } from '../network.js'
 import type { World } from '../world.js'
 import type { Fault } from './fault.js'
 
-/** The consensus messages that the isolated machine may still send. Neither proves that a height is final. */
+/** The consensus messages that the isolated machine may still send. Neither kind proves that a height is final. */
 const HARMLESS: readonly MessageKind[] = ['propose', 'write']
 const PROOFS: readonly Frame['kind'][] = ['certificate', 'status', 'reply', 'snapshot-reply', 'installation']
 
@@ -68,7 +68,7 @@ export class Blackout {
       this.#isThawed = true
       return
     }
-    // The last ACCEPTs are still in flight to the isolated machine.
+    // Wait `holdMs` before cutting the power, because the last ACCEPTs are still in flight to the isolated machine.
     this.#world.scheduler.after(holdMs, () => {
       if (this.#armed === fault) this.#strike(fault, lone)
     })

@@ -29,7 +29,10 @@ export const FAULT_KINDS = [
   'compaction',
   'pause',
   'slow-loop',
-  /** `skew` shifts clocks within the drift bound. `jump` and `wall-jump` exceed it, at fewer than Q replicas. */
+  /**
+   * `skew` shifts clocks within the drift bound. `jump` and `wall-jump` exceed the bound, but affect less than a quorum
+   * of replicas.
+   */
   'skew',
   'jump',
   'wall-jump',
@@ -59,7 +62,7 @@ export const LASTING: readonly FaultKind[] = ['rot-log', 'rot-ledger', 'lost-dis
 /** A fault that is active from `at` to `until` within its round. */
 export interface Fault {
   readonly kind: FaultKind
-  /** ms since the start of the round. */
+  /** Start of the fault, in ms since the start of the round. */
   readonly at: SimMs
   readonly until: SimMs
   readonly targets: readonly Address[]
@@ -90,7 +93,7 @@ export interface LeftBehind {
   readonly survivor: Address
   /** Minimum number of receipts that the SDK gets for blocks above the base. */
   readonly receipts: number
-  /** A replica that the operators overlook, and that therefore keeps those blocks. None by default. */
+  /** A replica that the operators overlook, and that therefore keeps the abandoned blocks. None by default. */
   readonly overlooked?: Address
   /** Whether the overlooked replica reconnects while the others are starting the new view. */
   readonly returnsEarly: boolean

@@ -24,9 +24,9 @@ export class Faults {
   readonly #links: LinkFaults
   readonly #ambush: Ambush
   readonly #blackout: Blackout
-  /** Machines affected by the current faults. */
+  /** The machines that each active fault affects. */
   readonly #struck = new Map<Fault, readonly Machine[]>()
-  /** Copies of disks made by the current faults. */
+  /** The disk copies that each active `old-disk` fault has made, to be restored when it ends. */
   readonly #backups = new Map<Fault, ReadonlyMap<Machine, Backup>>()
 
   constructor(world: World) {
@@ -54,7 +54,7 @@ export class Faults {
 
   /**
    * Returns the machine at an address. With the `joined` parameter, it prefers the machine that joined last, because
-   * after losing its disk that one restarts in a view that it is not a member of.
+   * that is the harder case: after losing its disk, it restarts in the genesis view, of which it is not a member.
    */
   #target({ parameters }: Fault, address: Address): Machine {
     const machines = this.#world.machines.filter(mayVote)
@@ -150,7 +150,8 @@ export class Faults {
         return
       case 'rot-log':
         machine.faulty = true
-        // Damage in the last group of a log can look like a torn write, which hides the loss of records.
+        // Damage in the log's last group of records can look like a torn write, so the replica may not notice that it
+        // has lost records.
         machine.forgetful = true
         world.losePower(machine)
         machine.disk.flipBit('wal')

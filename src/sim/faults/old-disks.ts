@@ -4,8 +4,8 @@ import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from '.
 
 /**
  * Returns the state of a disk that was just restored from a backup. `mustBeTold` is set if the other replicas are
- * certain to reveal the restore: any Q - 1 of their responses include an ACCEPT that is too high to be in the restored
- * log.
+ * certain to reveal the restore: among any Q - 1 of their responses, where Q is the quorum size, one includes an ACCEPT
+ * from this replica that is too high to be in the restored log.
  */
 export function oldDiskOf(machine: Machine, { height }: Backup, machines: readonly Machine[], window: number): OldDisk {
   const holders = machines.filter(mayVote).filter((other) => {
@@ -20,7 +20,7 @@ export function oldDiskOf(machine: Machine, { height }: Backup, machines: readon
 }
 
 /**
- * Returns whether a message counts as a vote, which a replica may send only after asking for its earlier ones (rule
- * T1).
+ * Returns whether a message counts as a vote. A replica may send votes only after it has asked its peers for its own
+ * earlier votes (rule T1).
  */
 export const isVote = ({ message }: Signed): boolean => message.kind !== 'stop'

@@ -8,7 +8,10 @@ import type { Machine, Running } from '../machine.js'
 import { EPOCH_MS } from '../process.js'
 import type { World } from '../world.js'
 
-/** Maximum time to wait until no vote is in flight, in ms. `LOST_MS` is how long the network then has no quorum. */
+/**
+ * `IDLE_MS_MAX` is the maximum time to wait until no vote is in flight. `LOST_MS` is how long the network then stays
+ * without a quorum.
+ */
 const IDLE_MS_MAX = 90_000
 const LOST_MS = 5_000
 

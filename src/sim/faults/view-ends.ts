@@ -8,8 +8,9 @@ const STREAM_TRANSACTIONS = 16
 const STREAM_PAUSE_MS = 15
 
 /**
- * Steers a history towards the situations that rule V1 covers. Once a view's last height is known, clients give the
- * leader work beyond it. In every second view, all replicas also restart before they reach that height.
+ * Steers a history towards the situations that rule V1 covers. Once a view's last height is known, clients send more
+ * transactions, so that the leader has reason to propose beyond that height. In every second view, all replicas also
+ * restart before they reach that height.
  */
 export class ViewEnds {
   readonly #world: World

@@ -2,7 +2,8 @@ import { Lang, parse, type SgNode } from '@ast-grep/napi'
 
 /**
  * An edit to the program, located by a declaration's name and a syntax pattern. It specifies no file and no literal
- * text, so it survives moved code, reformatting, new comments, and renaming of anything that the pattern leaves open.
+ * text, so it survives moved code, reformatting, new comments, and renaming of anything that the pattern matches with a
+ * variable.
  */
 export interface Edit {
   /** The name of a top-level function, class or constant, or `Class.method`. */

@@ -190,7 +190,8 @@ function runTests(root: string, files: readonly string[]) {
 
 /** Runs a program that prints a JSON object as its last line. Returns `undefined` if it prints none. */
 function resultOf<T>(cwd: string, args: readonly string[]): Promise<T | undefined> {
-  // Tests must load the compiled program, which contains the bug (vitest.config.ts). They may be of any tier.
+  // Make the tests load the compiled program, which contains the bug, and let tests of any tier run (see
+  // vitest.config.ts).
   const env = { ...process.env, ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: '' }
   const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'ignore'], timeout: RUN_MS_MAX })
   let output = ''

@@ -28,9 +28,9 @@ export interface BatchResult {
   readonly seeds: number
   readonly simulatedHours: number
   readonly faults: Readonly<Record<string, number>>
-  /** Safety violations and bugs. */
+  /** Number of histories that failed because of a safety violation or a bug. */
   readonly violations: number
-  /** Histories in which progress did not resume, or not in time. */
+  /** Number of histories in which progress did not resume, or did not resume in time. */
   readonly stuck: number
   readonly eventsPerSecond: number
   /** Simulated time divided by real time, over all cores. */

@@ -2,7 +2,10 @@ import type { Signed } from '../../protocol/types/index.js'
 import type { Machine } from '../machine.js'
 import type { Address } from '../network.js'
 
-/** Counters of a replica that indicate rare events. Each is part of the next observed state. */
+/**
+ * Names of the replica counters that indicate rare events. When one is incremented, its name becomes part of the
+ * machine's next observed state.
+ */
 const RARE_COUNTERS = [
   'compactions',
   'rollbacks',

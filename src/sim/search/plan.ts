@@ -8,14 +8,14 @@ import { type Fault, LASTING, type Round } from '../faults/fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from '../network.js'
 import { Planner } from './planner.js'
 
-/** All faults of one history. */
+/** The plan of one history: its network, its settings and all its faults. */
 export interface Plan {
   readonly n: number
   /** Number of observers, at the addresses after those of the replicas and their twins. */
   readonly observers?: number
   /** Number of organizations, if the network is to grow and shrink among them. */
   readonly organizations?: number
-  /** Time between two view changes in such a network, in ms. A few minutes by default. */
+  /** Time between two view changes if the network grows and shrinks, in ms. A few minutes by default. */
   readonly changePauseMs?: number
   /** Whether views end under load and across restarts (view-ends.ts). */
   readonly strikesViewEnds?: boolean
@@ -115,8 +115,8 @@ export const SCENARIOS = [
 export type Scenario = (typeof SCENARIOS)[number]
 /**
  * Maps seeds, modulo `SCENARIO_PERIOD`, to their scenarios. Dense histories look for safety bugs, so more of them are
- * steered towards the situations that the specification's guards protect against. The remaining seeds reveal the
- * planted bugs.
+ * steered towards the situations that the specification's guards protect against. Seeds that are not listed get no
+ * scenario, and include those that reveal the planted bugs.
  */
 export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
   plain: {
@@ -141,10 +141,11 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
 const SCENARIO_PERIOD = 20
 /** Duration of the faults in a round of `amnesia` or `botched-syncs`, in ms. */
 const STEERED_MS = 14_000
-/** Number of view changes that would fit into a history if each took no time beyond the pause before it. */
+/** Sets the pause between view changes in a scenario: the pause is the history's duration divided by this number. */
 const CHANGES = 30
 /**
- * Like `CHANGES`, for the `view-ends` scenario, which dense seeds also use. Each change costs about a hundred blocks.
+ * Replaces `CHANGES` in the `view-ends` scenario, which dense seeds also use. Each view change costs about a hundred
+ * blocks.
  */
 const VIEW_ENDS = 8
 /** Time between two view changes if both `grows` and `voters` are set, in ms. */
@@ -170,8 +171,8 @@ export interface PlanOptions {
 const FULL_REPLICAS_SALT = 0xf011
 
 /**
- * In most networks that prune, makes one or two replicas keep every block. The others delay pruning for them for a day,
- * for a minute, or not at all.
+ * In most networks that prune, makes one or two replicas keep every block. Before the other replicas prune a block that
+ * such a replica lacks, they wait for a day, for a minute, or not at all.
  */
 function withFullReplicas(plan: Plan, random: Random): Plan {
   if (plan.snapshots === undefined || random.chance(0.25)) return plan
@@ -235,7 +236,7 @@ function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLi
   const drawLine = (speeds: readonly number[]) => ({ upMbit: random.pick(speeds), downMbit: random.pick(speeds) })
   const lines = Array.from({ length: plan.organizations ?? plan.n }, () => drawLine(LINE_MBIT))
   const rounds = plan.rounds.map((round): Round => {
-    // An ambush depends on exact timing.
+    // Add no congestion to a round with an ambush, because an ambush depends on exact timing.
     if (round.faults.some(({ kind }) => kind === 'ambush')) return round
     const at = random.below(round.lastsMs / 2)
     const parameters = { ...drawLine(CONGESTED_MBIT), uploads: random.pick(UPLOADS) }
@@ -354,8 +355,8 @@ function withAdversary({ organizations, ...plan }: Plan, random: Random, strateg
 }
 
 /**
- * Shortens a round's faulty period to `STEERED_MS`, and makes the rest of it quiet. Steered faults cost many blocks,
- * and ordinary traffic after them tests nothing new.
+ * Shortens a round's faulty period to `STEERED_MS`, and adds the remaining time to its quiet period. A scenario's
+ * targeted faults produce many blocks, and ordinary traffic after them tests nothing new.
  */
 function steered({ lastsMs, restMs, faults }: Round): Round {
   return { lastsMs: STEERED_MS, restMs: Math.max(restMs, lastsMs + restMs - STEERED_MS), faults }

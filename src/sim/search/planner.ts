@@ -134,7 +134,7 @@ export class Planner {
     return [stall, first, second]
   }
 
-  /** See ambush.ts. */
+  /** Draws an ambush on a random replica (see ambush.ts). */
   #ambush(at: SimMs): Fault {
     const random = this.#random
     const until = at + AMBUSH_MS_MIN + random.below(AMBUSH_MS_SPREAD)
@@ -143,7 +143,7 @@ export class Planner {
     return { kind: 'ambush', at, until, targets: [random.below(this.#n)], parameters }
   }
 
-  /** See blackout.ts. */
+  /** Draws a blackout that spares one random replica (see blackout.ts). */
   #blackout(at: SimMs): Fault {
     const random = this.#random
     const until = at + BLACKOUT_MS_MIN + random.below(BLACKOUT_MS_SPREAD)
@@ -182,7 +182,7 @@ export class Planner {
     }
     if (this.#faultyClocks.length > 0 && random.chance(0.05)) return 'jump'
     const usual = FAULT_KINDS.filter((kind) => !SPECIAL.includes(kind))
-    // With a single replica, a wrong clock would become the chain's own time.
+    // A network with a single replica gets no `wall-jump`, because its wrong clock would determine the block time.
     return random.pick(this.#n === 1 ? usual.filter((kind) => kind !== 'wall-jump') : usual)
   }
 
@@ -193,7 +193,8 @@ export class Planner {
     }
     const shuffled = this.#shuffled()
     if (kind === 'power-all') return shuffled
-    // A quorum of wrong clocks moves the time of the chain itself, which no rule can prevent.
+    // Keep the wrong clocks below a quorum. A quorum of them would shift the block time itself, which no rule can
+    // prevent.
     const most = kind === 'wall-jump' ? Math.max(1, quorumOf(this.#n).votes - 1 - this.#faultyClocks.length) : this.#n
     return shuffled.slice(0, 1 + this.#random.below(most))
   }

@@ -17,7 +17,7 @@ const HOURS = 1
 /** Maximum number of rounds of a run. Each round multiplies the scenarios by 122, or by 16 if the halves are disjoint. */
 export const TWINS_ROUNDS_MAX = { all: 2, disjoint: 3, sample: 4 } as const
 
-/** The half with which a machine can communicate in one round. */
+/** The half of the network with which a machine can communicate in one round. */
 type Side = 'a' | 'b' | 'both'
 
 const SIDES: readonly Side[] = ['a', 'b', 'both']
@@ -59,7 +59,10 @@ export interface TwinsFailure {
 }
 
 export interface TwinsResult {
-  /** Number of scenarios of this size, up to renaming. */
+  /**
+   * Number of distinct scenarios with this many rounds. Scenarios that differ only in the numbering of the machines
+   * count once.
+   */
   readonly enumerated: number
   /** Number of scenarios that were run. */
   readonly scenarios: number
@@ -108,7 +111,8 @@ function alike(rounds: number): readonly Renaming[] {
 }
 
 /**
- * Returns the replicas to twin, one per group of interchangeable ones, each with the partition maps of its symmetries.
+ * Returns the replicas to twin, one from each group of interchangeable replicas. For each, `images` holds the partition
+ * maps (see `imagesOf`) of the renamings that keep it as the twinned replica.
  */
 function twinned(
   rounds: number,

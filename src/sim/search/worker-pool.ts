@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 
-/** Most objects of a history are short-lived. With a large young generation the garbage collector runs less often. */
+/**
+ * Heap sizes of a worker. Most objects in a history are short-lived, so a large young generation makes the garbage
+ * collector run less often.
+ */
 const RESOURCES = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 2_048 }
 
 /**

@@ -12,13 +12,14 @@ export interface Service {
    */
   readonly servedShare: number | undefined
   /**
-   * Latency of those calls, excluding refused ones. An open or expired call counts with the time that it has waited.
+   * Median and 99th percentile latency of the calls sent during the measurement, excluding refused ones. An open or
+   * expired call counts with the time that it has waited.
    */
   readonly p50Ms: number | undefined
   readonly p99Ms: number | undefined
   /** The longest stall: the longest time without a receipt. */
   readonly gapMs: number
-  /** `refused` and `expired` include the warm-up. */
+  /** Number of refused calls. Like `expired`, it includes the warm-up. */
   readonly refused: number
   readonly expired: number
 }
@@ -42,7 +43,7 @@ export interface Figures extends Service {
   readonly uploadShareOfUplink: number | undefined
   readonly uploadRefused: number | undefined
   readonly uploadExpired: number | undefined
-  /** How far the slowest late replica was behind at the end. */
+  /** Number of blocks by which the slowest late-starting replica was behind at the end. */
   readonly blocksBehind: number | undefined
   readonly faultActions: number | undefined
   /** The first disagreement, crash or false accusation. */
@@ -86,7 +87,8 @@ export function limitOf(settings: Settings, transactionBytes: number): number {
     const { upMbit, downMbit = Infinity } = lineOf(settings, id)
     return { laneMbit: loaded.includes(id) ? upMbit / (live.length - 1) : 0, downMbit }
   })
-  // A replica downloads every lane but its own, so any k replicas together download the load at least k - 1 times.
+  // A replica downloads every lane but its own, so any k replicas together download the total load at least k - 1
+  // times. The load is therefore at most the sum of the k slowest downlinks, divided by k - 1.
   const downlinks = lines.map(({ downMbit }) => downMbit).sort((a, b) => a - b)
   const mbit = Math.min(
     sum(lines.map(({ laneMbit }) => laneMbit)),

@@ -26,7 +26,7 @@ const uploading = (settings: Partial<Settings>): Scenario => ({
   atMost: { ...STEADY, p99Ms: 300 },
 })
 
-/** Half of the load that the five correct replicas' uplinks can carry. */
+/** Settings for seven replicas, with half of the load that the uplinks of the five correct ones can carry. */
 export const HALF_LOAD_OF_SEVEN = { replicas: 7, uplinkMbit: 10, rate: 120, payloadBytes: 4_000 } as const
 
 const attacked = (attack: Strategy): Scenario => ({

@@ -9,12 +9,12 @@ export interface Settings {
   readonly replicas: number
   readonly sites: Region
   readonly uplinkMbit: number
-  /** Unlimited if undefined. */
+  /** Downlink speed of each replica, in Mbit/s. Unlimited if `undefined`. */
   readonly downlinkMbit: number | undefined
   /** Replicas that have a slow link. */
   readonly slow: readonly ReplicaId[]
   readonly slowUplinkMbit: number
-  /** Defaults to `downlinkMbit`. */
+  /** Downlink speed of the `slow` replicas, in Mbit/s. Defaults to `downlinkMbit`. */
   readonly slowDownlinkMbit: number | undefined
   /** Links that silently drop everything, in both directions. */
   readonly cut: readonly (readonly [ReplicaId, ReplicaId])[]
@@ -22,7 +22,10 @@ export interface Settings {
   readonly rate: number
   /** Closed-loop load: the number of clients, each with one transaction in flight at a time. */
   readonly clients: number
-  /** The replicas that receive this load. If empty, all correct replicas that run from the start. */
+  /**
+   * The replicas that receive the load from `rate` or `clients`. If empty, all correct replicas that run from the start
+   * receive it.
+   */
   readonly at: readonly ReplicaId[]
   readonly payloadBytes: number
   /**
