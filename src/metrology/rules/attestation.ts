@@ -7,7 +7,7 @@ import { canonical, type SignedRawData } from './raw-data-statement.js'
 /** Rules for attesting the results of measuring programs, shared by the contract, the replicas and the clients. */
 
 /**
- * Raw data for a measuring program.
+ * Size of the raw data for a measuring program.
  * @limit bytes: `api/too-large`
  */
 export const RAW_DATA_BYTES_MAX = 8 * 1024 * 1024
@@ -29,7 +29,7 @@ export function saltedInputHash(suite: Pick<CryptoSuite, 'sha256'>, salt: Uint8A
 
 /** The fields that an instrument signs for a measurement that a program evaluates. */
 export interface SignedInputHash extends Omit<SignedRawData, 'inputs'> {
-  /** From {@link saltedInputHash}. */
+  /** The salted hash of the raw data, from {@link saltedInputHash}. */
   readonly inputHash: Digest
 }
 

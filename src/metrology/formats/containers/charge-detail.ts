@@ -8,7 +8,7 @@ export interface ChargeDetail {
   readonly id: string | undefined
   /** The protocol's own field names for `energy`, `start`, `end` and `hours`. */
   readonly names: typeof OCPI | typeof OICP
-  /** In kWh. */
+  /** The total energy, in kWh. */
   readonly energy: string
   /** The `ENERGY` volumes of OCPI's charging periods, in kWh. */
   readonly periodEnergies: readonly string[]
@@ -29,7 +29,7 @@ export interface ChargeDetail {
   readonly users: readonly string[]
   /** The id of the EVSE. */
   readonly outlet: string | undefined
-  /** Set on a placeholder for a record that could not be parsed. Its other members are empty. */
+  /** Set on a placeholder for a record that could not be parsed. All other fields are then empty. */
   readonly isUnread?: true
 }
 
@@ -46,7 +46,7 @@ export const countChargeDetails = (text: string): number =>
 
 export const unreadChargeDetail = (): ChargeDetail => ({ ...detailOf({}, OCPI, undefined), isUnread: true })
 
-/** Fields are truncated to this length, which is longer than any valid id, number or time. */
+/** Maximum number of characters kept of each field. It is more than any valid id, number or time has. */
 const MEMBER_LENGTH = 80
 
 type Members = Readonly<Record<string, unknown>>
@@ -74,7 +74,7 @@ function detailOf(members: Members, names: ChargeDetail['names'], id: string | u
     energy: text(members[names.energy]) ?? '',
     periodEnergies: volumesOf(members, 'ENERGY'),
     start: text(members[names.start]),
-    // OCPI 2.1.1 calls it `stop_date_time`.
+    // OCPI 2.1.1 names the end time `stop_date_time`.
     end: text(members[names.end] ?? members.stop_date_time),
     hours: text(members[names.hours]),
     sessionStart: text(members.SessionStart),

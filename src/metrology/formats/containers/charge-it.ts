@@ -79,7 +79,8 @@ function localSeconds(time: unknown): number {
 }
 
 /**
- * Returns NaN for a value that is out of range. Otherwise it could wrap around to the value that was actually signed.
+ * Parses an integer field, and returns NaN if it is invalid or out of range. Without the range check, a wrong number
+ * could wrap around to the signed value when it is encoded, and pass the signature check.
  */
 function integerOf(value: unknown, min: number, max: number): number {
   const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value

@@ -28,9 +28,9 @@ export const CONTAINER_LENGTH_MAX = 4_194_304
  */
 export const CONTAINER_RECORDS_MAX = 1_000
 /**
- * Containers and encodings around a record.
+ * Layers of containers and encodings around a record.
  *
- * Base64 in XML in base64 in OCPP 1.6 has five.
+ * For example, base64 in XML in base64 in an OCPP 1.6 message has five layers.
  * @limit levels: Deeper records are not found.
  */
 export const CONTAINER_DEPTH_MAX = 8
@@ -89,7 +89,8 @@ function recordsIn(text: string, depth: number): Contents {
   if (isProblem(decoded) || decoded.length > 0) return decoded
   const document = XML.test(text) ? xmlRecords(text) : undefined
   if (document !== undefined && !isProblem(document)) return collect(document, text, depth)
-  // Multiple documents, a document with trailing text, and logs are all searched as plain text.
+  // Report a parse error only for a top-level text that starts like an XML document. Multiple documents, a document
+  // with trailing text, and logs are all searched as plain text instead.
   const isBroken = document !== undefined && /^<[?!]/.test(text) && !/root/.test(document.problem)
   return isBroken && depth === 0 ? document : searchText(text, depth)
 }
@@ -107,7 +108,8 @@ function searchText(text: string, depth: number): Contents {
     }
   }
   const contents = collect(counted(), text, depth)
-  // If every signed value already has its charge detail record, any extra amount is just a list's total.
+  // Add no placeholders if every signed value already belongs to a charge detail record. Any extra amount in the text
+  // is then just the total of a list.
   if (isProblem(contents) || contents.every(({ chargeDetail }) => chargeDetail !== undefined)) return contents
   const length = Math.min(countChargeDetails(text) - parsedDetails, CONTAINER_RECORDS_MAX)
   return [...contents, ...Array.from({ length }, () => detailContent(unreadChargeDetail()))]

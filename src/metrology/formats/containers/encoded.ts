@@ -49,7 +49,7 @@ function fromAnyBase64(text: string): Uint8Array | undefined {
     try {
       return base64nopad.decode(digits.slice(0, length))
     } catch {
-      // The last group may be incomplete.
+      // The last group of four characters may be incomplete, so try again without it.
     }
   }
   return undefined

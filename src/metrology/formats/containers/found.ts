@@ -7,7 +7,7 @@ export interface ContainedRecord {
   readonly text: string
   /** The public key given by the container, in a form that `parseKeyText` accepts. It is not authenticated. */
   readonly publicKey: string | undefined
-  /** The charge detail record that contains it. */
+  /** The charge detail record that contains this record, if any. */
   readonly chargeDetail?: ChargeDetail
   /** Why the text is not a valid record, even though it contains signed data. */
   readonly damage?: string
@@ -16,8 +16,9 @@ export interface ContainedRecord {
 /** An item found in a container. It may be encoded, or be another container. */
 export interface Content extends ContainedRecord {
   /**
-   * Absent if the container labels the item as a record. A `guess` is dropped if it turns out not to be one. A `likely`
-   * item counts as a damaged record if other records were found alongside it.
+   * How uncertain it is that the item is a record. Absent if the container labels it as one. A `guess` is dropped if it
+   * turns out not to be a record. A `likely` item that cannot be read counts as a damaged record if other records were
+   * found alongside it.
    */
   readonly doubt?: 'guess' | 'likely'
 }
@@ -40,7 +41,7 @@ export function* guess(text: string, publicKey?: string): Found {
   if (text.length >= CONTENT_LENGTH_MIN) yield { ...unnamed(text, publicKey), doubt: 'guess' }
 }
 
-/** A SubjectPublicKeyInfo in hexadecimal or base64. */
+/** Matches the start of a SubjectPublicKeyInfo in hexadecimal or base64. */
 const KEY = /^(?:30(?:8[\da-f]{3,5}|[\da-f]{2})30|M[A-Z]\w[wB])/
 /** Minimum length of an encoded record. PEM and MIME lines, hashes and bare points are all shorter. */
 const ENCODED_LENGTH_MIN = 200

@@ -4,7 +4,7 @@ import { isProblem, type Problem } from '../frozen/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
 
 /**
- * Public key with its separators and the text around it.
+ * Length of a public key's text, including separators and any text around the key.
  * @limit characters: The key is not read.
  */
 export const KEY_TEXT_LENGTH_MAX = 16_384

@@ -16,7 +16,7 @@ import { joinedOcmf } from './split-ocmf.js'
  */
 
 /**
- * Nesting of a message in JSON.
+ * Nesting depth of a JSON message.
  *
  * In known messages, a record lies at most seven levels deep.
  * @limit levels: Deeper records are not found.
@@ -27,7 +27,10 @@ type Members = Readonly<Record<string, unknown>>
 
 export const messageRecords = (message: unknown): Found => recordsIn(message, 0, undefined)
 
-/** @param outerKey the public key given by the nearest enclosing object */
+/**
+ * Yields the records and charge detail records in a JSON value, searching it recursively.
+ * @param outerKey the public key given by the nearest enclosing object
+ */
 function* recordsIn(value: unknown, depth: number, outerKey: string | undefined): Found {
   if (typeof value === 'string') yield* guess(value, outerKey)
   if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
@@ -50,7 +53,7 @@ function recordsOf(members: Members, publicKey: string | undefined): Found | und
   const { signed_values: values, encoding_method: encoding } = members
   if (typeof signedMeterData === 'string') return [{ format: nameOf(encodingMethod), text: signedMeterData, publicKey }]
   if (format === 'SignedData' && typeof value === 'string') return [unnamed(value, publicKey)]
-  // A line that `etalon meter sign` prints.
+  // An object with these three fields is a line of output from `etalon meter sign`.
   if (typeof instrument === 'string' && typeof format === 'string' && typeof message === 'string') {
     return [{ format: nameOf(format), text: message, publicKey }]
   }

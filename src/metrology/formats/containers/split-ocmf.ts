@@ -26,7 +26,7 @@ export function joinedOcmf(plain: string, signed: string, publicKey: string | un
   if (payload?.includes('"RD"') !== true) return signed
   if (/\}\s*\|\s*\{/.test(payload) && payload.includes('"SD"')) return `OCMF|${payload}`
   if (seal !== undefined) return `OCMF|${payload}|${seal}`
-  // A bare signature implies OCMF's default algorithm, which is only valid for a P-256 key.
+  // A signature without an algorithm name implies OCMF's default algorithm, which is valid only for a P-256 key.
   const key = publicKey === undefined ? undefined : parseKeyText(publicKey, 'p256')
   if (key === undefined || isProblem(key)) return { problem: `${SPLIT}, and its signature names no algorithm` }
   return `OCMF|${payload}|{"SD":"${bare}"}`

@@ -93,7 +93,8 @@ const ESCAPED = /^OCMF\|\s*\{(?:\s|\\[nrt])*["\\]"\w/
 
 /** Reads a record whose quotes are escaped, as in a JSON string or a CSV cell. */
 function quotedOcmf(text: string, start: number): Piece | undefined {
-  // There may be spaces or a label between the opening quote and the record.
+  // The record is quoted if a quote directly precedes it. It also is if its own quotes are escaped, because spaces or a
+  // label may separate it from the opening quote.
   if (text[start - 1] !== '"' && !ESCAPED.test(text.slice(start, start + CONTENT_LENGTH_MIN))) return undefined
   const rest = `"${text.slice(start, start + 2 * RECORD_LENGTH_MAX)}`
   const cell = /^"OCMF\|\s*\{\s*""(?:[^"]|"")*"/.exec(rest)?.[0]

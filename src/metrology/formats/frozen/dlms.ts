@@ -22,7 +22,7 @@ const UNITS: ReadonlyMap<number, string> = new Map([
 /** Returns `undefined` for units that are not in the table. */
 export const dlmsUnit = (code: number): string | undefined => UNITS.get(code)
 
-/** Largest absolute power of ten. Meters use -4 to 3. */
+/** Largest accepted magnitude of a scaler, which is a value's power of ten. Real meters use -4 to 3. */
 export const DLMS_SCALER_MAX = 18
 
 /** Returns value × 10^scaler as an exact decimal number, or `undefined` if the power is out of range. */

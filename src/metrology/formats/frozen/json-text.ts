@@ -17,13 +17,13 @@ export interface JsonNumber {
 export type JsonObject = ReadonlyMap<string, JsonText>
 
 /**
- * Nesting of JSON in a record.
+ * Nesting depth of the JSON in a record.
  * @limit levels: `pki/bad-record`
  */
 export const JSON_TEXT_DEPTH_MAX = 8
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
-/** Skips to the closing quote. JSON.parse checks the content. */
+/** Matches a string up to its closing quote. `JSON.parse` then validates its content. */
 const STRING = /"(?:[^"\\]|\\.)*"/y
 const QUOTE = 0x22
 const BACKSLASH = 0x5c

@@ -14,7 +14,7 @@ import { isProblem, type Problem } from './problem.js'
  */
 
 export interface Jws {
-  /** `undefined` means Ed25519. */
+  /** The signature scheme, where `undefined` means Ed25519. */
   readonly scheme: EcdsaScheme | RsaScheme | undefined
   /** The signed bytes: the encoded header and payload, joined by a dot. */
   readonly signed: Uint8Array
@@ -43,7 +43,7 @@ const SCHEMES: Readonly<Record<string, Jws['scheme']>> = {
 }
 
 /**
- * Header of a JWS.
+ * Length of a JWS header.
  * @limit characters: `pki/bad-record`
  */
 const JWS_HEADER_LENGTH_MAX = 1024

@@ -24,7 +24,7 @@ export interface Obis {
 }
 
 /**
- * OBIS code.
+ * Length of an OBIS code.
  * @limit characters: `pki/bad-record`
  */
 export const OBIS_LENGTH_MAX = 24

@@ -18,8 +18,8 @@ export const OCMF_READINGS_MAX = 512
 
 const INHERITED_FIELDS = ['TM', 'TX', 'ST', 'EF', 'RI', 'RU']
 /**
- * Longer values in inherited fields are treated as unreadable, because every reading that inherited one would parse it
- * again.
+ * Maximum length of an inherited field's value. Longer values are treated as unreadable, because every reading that
+ * inherited one would have to parse it again.
  */
 const INHERITED_LENGTH_MAX = 64
 
@@ -80,7 +80,10 @@ function inherit(inherited: Map<string, JsonText>, item: JsonObject): void {
 
 type Note = (text: string) => void
 
-/** @param raw the field RV, which is never inherited */
+/**
+ * Parses one reading from its own and its inherited fields.
+ * @param raw the reading's value, from the field RV, which is never inherited
+ */
 function parseReading(members: JsonObject, raw: JsonText | undefined, dialect: OcmfDialect, note: Note): Reading {
   const reason = textOf(members, 'TX')
   if (reason !== '' && !REASONS.test(reason)) note(`the reason TX ${shown(reason)} is unknown`)

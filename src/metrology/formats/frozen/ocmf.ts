@@ -37,7 +37,10 @@ export interface Ocmf {
   readonly notes: readonly string[]
 }
 
-/** Table 22 of the format, plus the brainpool spelling that manufacturers use, and curves that Chargy and others add. */
+/**
+ * Curves by their names in the `SA` field. These are the names in table 22 of the OCMF specification, the brainpool
+ * spellings that manufacturers use, and further curves that Chargy and other software support.
+ */
 const CURVE_NAMES: Readonly<Record<string, EcdsaCurve>> = {
   secp192k1: 'secp192k1',
   secp256k1: 'secp256k1',
@@ -53,13 +56,13 @@ const CURVE_NAMES: Readonly<Record<string, EcdsaCurve>> = {
   brainpoolP512r1: 'brainpoolP512r1',
 }
 
-/** Default if `SA` is missing (format, table 8 and table 22). */
+/** The signature algorithm if `SA` is missing (OCMF, tables 8 and 22). */
 const DEFAULT_ALGORITHM = 'ECDSA-secp256r1-SHA256'
 
 export function parseOcmf(text: string, dialect: OcmfDialect = PLAIN_OCMF): Ocmf | Problem {
   if (text.length > RECORD_LENGTH_MAX) return { problem: `the record has more than ${RECORD_LENGTH_MAX} characters` }
   const trimmed = text.trim()
-  // The payload may contain bars.
+  // Split at the last `|`, because the payload may contain that character too.
   const bar = trimmed.lastIndexOf('|')
   if (!trimmed.startsWith('OCMF|') || bar < 5) return { problem: 'a record has the form OCMF|payload|signature' }
   const seal = parseJsonText(trimmed.slice(bar + 1))

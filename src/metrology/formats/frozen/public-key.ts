@@ -40,7 +40,7 @@ export type RsaKey = {
 export type PublicKey = CurveKey | RsaKey
 
 /**
- * Public key in any form.
+ * Length of a public key in any encoding.
  *
  * An RSA key of 4,096 bits has 1,100 characters in hexadecimal.
  * @limit characters: `runtime/invalid-arguments`
@@ -50,7 +50,7 @@ export const PEM_LENGTH_MAX = 1_500
 const LABELLED = /^-----BEGIN PUBLIC KEY-----([^-]*)-----END PUBLIC KEY-----$/
 const ED25519_SPKI = fromHex('302a300506032b6570032100') as Uint8Array
 
-/** Open Charge Alliance, application note on signed meter values in OCPP. */
+/** The prefix that OCPP puts before a key (Open Charge Alliance, application note on signed meter values in OCPP). */
 const OCA_PREFIX = /^oca:base(?:16|64):asn1:/
 
 /** Names of the curves in a JWK (RFC 7518, RFC 8037, RFC 8812). */
@@ -138,9 +138,9 @@ function fromSpki(der: Uint8Array): PublicKey | Problem | undefined {
   return equalBytes(der, rsaSpki(modulus)) ? rsaKeyOf(modulus) : undefined
 }
 
-/** INTEGER 65537. */
+/** The DER encoding of the RSA exponent: INTEGER 65537. */
 const RSA_EXPONENT = fromHex('0203010001') as Uint8Array
-/** SEQUENCE { rsaEncryption, NULL } (RFC 3279, section 2.3.1). */
+/** The DER encoding of the RSA algorithm identifier: SEQUENCE { rsaEncryption, NULL } (RFC 3279, section 2.3.1). */
 const RSA_ALGORITHM = fromHex('300d06092a864886f70d0101010500') as Uint8Array
 /** Position of the modulus in a SubjectPublicKeyInfo. */
 const RSA_MODULUS_AT = 33
@@ -183,7 +183,10 @@ function parseDidKey(text: string): PublicKey | Problem {
   return { problem: 'the did:key is not of Ed25519, secp256k1, P-256, P-384 or P-521' }
 }
 
-/** `publicKeyMultibase` of a Multikey (W3C Controlled Identifiers 1.0): multicodec number and key in base58btc. */
+/**
+ * Returns a key as the `publicKeyMultibase` of a Multikey (W3C Controlled Identifiers 1.0): its multicodec prefix and
+ * its bytes, in base58btc. Returns `undefined` if the curve has no prefix.
+ */
 export function multikeyOf({ curve, compressed }: Pick<PublicKey, 'curve' | 'compressed'>): string | undefined {
   const code = MULTICODEC.find(([name]) => name === curve)?.[1]
   const bytes = fromHex(compressed)

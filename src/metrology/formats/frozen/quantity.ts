@@ -8,15 +8,15 @@ import { type Problem, parseUnit, type Unit } from './units.js'
 export interface QuantityText {
   /** Decimal number, including trailing zeros. */
   readonly value: string
-  /** D-SI notation. */
+  /** The unit, in D-SI notation. */
   readonly unit: string
   /** Expanded uncertainty in the same unit. */
   readonly uncertainty?: string | undefined
   /** Coverage factor k. */
   readonly coverageFactor?: string | undefined
-  /** Between 0 and 1, such as `0.95`. */
+  /** The probability that the true value lies within the uncertainty. It is between 0 and 1, such as `0.95`. */
   readonly coverageProbability?: string | undefined
-  /** For example `normal` or `uniform`. */
+  /** Name of the probability distribution, such as `normal` or `uniform`. */
   readonly distribution?: string | undefined
 }
 

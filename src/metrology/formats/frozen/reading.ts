@@ -25,7 +25,7 @@ export interface Reading {
   readonly obis: string | undefined
   /** Whether the register is cumulative. */
   readonly accumulating: boolean
-  /** D-SI notation, such as `\kilo\watt\hour`; absent if the unit is unknown to the format. */
+  /** The unit in D-SI notation, such as `\kilo\watt\hour`. Absent if the format does not define the unit. */
   readonly unit: string | undefined
   /**
    * The meter's status, where G means good (OCMF, table 10). `unread` if the format does not publicly document its

@@ -30,9 +30,12 @@ export type SmlTime =
   | { readonly kind: 'clock'; readonly seconds: number; readonly offsetSeconds: number }
   | { readonly kind: 'running'; readonly seconds: number }
 
-/** Times have 32 bits. */
+/** Largest valid time in seconds. SML times are unsigned 32-bit integers. */
 const SECONDS_MAX = 0xffff_ffff
-/** Largest accepted UTC offset. It must be bounded, because signatures cover only the local time. */
+/**
+ * Largest accepted UTC offset, in minutes. Signatures cover only the local time, so without a bound, a forged offset
+ * could move a reading to any time.
+ */
 const OFFSET_MINUTES_MAX = 14 * 60
 
 const GET_LIST_RESPONSE = 0x0701n

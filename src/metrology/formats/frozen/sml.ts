@@ -12,14 +12,14 @@ import type { Problem } from './problem.js'
 export type SmlValue = undefined | boolean | bigint | Uint8Array | readonly SmlValue[]
 
 /**
- * SML file.
+ * Size of an SML file.
  *
- * A list of a household meter has fewer than 1,000 bytes.
+ * The list of values from a household meter has fewer than 1,000 bytes.
  * @limit bytes: The record is not read.
  */
 export const SML_BYTES_MAX = 16_384
 /**
- * Nesting of an SML file.
+ * Nesting depth of an SML file.
  * @limit levels: The record is not read.
  */
 export const SML_DEPTH_MAX = 12
@@ -144,7 +144,7 @@ function readHead(reader: Reader): { readonly type: number; readonly length: num
   return { type: (first >> 4) & 7, length }
 }
 
-/** Meters omit leading bytes, so an integer has any length up to 8. */
+/** Decodes a big-endian integer. Meters omit leading bytes, so it can have any length up to 8 bytes. */
 function integerOf(bytes: Uint8Array, isSigned: boolean): bigint {
   const value = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n)
   return isSigned ? BigInt.asIntN(8 * bytes.length, value) : value

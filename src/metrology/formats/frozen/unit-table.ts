@@ -6,7 +6,7 @@
 /** Exponents of second, metre, kilogram, ampere, kelvin, mole and candela, in this order (SI Brochure, table 3). */
 export type Exponents = readonly [number, number, number, number, number, number, number]
 
-/** value = numerator / denominator × 10^tens */
+/** An exact conversion factor, whose value is numerator / denominator × 10^tens. */
 export interface Factor {
   readonly numerator: bigint
   readonly denominator: bigint

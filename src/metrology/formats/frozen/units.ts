@@ -11,12 +11,12 @@ export type { Problem } from './problem.js'
  */
 
 /**
- * D-SI unit.
+ * Length of a D-SI unit.
  * @limit characters: The unit is invalid.
  */
 export const UNIT_LENGTH_MAX = 256
 /**
- * Factors of a unit.
+ * Factors in a unit. For example, `\kilo\watt\hour` has two.
  * @limit factors: The unit is invalid.
  */
 export const UNIT_FACTORS_MAX = 16
@@ -55,7 +55,7 @@ export interface Unit {
 interface Part {
   readonly prefix: string
   readonly name: string
-  /** In twelfths; negative in the denominator. */
+  /** The exponent in twelfths. It is negative for a factor in the denominator. */
   readonly exponent: number
 }
 
@@ -163,7 +163,7 @@ function wrongUnit(prefix: string, { word, argument }: Token): string | undefine
   return undefined
 }
 
-/** @returns twelfths */
+/** Parses an exponent, and returns it in twelfths.@returns twelfths */
 function exponentOf(text: string): number | Problem {
   const problem = {
     problem: `an exponent is a number up to ${EXPONENT_MAX} such as 2, -1 or 1_2, and a multiple of a twelfth`,
@@ -256,7 +256,7 @@ function symbolOf(above: readonly Part[], below: readonly Part[]): string {
   return `${numerator}/${below.length === 1 ? denominator : `(${denominator})`}`
 }
 
-/** Twelfths as a reduced fraction: `2`, `-1`, `1_2`. */
+/** Formats a number of twelfths as a reduced fraction, such as `2`, `-1` or `1_2`. */
 function fraction(parts: number, bar: string): string {
   let divisor = EXPONENT_PARTS
   while (parts % divisor !== 0 || EXPONENT_PARTS % divisor !== 0) divisor -= 1
@@ -288,7 +288,8 @@ function factorOf(parts: readonly Part[]): Factor | undefined {
       own.tens + (before?.tens ?? 0),
     ]
     if (n === 1n && d === 1n && t === 0) continue
-    // The root of a factor is rarely exact, so roots of prefixed units are not converted.
+    // A root of a conversion factor is rarely exact. So a fractional exponent is converted only if its unit, including
+    // the prefix, has the factor 1.
     if (exponent % EXPONENT_PARTS !== 0) return undefined
     const power = exponent / EXPONENT_PARTS
     const times = BigInt(Math.abs(power))

@@ -18,7 +18,7 @@ export interface XmlElement {
 }
 
 /**
- * Nesting of a record or container in XML.
+ * Nesting depth of an XML record or container.
  * @limit levels: It is not read.
  */
 export const XML_TEXT_DEPTH_MAX = 16

@@ -10,7 +10,10 @@ export interface FuelReading {
   /** Increases with every refuel of the vehicle. */
   readonly sequence: number
   readonly volumeMicrolitre: number
-  /** Number of level samples behind each median. If the counts before and after the refuel differ, the smaller one. */
+  /**
+   * Number of fuel level samples behind the reading. The levels before and after the refuel are each a median of
+   * samples, and this is the smaller of the two counts.
+   */
   readonly samples: number
   readonly stationary: boolean
   /** Tank level after the refuel, in ppm. Many sensors read "full" above about 900,000. */

@@ -8,34 +8,37 @@ import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 /** An organization's archive. Only one is current at a time. */
 export type ArchiveRecord = {
   readonly organization: string
-  /** Numbers start at 1. */
+  /** The archive's number within its organization, starting at 1. */
   readonly archive: number
-  /** Chosen by the gateway, which uses it to recognize its archive. */
+  /** An id that the gateway chooses, and uses to recognize its archive. */
   readonly id: Digest
   readonly opened: { readonly height: Height; readonly timeMs: TimeMs }
-  /** `null` for the current archive. */
+  /** The block in which the archive ended, or `null` for the current archive. */
   readonly ended: ArchiveRecord['opened'] | null
   /** Its newest closing. */
   readonly last: Pick<ClosingRecord, 'closing' | 'root' | 'digest' | 'height' | 'timeMs'> | null
 }
 
-/** A closing: the root over the chains of all instruments in an archive. */
+/**
+ * A closing: a checkpoint of an archive. It records the Merkle root over the hash chains of all the archive's
+ * instruments.
+ */
 export type ClosingRecord = {
   readonly organization: string
   readonly archive: number
   /** Time of the block that opened the archive. */
   readonly openedMs: TimeMs
-  /** Numbers start at 1 in each archive. */
+  /** The closing's number within its archive, starting at 1. */
   readonly closing: number
   readonly root: Digest
-  /** Covers the roots and times of this closing and all earlier ones of its archive. */
+  /** A hash over the roots and times of this closing and all earlier closings of its archive. */
   readonly digest: Digest
   /** The block that recorded the closing. */
   readonly height: Height
   readonly timeMs: TimeMs
 }
 
-/** The all-zero digest. It precedes the first closing, and is the link of an empty chain. */
+/** The all-zero digest. It stands in for the predecessor of the first closing, and for the link of an empty chain. */
 export const NO_DIGEST: Digest = '0'.repeat(64)
 
 const CLOSING_TAG = utf8('etalon/closing/1\0')

@@ -30,7 +30,10 @@ export const judgeInAllZones = (
   anchoredMs: TimeMs | undefined,
 ): BatchLegalVerdict => judgeLocalTime(keys, judged, judged.signed.readings.at(-1)?.localMs, anchoredMs)
 
-/** Like `judgeInAllZones`. @param localMs the signed local time, or `undefined` if the time zone is signed too */
+/**
+ * Like `judgeInAllZones`, but takes the local time instead of the record.
+ * @param localMs the signed local time, or `undefined` if the time zone is signed too
+ */
 export function judgeLocalTime(
   keys: InstrumentRecord,
   { key, legal }: Pick<RecordJudgement, 'key' | 'legal'>,

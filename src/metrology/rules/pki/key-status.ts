@@ -85,7 +85,7 @@ export type InstrumentKey = {
   readonly usages: readonly KeyUsage[]
   /** When the key expires, or `null` if it never does. */
   readonly validUntilMs: TimeMs | null
-  /** Number of the key that it replaced. `null` if it was proposed. */
+  /** Number of the key that this key replaced by rotation, or `null` if it was proposed as a new key. */
   readonly replaces: number | null
   readonly possession: KeyPossession
 }
@@ -96,11 +96,11 @@ export type InstrumentRecord = {
   readonly type: string
   /** Id of the type approval under which it was proposed, or `null` if there is none. */
   readonly approval: string | null
-  /** The serial number in its records, or `null` if there is none. */
+  /** The serial number that the instrument's signed records contain, or `null` if none is registered. */
   readonly serial: string | null
-  /** Organization that proposed it. */
+  /** The organization that proposed the instrument. */
   readonly organization: string
-  /** Organization that operates it. It may anchor records whose counter is not signed. */
+  /** The organization that operates the instrument. The operator may anchor records whose counter is not signed. */
   readonly operator: string
   /** Its current seal numbers. */
   readonly seals: readonly string[]
@@ -162,7 +162,8 @@ function judge(
     event === 'activated' ? (later?.previousActiveMs ?? sinceMs) : sinceMs
   const holding = history.filter((entry) => entry.height <= knownAtHeight && sinceOf(entry) <= timeMs)
   const has = (event: PkiEvent) => holding.some((entry) => entry.event === event && entry.key === number)
-  // An authority can attest that a key was in use before its proposal.
+  // A key can be active without being proposed yet, because an authority can attest that it was in use before its
+  // proposal.
   if (!has('proposed') && !has('activated')) return 'unknown'
   if (has('revoked')) return 'revoked'
   if (has('retired')) return 'retired'

@@ -48,7 +48,10 @@ export interface LastKnown extends SessionBefore {
   readonly counter: number
   /** Time of the last record, if its clock was set. */
   readonly recordTimeMs: number | null
-  /** The latest time from a synchronized or relative clock, excluding times that were in the future. */
+  /**
+   * The latest time from a synchronized clock, excluding times that were in the future. pki 2.0.0 also counts times
+   * from a relative clock.
+   */
   readonly trustedTimeMs: number | null
 }
 

@@ -35,7 +35,7 @@ export interface LegalVerdict {
   readonly usages: readonly KeyUsage[]
   /** The time at which the key is evaluated, or `null` if its current status is used. */
   readonly timeMs: TimeMs | null
-  /** `null` if the verdict is based on current knowledge. */
+  /** The height up to which events were considered, or `null` if the whole known history was. */
   readonly knownAtHeight: Height | null
   readonly invalidSinceMs: TimeMs | null
 }

@@ -45,9 +45,11 @@ export interface RecordInput {
   readonly message: string
   /** The signature in base64 (DER for ECDSA). Omitted if it is embedded in the record. */
   readonly signature?: string | undefined
-  /** Optional if the record contains it. If both are present, they must be equal. */
+  /**
+   * The record's counter. It is optional if the record itself contains one. If both are present, they must be equal.
+   */
   readonly counter?: number | undefined
-  /** Only for `etalon-2`, which signs the time. */
+  /** The time of the measurement. Only for `etalon-2`, which signs it. */
   readonly timeMs?: number | undefined
   readonly clock?: ClockState | undefined
 }
@@ -183,7 +185,7 @@ export type CryptographicVerdict = 'good' | 'bad' | 'malformed' | 'not-checked'
 
 interface VerifyingKey {
   readonly curve: SigningCurve
-  /** Hexadecimal. */
+  /** The public key, in hexadecimal. */
   readonly key: string
 }
 
@@ -220,7 +222,7 @@ export function checkText(
   return checkSignature(crypto, key, ownScheme(key.curve), utf8(text), fromBase64(signature))
 }
 
-/** Ordered from worst to best. */
+/** The verdicts on a single signature, ordered from worst to best. */
 const VERDICTS = ['malformed', 'bad', 'good'] as const
 
 /** Verifies all signatures of a record and returns the worst result. */

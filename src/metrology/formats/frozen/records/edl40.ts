@@ -26,9 +26,9 @@ export interface Edl40Fields {
   readonly unit: number
   readonly scaler: number
   readonly value: bigint
-  /** Last two bytes of the signature: the index of the calibration log. */
+  /** The two-byte index of the meter's calibration log, which meters append to the signature. */
   readonly log: Uint8Array
-  /** At most 128 bytes. */
+  /** The customer id, at most 128 bytes long. */
   readonly customer: Uint8Array
   readonly customerLocalSeconds: number
   /** Present for meters that compensate for cable resistance. */
@@ -45,7 +45,7 @@ export interface Compensation {
 
 export const SERVER_ID_LENGTH = 10
 export const CUSTOMER_LENGTH = 128
-/** 1-0:1.17.0*255, the signed register. */
+/** The OBIS code of the register that EDL40 meters sign: 1-0:1.17.0*255. */
 const SIGNED_REGISTER = Uint8Array.of(1, 0, 1, 17, 0, 255)
 
 /** Assembles the signed bytes. All numbers except the price are little-endian. */

@@ -100,8 +100,8 @@ function writeRegister(view: DataView, it: Register, at: Positions): void {
 }
 
 /**
- * Uses the same OBIS code for both values. The meter labels the start value as a stored value, but it is the same
- * register.
+ * Builds the reading for the start value or the current value. Both get the same OBIS code: the meter labels the start
+ * value as a stored value, but it comes from the same register.
  */
 function reading({ seconds, offsetSeconds, unit, scaler, value }: Register, reason: 'B' | 'C' | 'E') {
   const time = localTime(seconds + offsetSeconds, offsetSeconds)

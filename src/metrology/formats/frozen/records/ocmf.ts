@@ -5,7 +5,8 @@ import { isProblem, type Problem } from '../problem.js'
 import type { MeterFormat, MeterRecord } from './record.js'
 
 /**
- * OCMF as used in the field. Stations also sign durations, power, current and voltage, for which it defines no units.
+ * The dialect of OCMF that real stations use. They also sign durations, power, current and voltage, for which the
+ * specification defines no units.
  */
 export const FIELD_OCMF: OcmfDialect = {
   ...PLAIN_OCMF,

@@ -19,9 +19,9 @@ export type MeterFormatName = 'ocmf' | 'alfen' | 'pcdf' | 'sml' | 'mennekes' | '
 /** A signature with the exact bytes that it covers. */
 export interface Seal {
   readonly bytes: Uint8Array
-  /** `undefined` if the signature cannot be decoded. */
+  /** The signature bytes, or `undefined` if they cannot be decoded. */
   readonly signature: Uint8Array | undefined
-  /** `undefined` means Ed25519. */
+  /** The signature scheme, where `undefined` means Ed25519. */
   readonly scheme: EcdsaScheme | RsaScheme | undefined
 }
 
@@ -53,12 +53,12 @@ export interface MeterRecord {
 }
 
 /**
- * Signed record: the maximum of `signedMeterData` in OCPP 2.1.
+ * Length of a signed record. It equals the maximum length of `signedMeterData` in OCPP 2.1.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const RECORD_LENGTH_MAX = 32_768
 
-/** Fields that most records have in common. */
+/** Default values for the fields that are the same in most formats. */
 export const PLAIN_RECORD = { stream: 'record', notes: [], isVersionKnown: true, isStrict: true } as const
 
 /**
@@ -79,5 +79,8 @@ export function compactSeal(curve: EcdsaCurve, bytes: Uint8Array, signature: Uin
   return { bytes, signature, scheme: { curve, hash: 'sha256', encoding: 'compact' } }
 }
 
-/** Returns whether a register only counts up. Some meters use D = 17 instead of 8 for their signed energy registers. */
+/**
+ * Returns whether a register only counts up. In the OBIS code of their signed energy registers, some meters use D = 17
+ * instead of 8.
+ */
 export const countsUp = (obis: Obis): boolean => isAccumulating(obis.d === 17 ? { ...obis, d: 8 } : obis)

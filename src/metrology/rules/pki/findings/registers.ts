@@ -32,14 +32,18 @@ export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, re
     list.push(reading)
     lists.set(key, list)
   }
-  // Two values for the same time must belong to different registers, which cannot be told apart without OBIS codes.
+  // Drop a group without an OBIS code if two of its values have the same time and reason. They must come from different
+  // registers, which cannot be told apart.
   const isMixed = (list: readonly Reading[]): boolean =>
     list[0]?.obis === undefined && new Set(list.map(({ timeMs, reason }) => `${timeMs} ${reason}`)).size < list.length
   for (const [key, list] of lists) if (isMixed(list)) lists.delete(key)
   return lists
 }
 
-/** Returns whether a reading is cumulative. Energy without an OBIS code is the meter reading (OCMF, table 7). */
+/**
+ * Returns whether a reading is cumulative. An energy value without an OBIS code counts as the meter's cumulative
+ * reading (OCMF, table 7).
+ */
 const countsUp = ({ accumulating, obis, unit, value }: Reading): boolean =>
   value !== undefined && (accumulating || (obis === undefined && isEnergy(unit)))
 
@@ -87,7 +91,8 @@ function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUns
   const code = parseObis(reading.obis ?? '')
   if (!isProblem(code) && isTransactionRegister(code)) return true
   if (isBegin(reading)) return isZero(reading) && last?.fromZero !== false
-  // IEC 62056-6-1 reserves values from 128 up for manufacturers.
+  // If no start reading is known, assume a reset only for a manufacturer-specific register. IEC 62056-6-1 reserves OBIS
+  // values from 128 up for manufacturers.
   return last?.fromZero ?? (!isProblem(code) && (code.c >= 128 || (code.f >= 128 && code.f < 255)))
 }
 

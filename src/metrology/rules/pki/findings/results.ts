@@ -7,7 +7,7 @@ export type ResultFinding = 'weak-curve' | 'verification-expired'
 
 /**
  * Returns the findings on a result whose raw data this key signed. Raw data has no signed time, so the time of the
- * result's block counts, as it does for a record without one.
+ * result's block is used, as it is for a signed record that has no time.
  */
 export function resultFindings(
   instrument: InstrumentRecord,

@@ -31,8 +31,9 @@ export function goesBack(readings: readonly Reading[], lists: Iterable<readonly 
 }
 
 /**
- * Returns whether a clock was set while it was measuring a duration. The opposite order is normal: a transaction starts
- * with any clock state, and ends with a time relative to that start (OCMF, table 19).
+ * Returns whether a clock was set while it was measuring a duration, which shows as an absolute time after a relative
+ * one. The opposite order is normal: a transaction starts with any clock state, and ends with a time relative to that
+ * start (OCMF, table 19).
  */
 export const isClockSet = (lists: Iterable<readonly Reading[]>): boolean =>
   [...lists].some((list) =>

@@ -36,7 +36,8 @@ export function endsEarlier(readings: readonly Reading[]): boolean {
 export function leavesOpen(readings: readonly Reading[]): boolean | undefined {
   const [begin, end] = [readings.findLast(isBegin), readings.findLast(isEnd)]
   if (end === undefined) return begin === undefined ? undefined : true
-  // A record that is ordered by register can list a start after the end of the same transaction.
+  // The transaction is open only if the last start comes after the last end in both position and time. Position alone
+  // is not enough, because a record that is ordered by register can list a start after the end of the same transaction.
   return begin !== undefined && readings.indexOf(begin) > readings.indexOf(end) && isEarlier(end, begin)
 }
 
