@@ -18,7 +18,7 @@ import type { ReplicaContext } from '../replica/context.js'
 
 /** Delay before retrying when an outbox is full, or while waiting for connections. */
 const RETRY_MS = 50
-/** The argument size at which a full batch is just below the maximum batch size. */
+/** Size of each transaction's arguments, chosen so that a full batch is just below the maximum batch size. */
 const LARGE_ARGS_BYTES = 940
 /** Number of batches per lane that a replica buffers before any proposal refers to them. */
 const LANE_BATCHES = 64
@@ -49,8 +49,8 @@ export class Flooder {
   }
 
   /**
-   * Prepares a flood of all three streams: batches of P-256-signed transactions, fetch replies that carry such batches,
-   * and signed consensus messages.
+   * Prepares a flood in all three traffic classes: batches of P-256-signed transactions, fetch replies that carry such
+   * batches, and signed consensus messages.
    * @returns a function that starts the flood. Signing takes seconds, which a benchmark must not measure.
    */
   costlyInput(): () => void {

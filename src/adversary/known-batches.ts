@@ -3,7 +3,7 @@ import { decodeBatch, isRefused } from '../protocol/codec/transaction.js'
 import type { Digest, ReplicaId } from '../protocol/types/index.js'
 import type { Tools } from './actor.js'
 
-/** Number of remembered batches. */
+/** Maximum number of batches to remember. The oldest are forgotten first. */
 const REMEMBERED_MAX = 500
 
 /** Tracks which batches exist, and their lanes. */
