@@ -120,7 +120,7 @@ export class Contrasts {
 
   /**
    * Returns the variance of the contrast between x at `index` and a result of `reference`. It is relative to the
-   * variance of one reading, and scaled by 2^24.@returns the variance relative to that of one reading, scaled by 2^24
+   * variance of one reading, and scaled by 2^24.
    */
   variance(index: number, reference: readonly number[]): number {
     const { size, pivots } = this.#factors

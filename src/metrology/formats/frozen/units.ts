@@ -163,7 +163,7 @@ function wrongUnit(prefix: string, { word, argument }: Token): string | undefine
   return undefined
 }
 
-/** Parses an exponent, and returns it in twelfths.@returns twelfths */
+/** Parses an exponent, and returns it in twelfths. */
 function exponentOf(text: string): number | Problem {
   const problem = {
     problem: `an exponent is a number up to ${EXPONENT_MAX} such as 2, -1 or 1_2, and a multiple of a twelfth`,
