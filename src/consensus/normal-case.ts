@@ -32,8 +32,8 @@ const REGENCIES_AHEAD_MAX = 2
 const DRIFT_MS_MAX = 60_000
 
 /**
- * Handles PROPOSE: at most one per (height, regency), and only from that regency's leader. `tryWrite` decides whether this
- * replica votes for it.
+ * Handles PROPOSE: at most one per (height, regency), and only from that regency's leader. `tryWrite` decides whether
+ * this replica votes for it.
  * @returns whether the instance may advance
  */
 export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect[]): boolean {
