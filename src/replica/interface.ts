@@ -49,7 +49,10 @@ export interface Forwarder {
 /** Outcome of a submitted transaction: its position in a final block, or a refusal. */
 export type Outcome = { readonly kind: 'final'; readonly block: FinalBlock; readonly index: number } | Refusal
 
-/** The client that submits a transaction. A replica can vouch for its own organization's clients if it knows them by name. */
+/**
+ * The client that submits a transaction. A replica can vouch for its own organization's clients if it knows them by
+ * name.
+ */
 export interface Submitter {
   readonly client?: string
   /**
@@ -63,8 +66,8 @@ export interface Submitter {
    */
   readonly forwarded?: boolean
   /**
-   * The client's network address. If it is given, an overloaded replica queues the transaction instead of refusing it at
-   * once. Clients take turns by name, or else by address.
+   * The client's network address. If it is given, an overloaded replica queues the transaction instead of refusing it
+   * at once. Clients take turns by name, or else by address.
    */
   readonly address?: string
   /** Identifies the connection. All connections of one client share that client's turns in the queue. */
@@ -89,7 +92,10 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly problem?: string
   /** Why the replica cannot run deployed code. It keeps working until a block calls such code. */
   readonly sandboxProblem?: string
-  /** The network's time, which decides when transactions expire: the time on most replicas' clocks, or the newest block's if that is later. */
+  /**
+   * The network's time, which decides when transactions expire: the time on most replicas' clocks, or the newest
+   * block's if that is later.
+   */
   readonly timeMs: TimeMs
   /** How far this replica's clock is ahead of most peers' clocks, in ms. */
   readonly clockAheadMs: number
@@ -159,7 +165,8 @@ export interface ReplicaInterface {
    * does not report every height once: it jumps across a snapshot that the replica adopts, and can repeat heights after
    * a crash. To copy blocks elsewhere, use `Node.blocks`, which yields every height once.
    *
-   * The replica does not await a listener. If one throws or rejects, the replica logs and counts the error, and goes on.
+   * The replica does not await a listener. If one throws or rejects, the replica logs and counts the error, and goes
+   * on.
    * @returns a function that removes the listener
    */
   onFinal(listener: (block: FinalBlock) => void): () => void

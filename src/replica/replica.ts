@@ -168,7 +168,9 @@ export class Replica implements ReplicaInterface {
     return Math.max(0, ...[...peers.all].map(([id, { status }]) => (roles.onlyReads(id) ? 0 : status.view)))
   }
 
-  /** Connects with the members of a view that the ledger has not reached. The caller has verified its links (rule V5). */
+  /**
+   * Connects with the members of a view that the ledger has not reached. The caller has verified its links (rule V5).
+   */
   learnView(view: View): void {
     this.context.views.learn(view)
     if (this.#parts.health.isRunning) this.#parts.roles.update()

@@ -231,7 +231,9 @@ export class Backfill {
     this.#turn = undefined
   }
 
-  /** Verifies a reply in the background, so that the peer's other frames do not wait. @returns whether it was requested */
+  /**
+   * Verifies a reply in the background, so that the peer's other frames do not wait. @returns whether it was requested
+   */
   onReply(from: ReplicaId, { height, blocks }: SnapshotReply): boolean {
     const { clock, ingress, report, speeds } = this.#modules
     const turn = this.#turn?.peer === from ? this.#turn : this.#overdue.get(from)

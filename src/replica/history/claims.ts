@@ -34,7 +34,9 @@ export const heldBy = ({ written, gaps }: HistoryClaim): HeightRanges => differe
 export const wantedBy = (claim: HistoryClaim): HeightRanges =>
   claim.isFull ? difference(heightsFrom(claim.floor), heldBy(claim)) : []
 
-/** Returns the other replicas whose claims count: the newest known voters, and the observers that this replica serves. */
+/**
+ * Returns the other replicas whose claims count: the newest known voters, and the observers that this replica serves.
+ */
 export function claimants(
   { self, views }: ReplicaContext,
   roles: Pick<PeerRoles, 'observers'>,

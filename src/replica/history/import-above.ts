@@ -50,7 +50,8 @@ export class ForwardImporter {
 
   /**
    * Imports as many blocks as possible. If a block fails, the certified blocks before it are kept.
-   * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`, `runtime/contract-missing`
+   * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`,
+   * `runtime/contract-missing`
    */
   async run(): Promise<void> {
     for (;;) {

@@ -58,8 +58,8 @@ export async function importBlocks(
  */
 function refuseFork(modules: ImportModules): void {
   const { ingress, ledger, source } = modules
-  // Compare no higher than a recovery's base. Above it, this ledger may be the abandoned branch, which `ForwardImporter`
-  // detects.
+  // Compare no higher than a recovery's base. Above it, this ledger may be the abandoned branch, which
+  // `ForwardImporter` detects.
   const bases = source
     .recoveries()
     .filter(({ view }) => view.id > (ledger.certificate(ledger.tip().header.height)?.view ?? 0))

@@ -29,7 +29,9 @@ export interface PruneWaitModules extends Pick<ReplicaModules, 'clock' | 'counte
 /** The state that is persisted across restarts. */
 interface Notes {
   readonly claims: Readonly<Record<ReplicaId, HistoryClaim>>
-  /** When pruning was first held back. It is cleared only once pruning has caught up, so no peer can restart the wait. */
+  /**
+   * When pruning was first held back. It is cleared only once pruning has caught up, so no peer can restart the wait.
+   */
   readonly sinceMs?: TimeMs | undefined
 }
 

@@ -121,7 +121,9 @@ export class Backlog {
     })
   }
 
-  /** Denies submissions that have waited too long, so that their clients can try another replica. Called periodically. */
+  /**
+   * Denies submissions that have waited too long, so that their clients can try another replica. Called periodically.
+   */
   sweep(): void {
     if (this.size === 0) return
     const { clock, logger } = this.#modules

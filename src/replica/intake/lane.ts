@@ -61,9 +61,7 @@ export class Lane {
   #flushSoon = false
   #cancelGather: (() => void) | undefined
 
-  /**
-   * @param start counter that increases each time this replica starts
-   */
+  /** @param start counter that increases each time this replica starts */
   constructor(context: ReplicaContext, modules: LaneModules, options: LaneOptions, start: number) {
     this.#context = context
     this.#modules = modules

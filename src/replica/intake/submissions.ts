@@ -441,7 +441,9 @@ export class Submissions {
     }
   }
 
-  /** Refuses unsent transactions that would expire behind a full uplink, so that their clients can try another replica. */
+  /**
+   * Refuses unsent transactions that would expire behind a full uplink, so that their clients can try another replica.
+   */
   #shed(): void {
     const { lane, uplink } = this.#modules
     if (!uplink.isLimited) return

@@ -50,7 +50,9 @@ export class DiskWatch {
     return this.#isShort
   }
 
-  /** Whether old blocks may take more space. They must never be the reason why clients are refused (rules H2 and H3). */
+  /**
+   * Whether old blocks may take more space. They must never be the reason why clients are refused (rules H2 and H3).
+   */
   get hasRoomForHistory(): boolean {
     const margin = Math.min(Math.max(3 * this.#freeBytesMin, HISTORY_MARGIN_BYTES_MIN), HISTORY_MARGIN_BYTES_MAX)
     return (this.#freeBytes ?? Infinity) >= this.#freeBytesMin + margin

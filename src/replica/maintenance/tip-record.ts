@@ -2,7 +2,9 @@ import { fromUtf8 } from '../../base/bytes.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** Returns a reader for one JSON record of the written state. It reads the ledger again only after the tip has changed. */
+/**
+ * Returns a reader for one JSON record of the written state. It reads the ledger again only after the tip has changed.
+ */
 export function tipRecord<T>(ledger: Pick<Ledger, 'get' | 'tip'>, key: string): () => T | undefined {
   let readAt: Digest | undefined
   let record: T | undefined

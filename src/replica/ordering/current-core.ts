@@ -54,9 +54,7 @@ export class CurrentCore {
    */
   #isPresumedNew: boolean
 
-  /**
-   * @param log what the write-ahead log contained at startup
-   */
+  /** @param log what the write-ahead log contained at startup */
   constructor(
     context: ReplicaContext,
     modules: Modules,

@@ -36,7 +36,9 @@ export interface NetworkView {
    * recovery.
    */
   readonly quorum: 'present' | 'forming' | 'lost'
-  /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */
+  /**
+   * When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell.
+   */
   readonly noQuorumSinceMs?: TimeMs
   /**
    * A human-readable description of what is wrong and what to do, for example if too few replicas vote. Absent if there
@@ -98,7 +100,9 @@ export interface Releases {
   readonly contractVersions: readonly (ContractVersion & {
     /** Whether this version executes the next block. */
     readonly inForce: boolean
-    /** Set if a vote would add the contract without running its `genesis` function, so it would start with empty state. */
+    /**
+     * Set if a vote would add the contract without running its `genesis` function, so it would start with empty state.
+     */
     readonly withoutInitialState?: true
   })[]
   readonly missingVersions: readonly MissingVersion[]
