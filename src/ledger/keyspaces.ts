@@ -25,8 +25,8 @@ const PREFIXES = {
   /** height -> encoded BlockHeader, as hashed. */
   header: 'h',
   /**
-   * height -> the encoded BlockBody, then the encoded receipts in order, each with a u32 length prefix. Genesis has none.
-   * These rows have a database of their own (content-store.ts).
+   * height -> the encoded BlockBody, then the encoded receipts in order, each with a u32 length prefix. Genesis has
+   * none. These rows have a database of their own (content-store.ts).
    */
   content: 'n',
   // 'b' and 'r' are retired. Up to format 4: height -> body, and height -> receipts.

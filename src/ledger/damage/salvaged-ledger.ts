@@ -24,7 +24,10 @@ import { isSealed } from '../level/rows.js'
 import { type Databases, markedNetwork, reading } from '../level/storage.js'
 import { otherNetwork } from '../open-ledger.js'
 
-/** The intact blocks of a stopped replica's ledger or a backup, however damaged the rest is. The caller must verify them. */
+/**
+ * The intact blocks of a stopped replica's ledger or a backup, however damaged the rest is. The caller must verify
+ * them.
+ */
 export interface SalvagedLedger {
   /** The highest intact header. */
   tip(): SealedHeader

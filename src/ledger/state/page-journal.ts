@@ -10,8 +10,8 @@ export type Pages = ReadonlyMap<string, StatePage | undefined>
 
 type Entry = readonly [path: string, page: StatePage | undefined]
 /**
- * The upper pages, indexed by `pageIndexOf`. This is an array because every write copies it, which would be much slower for
- * a map.
+ * The upper pages, indexed by `pageIndexOf`. This is an array because every write copies it, which would be much slower
+ * for a map.
  */
 type Entries = readonly (Entry | undefined)[]
 
@@ -37,7 +37,9 @@ const SIZES: JournalSizes = { pagesMin: 32, bytesMax: 4 * 1024 * 1024 }
 /** Minimum size charged per row, to cap the row count. */
 const ROW_BYTES_MIN = 2_048
 
-/** An entry begins with the length of its path (u8), the path as a number (u16), and the bitmap of changed slots (u16). */
+/**
+ * An entry begins with the length of its path (u8), the path as a number (u16), and the bitmap of changed slots (u16).
+ */
 const ENTRY_HEAD_BYTES = 5
 const ALL_SLOTS = 2 ** PAGE_SLOTS - 1
 
