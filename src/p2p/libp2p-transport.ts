@@ -75,8 +75,9 @@ export interface Libp2pTransport extends Transport {
 }
 
 /**
- * The transport of a replica: libp2p over TCP or WebSocket, encrypted with TLS 1.3 or Noise, and multiplexed (see muxer/). Two replicas
- * share two connections. Each replica dials one of them and writes one stream per traffic class on it.
+ * The transport of a replica: libp2p over TCP or WebSocket, encrypted with TLS 1.3 or Noise, and multiplexed (see
+ * muxer/). Two replicas share two connections. Each replica dials one of them and writes one stream per traffic class
+ * on it.
  *
  * `start` throws EtalonError `p2p/port-in-use` or `p2p/cannot-listen`. A transport cannot be restarted after `stop`.
  * `counters()` returns the names in TRANSPORT_COUNTERS.

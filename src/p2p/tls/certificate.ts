@@ -8,8 +8,8 @@ import { fromBER, OctetString, Sequence } from 'asn1js'
 import { concatBytes, utf8 } from '../../base/bytes.js'
 
 /**
- * Certificates of the libp2p TLS handshake: self-signed, with a fresh key, which the transport key signs in an extension
- * (https://github.com/libp2p/specs/blob/master/tls/tls.md).
+ * Certificates of the libp2p TLS handshake: self-signed, with a fresh key, which the transport key signs in an
+ * extension (https://github.com/libp2p/specs/blob/master/tls/tls.md).
  *
  * The validity period is not checked. The view names the transport key of each replica, and a certificate proves
  * nothing else, so a replica whose clock is wrong can still connect.
