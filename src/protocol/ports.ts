@@ -405,7 +405,10 @@ export interface Ledger extends StateReader {
   damaged(): HeightRanges
   /** Returns the damage to blocks, tables and state that any reader has found since the last call. */
   takeDamage(): Promise<readonly Damage[]>
-  /** Verifies the first marked blocks of a range, and unmarks the intact ones. Returns the next marked height, or `Infinity`. */
+  /**
+   * Verifies the first marked blocks of a range, and unmarks the intact ones. Returns the next marked height, or
+   * `Infinity`.
+   */
   recheck(range: HeightRange): Promise<Height>
   /** Replaces a damaged block. The caller has verified it; it must have this height. */
   repair(height: Height, block: WholeBlock): Promise<void>

@@ -85,7 +85,9 @@ export interface Format2Statement {
   readonly digest: Digest
 }
 
-/** The bytes that a replica signed: tag, network id (32), view (u32), kind (u8), regency (u64), cid (u64), digest (32). */
+/**
+ * The bytes that a replica signed: tag, network id (32), view (u32), kind (u8), regency (u64), cid (u64), digest (32).
+ */
 export function format2Statement(networkId: Uint8Array, statement: Format2Statement): Uint8Array {
   const numbers = new DataView(new ArrayBuffer(21))
   numbers.setUint32(0, statement.view)

@@ -76,9 +76,7 @@ export type Frame =
   | { readonly kind: 'installation'; readonly stops: readonly Uint8Array[] }
   /** Two encoded, contradicting messages of one replica (rule R10). */
   | { readonly kind: 'evidence'; readonly first: Uint8Array; readonly second: Uint8Array }
-  /**
-   * @property timeMs the sender's wall-clock time when it answered the ping
-   */
+  /** @property timeMs the sender's wall-clock time when it answered the ping */
   | { readonly kind: 'pong'; readonly ping: number; readonly timeMs: TimeMs }
   /** Requests the newest votes that the sender itself signed in this view (rule T1). */
   | { readonly kind: 'ask'; readonly view: ViewId }

@@ -46,8 +46,8 @@ export interface Statement {
 export type CertifiedVote = Omit<Statement, 'height'> & { readonly cid: Height }
 
 /**
- * The bytes that a replica signs: tag, network id (32), view (u32), kind (u8), regency (u64), height (u64), digest (32),
- * header hash (32, zero except for ACCEPT). Integers are big-endian.
+ * The bytes that a replica signs: tag, network id (32), view (u32), kind (u8), regency (u64), height (u64), digest
+ * (32), header hash (32, zero except for ACCEPT). Integers are big-endian.
  */
 export function statementBytes(networkId: Uint8Array, statement: Statement | CertifiedVote): Uint8Array {
   const out = slabBytes(STATEMENT_LENGTH)
