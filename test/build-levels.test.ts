@@ -15,7 +15,7 @@ it.each([
   expect(buildLevelFor([`test/${name}.test.ts`])).toBe(level)
 })
 
-it('transpiles an edit and its revert without a full build, and fails on a syntax error until it is fixed', () => {
+it('the transpile-only build picks up an edit and its revert, and fails on a syntax error until it is fixed', () => {
   const root = mkdtempSync(join(tmpdir(), 'etalon-transpile-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   mkdirSync(join(root, 'src'))

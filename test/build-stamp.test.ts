@@ -39,13 +39,13 @@ it.each([
   ['a new config', () => writeFileSync(at('config'), '')],
   ['a deleted output', () => rmSync(at('output'))],
   ['an output from another build', () => writeFileSync(at('output'), 'built elsewhere')],
-])('rebuilds once after %s', (_, change) => {
+])('the build runs again exactly once after %s', (_, change) => {
   expect(builds()).toBe(false)
   change()
   expect([builds(), builds()]).toEqual([true, false])
 })
 
-it('rebuilds after an edit that keeps the size and the modification time', () => {
+it("the build runs again after an edit that preserves the file's size and modification time", () => {
   const changedMs = () => statSync(at('src/deep/a.ts')).ctimeMs
   const before = changedMs()
   // File times advance in ticks.
@@ -53,20 +53,20 @@ it('rebuilds after an edit that keeps the size and the modification time', () =>
   expect(builds()).toBe(true)
 })
 
-it('rebuilds after an edit during the build', () => {
+it('the build runs again if a source file was edited during the previous build', () => {
   rmSync(at('output'))
   builds(() => writeFileSync(at('src/b.ts'), ''))
   expect(builds()).toBe(true)
 })
 
-it('rebuilds after a failure, even if its cause is undone', () => {
+it('the build runs again after a failure, even if the cause of the failure was reverted', () => {
   writeFileSync(at('src/broken.ts'), '')
   expect(() => builds(() => expect.fail('type error'))).toThrow('type error')
   rmSync(at('src/broken.ts'))
   expect(builds()).toBe(true)
 })
 
-it("ignores a dangling link, such as an editor's lock file", () => {
+it("the build stamp ignores a dangling symlink, such as an editor's lock file", () => {
   symlinkSync('nowhere', at('src/.#a.ts'))
   expect(builds()).toBe(false)
 })

@@ -13,9 +13,12 @@ describe('a CSV download', () => {
     ).toBe('"a,b","say ""no"""\r\n"","two\nlines"')
   })
 
-  it.each(['=1+1', '+A1', '-1+1', '@SUM(A1)', ' =1+1', '＝1+1', '-2+3%'])('marks %j as text', (cell) => {
-    expect(csvText([[cell]])).toBe(`"'${cell}"`)
-  })
+  it.each(['=1+1', '+A1', '-1+1', '@SUM(A1)', ' =1+1', '＝1+1', '-2+3%'])(
+    'escapes %j so that spreadsheets treat it as text',
+    (cell) => {
+      expect(csvText([[cell]])).toBe(`"'${cell}"`)
+    },
+  )
 
   it.each([';', '\t', '\r', '\n'])('escapes a formula after %j, which may start a new cell', (separator) => {
     expect(csvText([[`a${separator}=1+1`]])).toBe(`"a${separator}'=1+1"`)

@@ -4,7 +4,7 @@ import { matches, refreshed } from '../support/page-output.js'
 const HASH = '0a'.repeat(32)
 const ROW = '4  lab  running  19  18  1  2  7  3  0 1 2 3  5 (4 needed)  0  http://127.0.0.1:8005  0.7.0'
 
-describe('the example output in a page', () => {
+describe("a page's example output", () => {
   it.each<[readonly string[], string, boolean]>([
     [['a'], 'a\n', true],
     [['a'], 'b\n', false],
@@ -17,7 +17,7 @@ describe('the example output in a page', () => {
     [['a', '…'], 'b\n', false],
     [['a'], '  imported block 7\na\n', true],
     [['a'], 'warning: slow\na\n', false],
-  ])('%j matches %j: %s', (expected, output, ok) => {
+  ])('%j, compared with the actual output %j (matches: %s)', (expected, output, ok) => {
     expect(matches(expected, output)).toBe(ok)
   })
 

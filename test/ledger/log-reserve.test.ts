@@ -19,7 +19,7 @@ async function fullDisk() {
   return { fileSystem, log }
 }
 
-it('refuses further records on a full disk without using the reserve', async () => {
+it('the write-ahead log refuses further records on a full disk, without using its reserve', async () => {
   const { fileSystem, log } = await fullDisk()
   log.append(record(10))
   await expect(log.sync()).rejects.toMatchObject({ code: 'wal/broken' })
@@ -27,7 +27,7 @@ it('refuses further records on a full disk without using the reserve', async () 
   expect(await recordsOf(fileSystem)).toHaveLength(1)
 })
 
-it('compacts the log on a full disk, and allocates the reserve again', async () => {
+it('the write-ahead log can be compacted on a full disk, and then allocates its reserve again', async () => {
   const { fileSystem, log } = await fullDisk()
   await log.rewrite([record(4_000)])
   log.append(record(10))
@@ -37,7 +37,7 @@ it('compacts the log on a full disk, and allocates the reserve again', async () 
   expect((await recordsOf(fileSystem)).map(({ length }) => length)).toEqual([4_000, 10])
 })
 
-it('writes the last record when the log is closed on a full disk', async () => {
+it('the write-ahead log writes its last record when it is closed on a full disk', async () => {
   const { fileSystem, log } = await fullDisk()
   log.append(record(100))
   await log.close()
@@ -45,14 +45,14 @@ it('writes the last record when the log is closed on a full disk', async () => {
   expect(await recordsOf(fileSystem)).toHaveLength(2)
 })
 
-it('keeps the old log and no other file when a compaction does not fit into the reserve', async () => {
+it('the write-ahead log keeps its old file and leaves no temporary file if a compaction does not fit into the reserve', async () => {
   const { fileSystem, log } = await fullDisk()
   await expect(log.rewrite([record(2 * RESERVE_BYTES)])).rejects.toMatchObject({ code: 'wal/broken' })
   expect(await fileSystem.sizeOf(`${path}.new`)).toBeUndefined()
   expect(await recordsOf(fileSystem)).toHaveLength(1)
 })
 
-it('opens the log without a reserve when the disk has no room for it', async () => {
+it('the write-ahead log opens without a reserve if the disk has no room for one', async () => {
   const fileSystem = new MemoryDisk()
   fileSystem.roomBytes = RESERVE_BYTES / 2
   const log = await openWriteAheadLog({ path, fileSystem, reserveBytes: RESERVE_BYTES })
@@ -61,7 +61,7 @@ it('opens the log without a reserve when the disk has no room for it', async () 
   await log.sync()
 })
 
-it("recognizes a full disk by its error code and by LevelDB's error message", () => {
+it("isDiskFull recognizes a full disk by the error code or by LevelDB's error message", () => {
   const leveldb = new Error('IO error: /data/ledger/000073.log: No space left on device')
   expect(isDiskFull(new Error('ledger/write-failed', { cause: leveldb }))).toBe(true)
   expect(isDiskFull(Object.assign(new Error('write'), { code: 'ENOSPC' }))).toBe(true)

@@ -140,7 +140,7 @@ describe('every write', () => {
   }
 })
 
-describe('the proof of a height', () => {
+describe('the finality proof for a height', () => {
   it('can be the certificate of a block up to one window later', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
@@ -179,7 +179,7 @@ describe('the proof of a height', () => {
     expect((await scrubbed(ledger)).map(({ height }) => height)).toEqual([1, 2])
   })
 
-  it("at the tip is the tip's own certificate, without which the ledger does not open", async () => {
+  it("must be the block's own certificate at the tip, or the ledger does not open", async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(4)))

@@ -60,7 +60,7 @@ function applyTo(state: Map<string, Uint8Array>, changes: readonly StateChange[]
   }
 }
 
-test('computes the same roots and proofs as the definition after any sequence of writes and removals', () => {
+test('the state tree computes the same roots and proofs as the reference definition after any sequence of writes and removals', () => {
   fc.assert(
     fc.property(fc.array(block, { maxLength: 6 }), fc.constantFrom(0, 1 << 20), (blocks, cacheBytesMax) => {
       const stored = new StoredTree(cacheBytesMax)
@@ -96,7 +96,7 @@ function expectProof(tree: StateTree, state: State, key: string): void {
   if (value !== undefined) expect(verifyStateProof(sha256, tree.root(), key, undefined, proof)).toBe(false)
 }
 
-test('computes the same root for any order of changes to different keys', () => {
+test('the state tree computes the same root for any order of changes to different keys', () => {
   const distinct = fc.uniqueArray(fc.record({ key, value }), { selector: (change) => change.key, maxLength: 30 })
   fc.assert(
     fc.property(block, distinct, fc.infiniteStream(fc.nat()), (before, changes, order) => {
@@ -109,7 +109,7 @@ test('computes the same root for any order of changes to different keys', () => 
   )
 })
 
-test('handles thousands of keys on several levels of pages, written in blocks', () => {
+test('the state tree handles thousands of keys on several levels of pages, written in blocks', () => {
   const stored = new StoredTree(64 * 1024) // Far less than the tree needs.
   const state = new Map<string, Uint8Array>()
   for (let block = 0; block < 20; block++) {
@@ -136,7 +136,7 @@ const shallow = (data: Uint8Array): Uint8Array => {
   return hash
 }
 
-test('handles keys that differ only at the last levels', () => {
+test('the state tree handles keys whose hashes differ only at the deepest levels', () => {
   const keys = Array.from({ length: 12 }, (_, i) => `deep/${i}`)
   const rows = new Map<string, Uint8Array>()
   const tree = new StateTree({ sha256: shallow, root: EMPTY_HASH, load: (path) => rows.get(path), cacheBytesMax: 0 })
@@ -160,7 +160,7 @@ test('handles keys that differ only at the last levels', () => {
   expect(rows.size).toBe(0)
 })
 
-test('writes no page when nothing changes', () => {
+test('the state tree writes no page when nothing changes', () => {
   const stored = new StoredTree(1 << 20)
   const changes = Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: utf8(`${i}`) }))
   const root = stored.apply(changes)
@@ -172,7 +172,7 @@ test('writes no page when nothing changes', () => {
   }
 })
 
-test('detects a valid but outdated page', () => {
+test('the state tree detects a valid but outdated page', () => {
   const stored = new StoredTree(1 << 20)
   const changes = (value: string) => Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: utf8(value) }))
   stored.apply(changes('old'))
@@ -188,7 +188,7 @@ test('detects a valid but outdated page', () => {
   }
 })
 
-test('refuses keys that are empty, too long or not valid Unicode', () => {
+test('the state tree refuses keys that are empty, too long or not valid Unicode', () => {
   for (const key of ['', 'x'.repeat(513), 'ä'.repeat(257), '\ud800']) {
     expect(() => stateRootOf(sha256, [{ key, value: utf8('') }])).toThrow(/state key/)
   }

@@ -33,7 +33,7 @@ function slowRows(initial: Record<string, string>) {
   return { values, rows, ends, singles, text, write }
 }
 
-it('needs no disk read for a prefetched key, whether or not it exists', async () => {
+it('the state cache needs no disk read for a prefetched key, whether or not it exists', async () => {
   const { values, ends, singles, text } = slowRows({ a: '1' })
   const read = values.prefetch(['a', 'b'])
   ends[0]?.()
@@ -41,7 +41,7 @@ it('needs no disk read for a prefetched key, whether or not it exists', async ()
   expect([text('a'), text('b'), singles]).toEqual(['1', undefined, []])
 })
 
-it('discards a prefetched value that a write has made stale, even if the key is prefetched again', async () => {
+it('the state cache discards a prefetched value that a write has made stale, even if the key is prefetched again', async () => {
   const { values, ends, text, write } = slowRows({ a: '1', b: '1' })
   const old = values.prefetch(['a', 'b', 'c'])
   for (const key of ['a', 'b', 'c']) write(key, '2')
@@ -55,7 +55,7 @@ it('discards a prefetched value that a write has made stale, even if the key is 
   expect(text('b')).toBe('3')
 })
 
-it('defers the error for a damaged row until the row is actually read', async () => {
+it('the state cache defers the error for a damaged row until the row is actually read', async () => {
   const { values, rows, ends } = slowRows({ a: '1' })
   rows.get('sa')?.fill(0x32, 0, 1)
   const read = values.prefetch(['a'])
@@ -64,7 +64,7 @@ it('defers the error for a damaged row until the row is actually read', async ()
   expect(() => values.get('a')).toThrow('checksum')
 })
 
-it('returns arbitrary bytes from its cache unchanged, and treats an empty value as present', () => {
+it('the state cache returns arbitrary bytes unchanged, and treats an empty value as present', () => {
   const { values, singles } = slowRows({ a: '1' })
   values.get('a')
   for (const value of [Uint8Array.from({ length: 256 }, (_, byte) => byte).subarray(1), new Uint8Array(0)]) {

@@ -24,7 +24,7 @@ async function diskWith(...records: readonly string[]): Promise<MemoryDisk> {
   return disk
 }
 
-test('keeps records in order on a real disk, and continues to append', () =>
+test('the write-ahead log keeps records in order on a real disk, and continues to append', () =>
   inFolder(async (folder) => {
     const path = `${folder}/deep/wal`
     const log = await openWriteAheadLog({ path })
@@ -54,7 +54,7 @@ test('keeps records in order on a real disk, and continues to append', () =>
     await torn.close()
   }))
 
-test('opens a log that is torn at any byte, keeps the records before the tear, and continues', async () => {
+test('the write-ahead log opens even if it is torn at any byte, keeps the records before the tear, and accepts new ones', async () => {
   const records = ['one', 'the second', '3']
   const whole = (await diskWith(...records)).content(PATH)
   let end = LOG_HEADER_LENGTH
@@ -78,7 +78,7 @@ test('opens a log that is torn at any byte, keeps the records before the tear, a
   }
 })
 
-test('truncates a tail of zeros or random bytes', () =>
+test('the write-ahead log truncates a tail of zeros or random bytes', () =>
   fc.assert(
     fc.asyncProperty(fc.oneof(fc.uint8Array({ maxLength: 200 }), fc.constant(new Uint8Array(4096))), async (tail) => {
       const whole = (await diskWith('one', 'two')).content(PATH)
@@ -89,7 +89,7 @@ test('truncates a tail of zeros or random bytes', () =>
     { numRuns: 50 },
   ))
 
-test('truncates the last record if any of its bits is flipped, and reports an error if an earlier record is damaged', async () => {
+test('the write-ahead log truncates the last record if any of its bits is flipped, and reports an error if an earlier record is damaged', async () => {
   const whole = (await diskWith('one', 'two', 'three')).content(PATH)
   const lastStart = whole.length - FRAME_HEADER_LENGTH - 'three'.length
   for (let at = 0; at < whole.length; at++) {
@@ -103,7 +103,7 @@ test('truncates the last record if any of its bits is flipped, and reports an er
   }
 })
 
-test('opens with all synced records after a power failure that wrote any part of the next group', async () => {
+test('the write-ahead log opens with all synced records after a power failure, whichever part of the next group reached the disk', async () => {
   const disk = await diskWith('one', 'two')
   const synced = disk.content(PATH).length
   const log = await open(disk)
@@ -124,7 +124,7 @@ test('opens with all synced records after a power failure that wrote any part of
   await expect(open(new MemoryDisk({ [PATH]: damaged }))).rejects.toMatchObject({ code: 'wal/corrupt' })
 })
 
-test('does not mistake client data inside a record for a record', async () => {
+test('the write-ahead log does not mistake client data inside a record for a record', async () => {
   const inner = (await diskWith('a vote')).content(PATH).subarray(LOG_HEADER_LENGTH)
   const disk = new MemoryDisk()
   const log = await open(disk)
@@ -135,7 +135,7 @@ test('does not mistake client data inside a record for a record', async () => {
   expect(texts((await open(new MemoryDisk({ [PATH]: torn }))).records())).toEqual(['one'])
 })
 
-test('refuses a newer format version', async () => {
+test('the write-ahead log refuses a newer format version', async () => {
   const { encodeLogHeader } = await import('../../src/ledger/wal/log-format.js')
   const { crc32 } = await import('node:zlib')
   const header = encodeLogHeader(1)
@@ -144,7 +144,7 @@ test('refuses a newer format version', async () => {
   await expect(open(new MemoryDisk({ [PATH]: header }))).rejects.toMatchObject({ code: 'wal/format' })
 })
 
-test('keeps synced records after a crash, and loses records that were only appended', async () => {
+test('the write-ahead log keeps synced records after a crash, and loses records that were only appended', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   log.append(utf8('synced'))
@@ -154,7 +154,7 @@ test('keeps synced records after a crash, and loses records that were only appen
   expect(texts((await open(disk)).records())).toEqual(['synced'])
 })
 
-test('combines the syncs of one event loop turn into one write and one fdatasync', async () => {
+test('the write-ahead log combines the syncs of one event loop turn into one write and one fdatasync', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   const before = disk.operations.length
@@ -169,7 +169,7 @@ test('combines the syncs of one event loop turn into one write and one fdatasync
   expect(disk.operations.slice(before)).toHaveLength(2)
 })
 
-test('combines syncs that are requested during a running sync into the next one, and settles them in order', async () => {
+test('the write-ahead log combines syncs that are requested during a running sync into the next one, and settles them in order', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   const before = disk.operations.length
@@ -188,7 +188,7 @@ test('combines syncs that are requested during a running sync into the next one,
   expect(texts((await open(disk)).records())).toEqual(['0', '1', '2', '3'])
 })
 
-test('makes all previously appended records durable on a sync, in every interleaving', () =>
+test('a sync of the write-ahead log makes all previously appended records durable, in every interleaving', () =>
   fc.assert(
     fc.asyncProperty(fc.array(fc.constantFrom('append', 'sync', 'turn'), { maxLength: 40 }), async (steps) => {
       const disk = new MemoryDisk()
@@ -211,7 +211,7 @@ test('makes all previously appended records durable on a sync, in every interlea
   ))
 
 for (const failing of ['write', 'datasync'] as const) {
-  test(`keeps rejecting syncs and rewrites after a failed ${failing}`, async () => {
+  test(`the write-ahead log keeps rejecting syncs and rewrites after a failed ${failing}`, async () => {
     const disk = await diskWith('one')
     const log = await open(disk)
     log.append(utf8('two'))
@@ -231,7 +231,7 @@ for (const failing of ['write', 'datasync'] as const) {
   })
 }
 
-test('has either the old or the new log after a crash at any point in a rewrite', async () => {
+test('a crash at any point in a rewrite leaves either the old or the new write-ahead log', async () => {
   const steps = ['create', 'write', 'datasync', 'rename', 'syncFolderOf', undefined] as const
   for (const failing of steps) {
     const disk = await diskWith('old 1', 'old 2')
@@ -247,7 +247,7 @@ test('has either the old or the new log after a crash at any point in a rewrite'
   }
 })
 
-test("keeps synced records if the previous process died between a rewrite's rename and its sync", async () => {
+test("the write-ahead log keeps synced records if the previous process died between a rewrite's rename and its sync", async () => {
   const disk = await diskWith('old')
   const first = await open(disk)
   disk.failOn('syncFolderOf')
@@ -260,7 +260,7 @@ test("keeps synced records if the previous process died between a rewrite's rena
   expect(texts((await open(disk)).records())).toEqual(['new', 'vote'])
 })
 
-test('keeps a rewrite in order with appends and syncs', async () => {
+test('the write-ahead log keeps a rewrite in order with appends and syncs', async () => {
   const disk = await diskWith('old')
   const log = await open(disk)
   log.append(utf8('before'))
@@ -278,7 +278,7 @@ test('keeps a rewrite in order with appends and syncs', async () => {
   expect(texts((await open(disk)).records())).toEqual(['newer'])
 })
 
-test('refuses records that are empty or too long, and any use after close', async () => {
+test('the write-ahead log refuses records that are empty or too long, and any use after close', async () => {
   const log = await open(new MemoryDisk())
   expect(() => log.append(new Uint8Array())).toThrow(AssertionFailed)
   expect(() => log.append(new Uint8Array(LOG_RECORD_BYTES_MAX + 1))).toThrow(AssertionFailed)

@@ -16,7 +16,7 @@ function setup(records: Map<string, readonly string[]>) {
   return { names: new Names(lookUp, () => time.ms), asked, time }
 }
 
-it('keeps only one lookup pending for an unresponsive name, and makes only the first callers wait', async () => {
+it('the name resolver keeps only one lookup pending for an unresponsive name, and makes only the first callers wait', async () => {
   const { names, asked, time } = setup(new Map([['live', ['192.0.2.1']]]))
   void names.find('silent', HOUR_MS)
   expect(await names.find('live', HOUR_MS)).toEqual(['192.0.2.1'])
@@ -26,7 +26,7 @@ it('keeps only one lookup pending for an unresponsive name, and makes only the f
   expect(asked).toEqual(['silent', 'live'])
 })
 
-it('follows DNS changes, and keeps the last addresses for a while if lookups fail or hang', async () => {
+it('the name resolver follows DNS changes, and keeps the last addresses for a while if lookups fail or hang', async () => {
   const records = new Map([['a', ['192.0.2.1']]])
   const { names, time } = setup(records)
   const later = (): Promise<readonly string[]> => {
@@ -45,7 +45,7 @@ it('follows DNS changes, and keeps the last addresses for a while if lookups fai
   expect(await later()).toEqual([])
 })
 
-it('notices when a name that failed to resolve starts resolving again', async () => {
+it('the name resolver notices when a name that failed to resolve starts resolving again', async () => {
   const records = new Map<string, readonly string[]>([['a', []]])
   const { names, time } = setup(records)
   expect(await names.hasAddresses('a')).toBe(false)
@@ -56,7 +56,7 @@ it('notices when a name that failed to resolve starts resolving again', async ()
   expect(await names.hasAddresses('a')).toBe(true)
 })
 
-it('gives a socket the addresses for its IP version, or an error that includes the host name', async () => {
+it('the name resolver gives a socket the addresses for its IP version, or an error that includes the host name', async () => {
   const { names } = setup(
     new Map([
       ['both', ['2001:db8::1', '192.0.2.1']],

@@ -4,7 +4,7 @@ import { RealNode } from '../support/real-node.js'
 let files: RealNode | undefined
 afterAll(() => files?.close())
 
-it('measures how long blocks take to execute, to become final, and to be written', async () => {
+it('a node measures how long blocks take to execute, to become final, and to be written', async () => {
   files = await RealNode.create()
   const node = await files.start()
   await files.append(node, 'one')

@@ -27,7 +27,7 @@ async function expectCall({ height, transaction }: { height: number; transaction
   expect(await admin.content(transaction)).toMatchObject(expected)
 }
 
-it('names the deployed version that ran each call, after upgrades and retirement', async () => {
+it('call attribution names the deployed version that ran each call, after upgrades and retirement', async () => {
   const receipts = []
   for (const version of ['1.0.0', '1.1.0', '2.0.0']) {
     await decide(admin, await uploaded(admin, handWritten(`return '["done","${version}"]'`, { version })))
@@ -37,7 +37,7 @@ it('names the deployed version that ran each call, after upgrades and retirement
   for (const receipt of receipts) await expectCall(receipt, { version: receipt.result })
 })
 
-it('names the installed version that ran each call, before and after a version switch', async () => {
+it('call attribution names the installed version that ran each call, before and after a version switch', async () => {
   const first = await admin.submit('module', 'call', {})
   const { code } = network.nodes[0].runtime.versions.find((it) => it.name === 'module' && it.version === '1.0.0') ?? {}
   const from = first.height + network.genesis.parameters.window + 6
@@ -48,11 +48,11 @@ it('names the installed version that ran each call, before and after a version s
   for (const receipt of receipts) await expectCall(receipt, { version: receipt.result })
 })
 
-it('names a vouched client', async () => {
+it('call attribution names the client of a vouched call', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('names a signer who has since retired, but not at a height before its enrolment or under a different organization', async () => {
+it('call attribution names a signer that has since retired, but not for a height before its enrolment or for a different organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

@@ -69,7 +69,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('treats a call as new if its idempotency key differs or is absent, and keeps the JSON property order if it is absent', async () => {
+  it('treats a call as new if its idempotency key differs or is absent, and preserves the JSON property order of a call without a key', async () => {
     const invoice = nextInvoice()
     const options = keyed('a')
     await handle().pay({ invoice }, options)
@@ -167,7 +167,7 @@ it('node.outcome returns a stored receipt without submitting the transaction aga
   expect(submit).toHaveBeenCalledTimes(1)
 })
 
-it('reports an unknown outcome if a client cancels a call that it has sent', async () => {
+it('a client reports an unknown outcome if a call is cancelled after it was sent', async () => {
   const controller = new AbortController()
   const cancelling = clientWith({
     async fetch(url, init) {
@@ -183,7 +183,7 @@ it('reports an unknown outcome if a client cancels a call that it has sent', asy
   expect(await timesPaid(invoice)).toBe(1)
 })
 
-it("lists entries at the height of the client's last write with readYourWrites", async () => {
+it('a client with readYourWrites lists entries at or above the height of its last write', async () => {
   const urls = []
   const recording = clientWith({
     readYourWrites: true,

@@ -82,7 +82,7 @@ describe.each(FAILURES)('a callback that %s', (_, fail) => {
   })
 })
 
-it("reports a logger's first error on standard error, and counts every error", () => {
+it("a failing logger's first error is reported on standard error, and every error is counted", () => {
   const write = vi.spyOn(sinkOf('stderr'), 'write').mockReturnValue()
   onTestFinished(() => write.mockRestore())
   const counters = new CounterMap()
@@ -151,7 +151,7 @@ describe('every submission gets exactly one response', () => {
     expect(answers).toEqual([['runtime/unknown-method'], ['replica/halted'], ['replica/halted']])
   })
 
-  it('even if it is not a byte array', async () => {
+  it('even if the submitted value is not a byte array', async () => {
     const { node, submit } = await start()
     expect(submit(undefined as never)).toEqual(['api/internal'])
     expect(node.replica.status().health).toBe('running')

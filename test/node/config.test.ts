@@ -19,14 +19,14 @@ function withPeers(addresses: readonly string[]) {
   return () => readConfig(path)
 }
 
-it('refuses peer addresses that would have no effect', () => {
+it('the config reader refuses peer addresses that would have no effect', () => {
   expect(withPeers(['/dns4/b.example/tcp/4001'])().peers).toEqual({ 1: ['/dns4/b.example/tcp/4001'] })
   for (const addresses of [[], ['127.0.0.1:4001'], ['/ip4/127.0.0.1'], ['b.example']]) {
     expect(withPeers(addresses)).toThrow(/invalid value at \/peers/)
   }
 })
 
-it('suggests the likely intended field for an unknown field', () => {
+it('the config reader suggests the closest known field for an unknown field', () => {
   const config = JSON.parse(readFileSync(path, 'utf8')) as { readonly api: object }
   const reading = (changes: object) => {
     writeFileSync(at('wrong.json'), JSON.stringify({ ...config, ...changes }))

@@ -5,7 +5,7 @@ import { contractReports } from '../../src/node/monitoring/contract-reports.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { silent, testGenesis } from '../support/in-process.js'
 
-it('logs only the queries that take too long to return', async () => {
+it('only queries that take too long to return are logged as slow', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const after = (ms: number) => ({ handler: () => new Promise<null>((resolve) => setTimeout(resolve, ms, null)) })

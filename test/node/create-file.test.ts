@@ -24,7 +24,7 @@ afterEach(() => {
 })
 
 describe('a new file', () => {
-  it('is synced, and then its folder', () => {
+  it('is synced before its folder is synced', () => {
     const synced = watchSyncs()
     createFile(at('synced'), 'text')
     expect(synced).toEqual([statSync(at('synced')).ino, statSync(at('.')).ino])

@@ -24,7 +24,7 @@ const fileOf = (version: string, fee: number): string =>
     { version, genesis: true },
   )
 
-it('deploys a built file alongside a module, and makes it available on every replica', async () => {
+it('startNetwork deploys a built file alongside a module, and makes it available on every replica', async () => {
   const { nodes, stop } = await startNetwork({ contracts: [fileOf('1.0.0', 19), module], logger: silent })
   onTestFinished(stop)
   const answers = await Promise.all(nodes.map((node) => node.contract(probe).ask()))
@@ -33,7 +33,7 @@ it('deploys a built file alongside a module, and makes it available on every rep
   expect((await nodes[0].contract(module).call()).result).toBe('trusted')
 })
 
-it('deploys only new versions when a folder is reused, and rejects different code under an existing version', async () => {
+it('startNetwork deploys only new versions when a folder is reused, and rejects different code under an existing version', async () => {
   const start = (...contracts: readonly string[]) =>
     startNetwork({ replicas: 1, folder: at('kept'), contracts, logger: silent })
   await expect(start(fileOf('1.0.0', 0.5))).rejects.toThrow('the genesis of probe 1.0.0 fails on this network')
@@ -44,7 +44,7 @@ it('deploys only new versions when a folder is reused, and rejects different cod
   expect(await nodes[0].contract(probe).ask()).toEqual(['1.1.0', 19])
 })
 
-it('rejects a string that is not a built contract, before creating the folder', async () => {
+it('startNetwork rejects a string that is not a built contract, before creating the folder', async () => {
   const started = startNetwork({ folder: at('none'), contracts: ['weights.js'] })
   await expect(started).rejects.toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('not its path') })
   expect(existsSync(at('none'))).toBe(false)

@@ -306,7 +306,7 @@ describe('a single-replica network', () => {
   })
 })
 
-it('reports an unknown outcome if a node stops before a call is final', async () => {
+it('a call reports an unknown outcome if its node stops before the call is final', async () => {
   const { nodes, stop } = await startNetwork({ replicas: 2, contracts: [counter], logger: silent, parameters })
   onTestFinished(stop)
   await nodes[1]?.stop()
@@ -319,7 +319,7 @@ it('reports an unknown outcome if a node stops before a call is final', async ()
   expect(await outcome).toBeInstanceOf(OutcomeUnknownError)
 })
 
-it('refuses an invalid contract definition before it founds a network', async () => {
+it('startNetwork refuses an invalid contract definition before it founds a network', async () => {
   const folder = join(tmpdir(), `etalon-never-${process.pid}`)
   await expect(startNetwork({ contracts: [{ ...counter, name: 'Counter' }], folder })).rejects.toThrow('invalid name')
   await expect(startNetwork({ replicas: 0, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })

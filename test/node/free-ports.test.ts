@@ -11,13 +11,13 @@ function isClaimed(port: number): Promise<boolean> {
   })
 }
 
-it('reserves the chosen ports, so that no other network on this machine chooses them before they are bound', async () => {
+it('freePorts reserves the chosen ports, so that no other network on this machine chooses them before they are bound', async () => {
   const ports = await freePorts(8)
   expect(new Set(ports).size).toBe(8)
   expect(await Promise.all(ports.map(isClaimed))).toEqual(ports.map(() => true))
 })
 
-it('gives the default ports to only one of two networks that start at the same time', async () => {
+it('claimPorts gives the default ports to only one of two networks that start at the same time', async () => {
   const claimed = async (first: number): Promise<number> => ((await claimPorts(first, 4)) ? first : claimed(first + 10))
   const first = await claimed(33_000)
   expect(await claimPorts(first + 3, 4)).toBe(false)

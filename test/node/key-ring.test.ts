@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('is followed by a new key once the announced key can no longer be used', () => {
+  it('does not replace the announced next key until that key can no longer be used', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()

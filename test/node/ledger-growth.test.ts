@@ -15,7 +15,7 @@ function started(name, logger = silent) {
   return new LedgerGrowth(at(name), logger)
 }
 
-it('keeps its totals across a restart, counts no block twice, and reports how many it has counted', async () => {
+it('the ledger growth tracker keeps its totals across a restart, counts no block twice, and reports how many blocks it has counted', async () => {
   const first = started('restart')
   for (const event of [final(1, { a: 5 }), final(2, { a: 1, constructor: 2 }), { kind: 'closing' }])
     first.observe(event, 0)
@@ -25,7 +25,7 @@ it('keeps its totals across a restart, counts no block twice, and reports how ma
   expect(second.sums()).toEqual({ height: 9, blocks: 3, bytes: { a: 6, constructor: 12 } })
 })
 
-it('saves its totals every minute, so that a crash loses little', async () => {
+it('the ledger growth tracker saves its totals every minute, so that a crash loses little', async () => {
   const growth = started('crash')
   const laterMs = performance.now() + 60_000
   for (const event of [final(1, { a: 5 }), { kind: 'written' }, final(2, { a: 1 }), { kind: 'written' }])
@@ -34,13 +34,16 @@ it('saves its totals every minute, so that a crash loses little', async () => {
   expect(started('crash').sums()).toEqual({ height: 1, blocks: 1, bytes: { a: 5 } })
 })
 
-it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('starts over if its saved totals are %s', (text) => {
-  started('damaged')
-  writeFileSync(at('damaged', 'added-bytes.json'), text)
-  expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })
-})
+it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])(
+  'the ledger growth tracker starts over if its saved totals are %s',
+  (text) => {
+    started('damaged')
+    writeFileSync(at('damaged', 'added-bytes.json'), text)
+    expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })
+  },
+)
 
-it('logs a warning instead of failing if it cannot save its totals', async () => {
+it('the ledger growth tracker logs a warning instead of failing if it cannot save its totals', async () => {
   const warn = vi.fn()
   const growth = started('gone', { ...silent, warn })
   rmSync(at('gone'), { recursive: true })

@@ -61,7 +61,7 @@ describe('a key file that never changes', () => {
   )
 })
 
-it('warns of an unprotected key, a missing IP version, and too little memory', async () => {
+it('the deployment check warns about an unprotected key, a missing IP version, and too little memory', async () => {
   const config = readConfig((await create({})).path('config.json'))
   const warned = (changes: Partial<NodeConfig>, memoryBytes = 512 * MIB): string[] =>
     deploymentFindings({ ...config, ...changes }, memoryBytes).map(({ what }) => what)
@@ -73,7 +73,7 @@ it('warns of an unprotected key, a missing IP version, and too little memory', a
   expect(warned({}, 256 * MIB)).toEqual(['memory'])
 })
 
-it('starts only as many threads as the memory limit allows', () => {
+it('a node starts only as many threads as the memory limit allows', () => {
   const machine = 8_192 * MIB
   const limits = [0, 2 ** 64, 256 * MIB, 512 * MIB, 640 * MIB, 704 * MIB].map((limit) =>
     memoryLimitBytes(limit, machine),
@@ -81,7 +81,7 @@ it('starts only as many threads as the memory limit allows', () => {
   expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
 })
 
-it('reserves half of the memory for the replica, unless the config gives more to attestation programs', () => {
+it('a node reserves at least half of the memory for the replica, unless the config gives more to attestation programs', () => {
   const limitOf = (memoryMiB: number, given = {}) => attestationOptions(given, memoryMiB * MIB).memoryBytesMax / MIB
   expect([256, 1_024, 2_048, 8_192].map((memoryMiB) => limitOf(memoryMiB))).toEqual([128, 256, 512, 512])
   expect([limitOf(2_048, { processes: 4 }), limitOf(1_024, { memoryBytesMax: 600 * MIB })]).toEqual([256, 600])

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { divideOpenFiles, OPEN_FILES_MIN } from '../../src/node/machine/open-files.js'
 
-it("divides up the process's file descriptors, reserving some for peers and the log", () => {
+it('a node divides up its file descriptors, reserving some for peers and the log', () => {
   for (const limit of [OPEN_FILES_MIN, 1_024, 4_096, 65_536, 1_048_576]) {
     const { ledger, api } = divideOpenFiles(limit)
     expect(ledger + api).toBeLessThanOrEqual(limit - 320)
@@ -10,6 +10,6 @@ it("divides up the process's file descriptors, reserving some for peers and the 
   expect(divideOpenFiles().api).toBeGreaterThanOrEqual(64)
 })
 
-it('refuses to start with too few file descriptors', () => {
+it('a node refuses to start with too few file descriptors', () => {
   expect(() => divideOpenFiles(OPEN_FILES_MIN - 1)).toThrow(/it needs 532/)
 })

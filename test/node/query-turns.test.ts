@@ -4,7 +4,7 @@ import { QueryTurns } from '../../src/node/query-turns.js'
 
 afterEach(() => vi.useRealTimers())
 
-it('gives deployed-code queries a fifth of the time, and refuses queries that do not fit in the queue', async () => {
+it('the query scheduler gives deployed code a fifth of the time, and refuses queries that do not fit in the queue', async () => {
   vi.useFakeTimers()
   const counters = new CounterMap()
   const turns = new QueryTurns(counters)

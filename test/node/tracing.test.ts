@@ -41,7 +41,7 @@ const spansOf = (id: string) =>
   exporter.getFinishedSpans().filter(({ attributes }) => attributes['etalon.transaction'] === id)
 const replicaOf = ({ attributes }: ReadableSpan) => attributes['etalon.replica']
 
-it("records all replicas' work on a transaction in one trace, at the configured sampling rate", async () => {
+it("tracing records all replicas' work on a transaction in one trace, at the configured sampling rate", async () => {
   const ids: string[] = []
   network.get(0).replica.onFinal(({ transactions }) => ids.push(...transactions))
   const ofShare = (traced: boolean) => ids.filter((id) => Number.parseInt(id.slice(-8), 16) < 2 ** 31 === traced)
@@ -63,7 +63,7 @@ it("records all replicas' work on a transaction in one trace, at the configured 
   for (const id of ofShare(false)) expect(spansOf(id)).toEqual([])
 })
 
-it('does not stop the replica if the exporter fails', async () => {
+it('a failing trace exporter does not stop the replica', async () => {
   isFailing = true
   while (!warnings.includes('a trace could not be written')) await network.append(0, 'while the exporter fails')
   isFailing = false

@@ -9,7 +9,7 @@ import { RealNode } from '../support/real-node.js'
 const files = await RealNode.create()
 afterAll(() => files.close())
 
-it("does not modify the key file's folder if a separate state folder is set", async () => {
+it("a node does not modify the key file's folder if a separate state folder is set", async () => {
   files.configure({ stateDir: 'state' })
   const config = readConfig(files.path('config.json'))
   const before = readdirSync(dirname(config.keys)).sort()
@@ -23,7 +23,7 @@ it("does not modify the key file's folder if a separate state folder is set", as
   expect(readdirSync(dirname(config.keys)).sort()).toEqual([...new Set([...before, 'data', 'state'])].sort())
 })
 
-it('starts with a read-only key file, and adds new keys to the copy in the state folder', async () => {
+it('a node starts with a read-only key file, and adds new keys to the copy in the state folder', async () => {
   const secret = files.path('secret')
   mkdirSync(secret, { mode: 0o700 })
   renameSync(files.path('keys.json'), files.path('secret/keys.json'))

@@ -20,7 +20,7 @@ async function pair(names?: Names) {
   return { a, b, port, connected }
 }
 
-it("skips a peer's unresponsive DNS names, and falls back to the last known address", async () => {
+it("the transport skips a peer's unresponsive DNS names, and falls back to the last known address", async () => {
   const live = new Set(['localhost'])
   let nowMs = 0
   const lookUp = (name: string): Promise<string[]> =>
@@ -36,14 +36,14 @@ it("skips a peer's unresponsive DNS names, and falls back to the last known addr
   await connected()
 })
 
-it('dials the other IP version if a name has no address of the requested one, as earlier releases did', async () => {
+it('the transport dials the other IP version if a name has no address of the requested one, as earlier releases did', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await connected()
   expect(a.count('dialFailures')).toBe(0)
 })
 
-it('uses only the IP version that an address names', async () => {
+it('the transport uses only the IP version that an address specifies', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1', '::1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await until('the dial fails', () => a.count('dialFailures') > 0)
@@ -52,7 +52,7 @@ it('uses only the IP version that an address names', async () => {
   await connected()
 })
 
-it("dials a peer even when more dials are hanging than libp2p's default limit", async () => {
+it("the transport dials a peer even when more dials are hanging than libp2p's default limit", async () => {
   const { a, b, connected } = await pair()
   const sockets: Socket[] = []
   const silent = createServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, '127.0.0.1')

@@ -5,7 +5,7 @@ import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { watchLiveness } from '../../src/p2p/liveness.js'
 import { ManualClock } from '../support/manual-clock.js'
 
-it('keeps a connection with unanswered pings only while other bytes arrive on it', async () => {
+it('a connection with unanswered pings stays open only while other bytes arrive on it', async () => {
   const clock = new ManualClock()
   const newStream = (_: string, { signal }: { signal: AbortSignal }) =>
     new Promise((_resolve, reject) => signal.addEventListener('abort', reject))

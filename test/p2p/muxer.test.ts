@@ -102,7 +102,7 @@ describe('the multiplexer', () => {
     expect(() => mux.onData(message(1, 3, 1, 7))).toThrow('too many small chunks')
   })
 
-  it('returns credit early on a slow link, which the sender counts as a sign of life', async () => {
+  it('returns flow-control credit early on a slow link, which the sender treats as a sign of life', async () => {
     const now = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => now.mockRestore())
     const options = { ...OPTIONS, windowBytes: 1_000_000 }

@@ -29,7 +29,7 @@ async function warnings(unreachableMsMax: number): Promise<readonly string[]> {
   return warned
 }
 
-it('warns that a peer is unreachable only after the peer has had time to start', async () => {
+it('the peer connector warns that a peer is unreachable only after the peer has had time to start', async () => {
   expect(await warnings(600_000)).toEqual([])
   expect(await warnings(0)).toEqual(['cannot reach the peer; retrying'])
 })
@@ -37,7 +37,7 @@ it('warns that a peer is unreachable only after the peer has had time to start',
 it.each([
   ['an observer', observerId('key'), 1],
   ['a voter', 1, 19],
-])('limits the size of the send queue for %s', (_, id, mebibytes) => {
+])('the peer connector limits the size of the send queue for %s', (_, id, mebibytes) => {
   const modules = { limits: DEFAULT_LIMITS, counters: new TransportCounters(), clock: { soon: () => undefined } }
   const { link } = new PeerConnector({ id, peerId: 'key', addresses: [] } as never, modules as never)
   link.open(perClass(() => ({ onDrain: () => undefined })) as never)

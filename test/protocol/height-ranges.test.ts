@@ -48,10 +48,10 @@ it.each([
     [7, 9],
     [1, 2],
   ],
-])('rejects %j %j as ranges from a peer', (...pairs) => {
+])('the height ranges %j %j are rejected as invalid', (...pairs) => {
   expect(areHeightRanges(pairs.map(([from = 0, to = 0]) => ({ from, to })))).toBe(false)
 })
 
-it('formats ranges as text', () => {
+it('height ranges are formatted as text', () => {
   expect(rangesText(rangesOf([1, 2, 3, 9]))).toBe('1 to 3, 9')
 })

@@ -72,7 +72,7 @@ const redirect = (url: string): string => `const { fetch } = globalThis
 globalThis.fetch = (address, init) => fetch(String(address).replace(/^http:\\/\\/[^/]+/, '${url}'), init)`
 
 if (isCampaign)
-  it('builds a fresh clone once', () => {
+  it('a fresh clone is built exactly once during installation', () => {
     const steps = ['installing dependencies', 'compiling', 'bundling the program', 'building the dashboard']
     expect(steps.map((step) => printed.pack.split(`\n${step}`).length - 1)).toEqual([1, 1, 1, 1])
     expect(printed.setup).toBe('')

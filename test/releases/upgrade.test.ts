@@ -2,4 +2,4 @@ import { test } from 'vitest'
 import { RELEASES } from '../../scripts/releases.mjs'
 import { upgradeFrom } from './upgrade.js'
 
-test.each(RELEASES.slice(-1))('upgrades a running network of the newest release, %s', upgradeFrom, 1_200_000)
+test.each(RELEASES.slice(-1))('a running network can be upgraded from the newest release, %s', upgradeFrom, 1_200_000)

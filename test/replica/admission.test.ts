@@ -32,7 +32,7 @@ describe("a replica's admission queue", () => {
     expect(lengthMax()).toBeCloseTo(5_000, -2)
   })
 
-  it('regains an equal share of an overloaded network', () => {
+  it('converges to an equal share of the capacity of an overloaded network', () => {
     const replicas = [3_000, 3_000, 4_000, 10_000].map((perSecond) => ({
       perSecond,
       queue: new Admission({ monotonicMs: () => nowMs }),

@@ -44,7 +44,7 @@ describe('the backlog', () => {
     return { backlog, seen, add }
   }
 
-  it('L9: grants no more bytes than the uplink can send, except for the last transaction', () => {
+  it('L9: admits transactions until their bytes exceed what the uplink can send', () => {
     const { backlog, seen, add } = backlogOf(100, 25)
     add([1, 2, 3, 4, 5, 6])
     expect(seen.granted).toEqual([1, 2, 3])

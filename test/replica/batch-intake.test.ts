@@ -221,7 +221,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
   })
 
-  it('are verified again once the core has every batch before the first skipped one, even though the skipped batches are still missing', () => {
+  it('are no longer skipped once the core has caught up to the first skipped batch, even though that batch is still missing', () => {
     const { begun, give, held } = intake()
     for (const number of [5, 6]) void give(signed(number))
     Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })

@@ -116,7 +116,7 @@ describe('T6: downloading blocks', () => {
     [100, 3],
     [1_000, 8],
     [100_000, 64],
-  ])('settles, at %i bytes per ms, on %i blocks per request', (bytesPerMs, count) => {
+  ])('converges, on a link of %i bytes per ms, to %i blocks per request', (bytesPerMs, count) => {
     const test = new Downloading([{ bytesPerMs }], 200)
     test.run()
     const { from, to } = test.asked.at(-1) ?? expect.fail()

@@ -28,7 +28,7 @@ function budgetOf(used, { dailyBytesMax = 1_000, count = new DayCount() } = {}) 
   return { budget, warn, add, accepts: (it, nowMs = NOON) => budget.refusal(it, nowMs) === undefined }
 }
 
-it('warns once at 80 % and once at 100 %, and then refuses only that organization until midnight UTC', () => {
+it('the daily budget warns once at 80 % and once at 100 %, and then refuses only that organization until midnight UTC', () => {
   const { budget, warn, add, accepts } = budgetOf(799)
   expect(warn).not.toHaveBeenCalled()
   add(2, 1)
@@ -44,12 +44,12 @@ it('warns once at 80 % and once at 100 %, and then refuses only that organizatio
   expect(budget.status(MIDNIGHT)?.bytes).toEqual({ a: 7 })
 })
 
-it('has no limit by default', () => {
+it('the daily budget has no limit by default', () => {
   const { budget, warn, accepts } = budgetOf(1e12, { dailyBytesMax: 0 })
   expect([accepts(call('logbook.append')), budget.status(NOON), warn.mock.calls]).toEqual([true, undefined, []])
 })
 
-it('does not double-count a block that is re-executed after a restart, or a skipped transaction that is replayed', () => {
+it('the daily budget does not double-count a block that is re-executed after a restart, or a skipped transaction that is replayed', () => {
   const count = new DayCount()
   budgetOf(500, { count })
   const { budget, add } = budgetOf(500, { count: new DayCount(count.saved()) })
@@ -60,7 +60,7 @@ it('does not double-count a block that is re-executed after a restart, or a skip
   expect(budget.status(NOON)?.bytes).toEqual({ a: 600 })
 })
 
-it("exempts votes, key changes, revocations, expiry proofs and the replica's own calls, but not uploads", () => {
+it("the daily budget exempts votes, key changes, revocations, expiry proofs and the replica's own calls, but not uploads", () => {
   const { accepts } = budgetOf(1_000)
   const exempt = ['governance.propose', 'governance.vote', 'identity.rotate', 'identity.retire', 'pki.revoke']
   const others = ['governance.upload', 'measuring.upload', 'measuring.uploadFile', 'governance.ready', 'own.vote']
@@ -71,7 +71,7 @@ it("exempts votes, key changes, revocations, expiry proofs and the replica's own
   expect(new Set(methods.filter((name) => isExempt(call(name)))).size).toBe(21)
 })
 
-it('gives an exempt method its own daily limit, which does not block other methods or admins', () => {
+it('the daily budget gives an exempt method its own daily limit, which does not block other methods or admins', () => {
   const { accepts, add } = budgetOf(1_000)
   const flood = call('identity.retire', { length: 1024 * 1024 })
   expect(Array.from({ length: 5 }, () => accepts(flood))).toEqual([true, true, true, true, false])
@@ -80,7 +80,7 @@ it('gives an exempt method its own daily limit, which does not block other metho
   expect(accepts(flood, MIDNIGHT)).toBe(true)
 })
 
-it('stops a burst at intake, does not charge other organizations for copied or forged transactions, and can be lifted by a vote', async () => {
+it('the daily budget stops a burst at intake, does not charge other organizations for copied or forged transactions, and can be lifted by a vote', async () => {
   await avoidMidnight()
   const network = new InProcessNetwork(4, PATIENT)
   Object.assign(network.genesis, { contracts: foundingVersions() })

@@ -14,7 +14,7 @@ const { sha256 } = nativeSuite
 let network: InProcessNetwork | undefined
 afterEach(() => network?.close())
 
-it("keeps a locked value's batch across a crash, even if another batch had the same transactions", async () => {
+it("a replica keeps a locked value's batch across a crash, even if another batch had the same transactions", async () => {
   network = await InProcessNetwork.start(1)
   const args = { category: 'test', subject: 'subject', payload: 'in two batches' }
   const transaction = await network.encode(network.identity(0), 'logbook', 'append', args)

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Transaction } from '../../src/protocol/types/index.js'
 import { FirstStage } from '../../src/replica/execution/first-stage.js'
 
-it('N4: waits at most 250 ms per block for slow workers', async () => {
+it('N4: execution waits at most 250 ms per block for slow workers', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const after = (ms: number, callback: () => void) => {

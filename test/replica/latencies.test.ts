@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Latencies } from '../../src/replica/status/latencies.js'
 
-it('reports the median and 99th percentile latency over the last minute', () => {
+it('a replica reports the median and 99th percentile latency over the last minute', () => {
   let nowMs = 100_000
   const latencies = new Latencies({ monotonicMs: () => nowMs })
   expect(latencies.latest).toBeUndefined()

@@ -18,21 +18,21 @@ function missing(statuses: readonly Partial<Status>[], seconds = 10): readonly s
   return watch.missing.map(({ replica, unheard }) => `${replica} misses ${unheard.map((it) => it.replica)}`)
 }
 
-it('reports a link only once it has been missing for a while', () => {
+it('the link monitor reports a link only once it has been missing for a while', () => {
   const statuses = [broken(2), broken(), broken()]
   expect([missing(statuses, 9), missing(statuses)]).toEqual([[], ['1 misses 2']])
 })
 
-it('distinguishes a voter that is down from one that only this replica cannot reach', () => {
+it('the link monitor distinguishes a voter that is down from one that only this replica cannot reach', () => {
   expect(missing([broken(3), broken(3)])).toEqual([])
   expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
 })
 
-it('uses the round-trip times that a 0.7.0 peer reports', () => {
+it('the link monitor uses the round-trip times that a 0.7.0 peer reports', () => {
   const roundTrips = [0, 3].map((replica) => ({ replica, ms: 1 }))
   expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
 })
 
-it('ignores claims about non-members, repeated claims and other views', () => {
+it('the link monitor ignores claims about non-members, repeated claims, and claims from other views', () => {
   expect(missing([broken(1, 77, 2, 2), { ...broken(3), view: 1 }, broken()])).toEqual(['1 misses 2'])
 })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Clock } from '../../src/protocol/ports.js'
 import { Measures } from '../../src/replica/ordering/measures.js'
 
-it('publishes round-trip times only for peers that responded recently', () => {
+it('a replica publishes round-trip times only for peers that responded recently', () => {
   let nowMs = 1_000
   const measures = new Measures({ monotonicMs: () => nowMs } as Clock)
   const ping = measures.ping() ?? expect.fail()
@@ -15,7 +15,7 @@ it('publishes round-trip times only for peers that responded recently', () => {
   expect(measures.roundTripMs([1], 2)).toBeCloseTo(20.4)
 })
 
-it('L4: does not let individual expensive calls inflate the time estimate for a full proposal to minutes', () => {
+it('L4: a few expensive calls do not inflate the time estimate for a full proposal to minutes', () => {
   const measures = new Measures({} as Clock)
   measures.executed(1, 60)
   expect([measures.proposalMs(2), measures.proposalMs(2_048)]).toEqual([120, 2_000])

@@ -7,7 +7,7 @@ import { silent } from '../support/in-process.js'
 
 const at = (quorum: NetworkView['quorum']): NetworkView => ({ voting: 1, needed: 3, silent: [], quorum })
 
-it('draws no conclusion from silent peers right after startup', () => {
+it('the quorum monitor draws no conclusion from silent peers right after startup', () => {
   let nowMs = 1_000
   const warnings: string[] = []
   const clock = { monotonicMs: () => nowMs, nowMs: () => nowMs, after: () => () => undefined, soon: () => undefined }
@@ -21,7 +21,7 @@ it('draws no conclusion from silent peers right after startup', () => {
   expect(warnings).toEqual(['too few replicas vote: no block can become final'])
 })
 
-it('detects immediately when an established quorum is lost', () => {
+it('the quorum monitor detects immediately when an established quorum is lost', () => {
   const clock = { monotonicMs: () => 0, nowMs: () => 7, after: () => () => undefined, soon: () => undefined }
   const watch = new QuorumWatch({ clock, logger: silent })
   watch.check(at('present'))
@@ -29,7 +29,7 @@ it('detects immediately when an established quorum is lost', () => {
   expect([watch.isStarting, watch.sinceMs]).toEqual([false, 7])
 })
 
-it('does not advise starting peers whose first status may still be on its way', () => {
+it('a starting replica does not advise the operator to start peers whose first status may still be on its way', () => {
   const replicas = [0, 1, 2, 3].map((id) => ({ id, organization: `org${id}` }) as ReplicaInfo)
   const heard = { statuses: new Map() }
   const advice = (isStarting: boolean) =>

@@ -97,7 +97,7 @@ describe('the members that cannot run the sandbox', () => {
   const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
   const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
 
-  it('are those that report it, and never include members on an older release or silent members', () => {
+  it('include only members that report the problem, never silent members or those on an older release', () => {
     const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,

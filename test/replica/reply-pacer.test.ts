@@ -68,7 +68,7 @@ describe('O3: replies to greedy peers', () => {
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
   })
 
-  it('wait for the right pong, survive a lost probe, and answer only the newest request', () => {
+  it("wait for the matching pong, resume after a lost probe, and serve only each peer's newest request", () => {
     const { clock, link, pacer } = voter(1_250)
     const serves = [0, 1, 2, 3].map(() => vi.fn(() => MIB))
     const calls = (): number[] => serves.map(({ mock }) => mock.calls.length)

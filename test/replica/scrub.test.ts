@@ -70,7 +70,7 @@ it('the scrub retries every minute while too many files are open', async () => {
   expect([events, counters.get('scrub.postponed')]).toEqual([[], 4])
 })
 
-it('shows the age of the last pass and the damaged blocks in the status and the metrics', async () => {
+it('the status and the metrics show the age of the last scrub pass and the damaged blocks', async () => {
   const stateAfter = async (days, history) => ({
     replica: 0,
     organization: 'nmi',

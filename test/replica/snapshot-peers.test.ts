@@ -40,7 +40,7 @@ describe('a replica falls back from blocks to a snapshot', () => {
     expect(isConvinced(false, FAR, [3], 61, [1, 2])).toBe(false)
   })
 
-  it('but not based on reports from peers outside the view', () => {
+  it('only on reports from peers in the view', () => {
     for (const prunes of [false, true]) expect(isConvinced(prunes, PRUNED, [3, 8, 9])).toBe(false)
   })
 })

@@ -16,7 +16,7 @@ function record(id: number, from: number): ViewRecord {
   return { id, from, replicas, bounds: genesisBounds(genesis.parameters) }
 }
 
-it('derives the same view for a height from speculative blocks as from the final ones', () => {
+it('the view schedule derives the same view for a height from speculative blocks as from final ones', () => {
   const [second, third] = [record(1, 20), record(2, 30)]
   const rows = new Map<string, Uint8Array>()
   for (const one of [second, third]) rows.set(governanceKeys.view(one.id), utf8(JSON.stringify(one)))
@@ -30,7 +30,7 @@ it('derives the same view for a height from speculative blocks as from the final
   expect([1, 19, 20, 29, 30, 99].map((height) => views.at(height).hash)).toEqual(before)
 })
 
-it("reports the height from which a replica's current key has been in the view", () => {
+it("the view schedule reports the height from which a replica's current key has been in the view", () => {
   const views = new ViewSchedule(nativeSuite.sha256, genesis)
   const rotated = record(3, 40)
   const replicas = rotated.replicas.map((info) => (info.id === 1 ? { ...info, consensusKey: 'ab'.repeat(32) } : info))
@@ -44,7 +44,7 @@ it("reports the height from which a replica's current key has been in the view",
   expect(since(40)).toEqual([1, 40, 20, 30, undefined])
 })
 
-it('V5: verifies a view link even if the view is already known', () => {
+it('V5: the view schedule verifies a view link even if the view is already known', () => {
   const views = new ViewSchedule(nativeSuite.sha256, genesis)
   views.put(record(1, 20))
   const { view, hash } = views.at(20)

@@ -49,7 +49,7 @@ async function connect(...lines: LineSpeed[]) {
   }
 }
 
-it('shares an uplink equally, and gives an idle connection’s share to the others', async () => {
+it('the simulated network shares an uplink equally, and gives an idle connection’s share to the others', async () => {
   const { send, arrivals, network } = await connect({ upMbit: 8 })
   send('short', 0, 1, 10_000)
   send('long', 0, 2, 50_000, 'transfer')
@@ -58,21 +58,21 @@ it('shares an uplink equally, and gives an idle connection’s share to the othe
   expect(network.bandwidth.sentBy(0)).toEqual({ consensus: 0, batch: 10_000, transfer: 50_000 })
 })
 
-it('shares a downlink equally', async () => {
+it('the simulated network shares a downlink equally', async () => {
   const { send, arrivals } = await connect({ downMbit: 8 })
   send('short', 1, 0, 10_000)
   send('long', 2, 0, 50_000)
   expect(await arrivals()).toEqual({ short: 20, long: 60 })
 })
 
-it('lets a slow receiver hold back only its own connection', async () => {
+it('the simulated network lets a slow receiver hold back only its own connection', async () => {
   const { send, arrivals } = await connect({ upMbit: 8 }, { downMbit: 0.8 })
   send('slow', 0, 1, 20_000)
   send('fast', 0, 2, 90_000)
   expect(await arrivals()).toEqual({ slow: 200, fast: 100 })
 })
 
-it('keeps the correct rate on a link that carries less than one byte per connection per ms', async () => {
+it('the simulated network keeps the correct rate on a link that carries less than one byte per connection per ms', async () => {
   const { send, arrivals } = await connect({ upMbit: 0.01 })
   send('a', 0, 1, 1_000)
   send('b', 0, 2, 1_000)
@@ -81,7 +81,7 @@ it('keeps the correct rate on a link that carries less than one byte per connect
   expect(b).toBe(a)
 })
 
-it('delivers in order, but lets a vote overtake queued data that does not fit into the stream window', async () => {
+it('the simulated network delivers in order, but lets a vote overtake queued data that does not fit into the stream window', async () => {
   const { send, arrivals } = await connect({ upMbit: 8 })
   send('first', 0, 1, 10_000)
   send('early vote', 0, 1, 1_000, 'consensus')
@@ -98,7 +98,7 @@ it('delivers in order, but lets a vote overtake queued data that does not fit in
   })
 })
 
-it('refuses only the class whose outbox is full, until it has drained', async () => {
+it('the simulated network refuses only the traffic class whose outbox is full, until that outbox has drained', async () => {
   const { send, arrivals } = await connect({ upMbit: 8_000 })
   const fits = DEFAULT_LIMITS.outboxBytesMax.batch / MIB
   const taken = Array.from({ length: fits + 1 }, () => send('batch', 0, 1, MIB))
@@ -108,7 +108,7 @@ it('refuses only the class whose outbox is full, until it has drained', async ()
   expect(send('batch', 0, 1, MIB)).toBe(true)
 })
 
-it('discards the queues to and from a dead machine, which frees their share of the bandwidth', async () => {
+it('the simulated network discards the queues to and from a dead machine, which frees their share of the bandwidth', async () => {
   const { send, arrivals, network } = await connect({ upMbit: 8 }, { upMbit: 8 })
   send('to the dead', 0, 1, 50_000)
   send('from the dead', 1, 2, 50_000)
@@ -118,7 +118,7 @@ it('discards the queues to and from a dead machine, which frees their share of t
   expect(await arrivals()).toEqual({ 'between the living': 60 })
 })
 
-it('applies a new speed to queued frames, and schedules nothing while idle', async () => {
+it('the simulated network applies a new speed to queued frames, and schedules nothing while idle', async () => {
   const { send, arrivals, network, scheduler } = await connect({ upMbit: 8 })
   send('frame', 0, 1, 110_000)
   await arrivals(9)

@@ -17,14 +17,14 @@ import { Workload } from '../../src/sim/clients/workload.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { World } from '../../src/sim/world.js'
 
-it('agreement: detects two blocks at one height', () => {
+it('the agreement check detects two blocks at one height', () => {
   const agreement = new Agreement()
   expect(agreement.check(1, 'aa')).toBeUndefined()
   expect(agreement.check(1, 'aa')).toBeUndefined()
   expect(agreement.check(1, 'bb')).toContain('height 1')
 })
 
-it('exactly once: detects a duplicate transaction within a block and across blocks', () => {
+it('the exactly-once check detects a duplicate transaction within a block and across blocks', () => {
   const once = new ExactlyOnce()
   expect(once.check(1, ['t1', 't2'])).toBeUndefined()
   expect(once.check(1, ['t1', 't2'])).toBeUndefined()
@@ -32,7 +32,7 @@ it('exactly once: detects a duplicate transaction within a block and across bloc
   expect(new ExactlyOnce().check(1, ['t1', 't1'])).toContain('t1')
 })
 
-it('bounds: detects sizes above the limits', () => {
+it('the bounds check detects sizes above the limits', () => {
   const bounds = boundsOf(4, 8, 64, 100)
   const status = { openInstances: 24 + 64 + 64, pendingBatches: 5, heldBatches: 5, waiting: 100 } as ReplicaStatus
   expect(boundProblem(status, bounds)).toBeUndefined()
@@ -41,7 +41,7 @@ it('bounds: detects sizes above the limits', () => {
   expect(boundProblem({ ...status, waiting: 101 }, bounds)).toContain('waiting')
 })
 
-it('leftovers: detects resources that are still in use at the end', () => {
+it('the leftover check detects resources that are still in use at the end', () => {
   const status = { openInstances: 0, pendingBatches: 0, heldBatches: 0, waiting: 0 } as ReplicaStatus
   expect(leftoverProblem(status)).toBeUndefined()
   for (const name of ['pendingBatches', 'heldBatches', 'waiting']) {
@@ -50,7 +50,7 @@ it('leftovers: detects resources that are still in use at the end', () => {
   expect(leftoverProblem({ ...status, openInstances: 1, heldBatches: 1 })).toBeUndefined()
 })
 
-describe('a chain produced by four replicas', () => {
+describe('on a chain produced by four replicas', () => {
   let check: ChainCheck
   let ledger: Ledger
   let record: BlockRecord
@@ -82,18 +82,18 @@ describe('a chain produced by four replicas', () => {
     sealed: { ...record.sealed, header: { ...record.sealed.header, ...change } },
   })
 
-  it('passes all checks when it is unchanged', () => {
+  it('all checks pass if the chain is unchanged', () => {
     expect(check.check(record, receipts, parent)).toBeUndefined()
     expect(acknowledgedProblem(acknowledged, ledger)).toBeUndefined()
   })
 
-  it('links: detects a wrong parent and a decreasing time', () => {
+  it('the link check detects a wrong parent and a decreasing time', () => {
     expect(check.check(record, receipts, { ...parent, hash: 'ff' })).toContain('does not follow')
     expect(check.check(record, receipts, { ...parent, timeMs: Number.MAX_SAFE_INTEGER })).toContain('older')
     expect(check.check(altered({ view: 'ff' }), receipts, parent)).toContain('view')
   })
 
-  it('certificates: detects missing signatures, certificates for another block and invalid signatures', () => {
+  it('the certificate check detects missing signatures, certificates for another block and invalid signatures', () => {
     const certificate = record.certificate ?? expect.fail('no certificate of its own')
     const checked = (change: Partial<typeof certificate>) =>
       check.check({ ...record, certificate: { ...certificate, ...change } }, receipts, parent)
@@ -107,7 +107,7 @@ describe('a chain produced by four replicas', () => {
     expect(checked({ signatures })).toContain('signature')
   })
 
-  it("certificates: accepts a later block's certificate only with the intervening headers", () => {
+  it("the certificate check accepts a later block's certificate only with the intervening headers", () => {
     const { sealed } = record
     const next = ledger.header(2) ?? expect.fail('no second block')
     const certificate = ledger.certificate(2) ?? ledger.finality(2)?.certificate ?? expect.fail('no certificate')
@@ -119,7 +119,7 @@ describe('a chain produced by four replicas', () => {
     expect(check.check(uncovered, receipts, parent)).toBeUndefined()
   })
 
-  it('certificates: counts an ACCEPT only with a valid signature in the view of its height', () => {
+  it('the certificate check counts an ACCEPT only if it is validly signed in the view of its height', () => {
     const {
       view,
       cid: height,
@@ -137,14 +137,14 @@ describe('a chain produced by four replicas', () => {
     expect(check.votesNeeded({ ...signed, message: { ...message, header: digest } })).toBeUndefined()
   })
 
-  it('body: detects a changed value, changed transactions and changed receipts', () => {
+  it('the body check detects a changed value, changed transactions and changed receipts', () => {
     expect(check.check({ ...record, body: new Uint8Array() }, receipts, parent)).toContain('a value other than')
     expect(check.check(altered({ transactionRoot: 'ff' }), receipts, parent)).toContain('transaction root')
     expect(check.check(altered({ receiptRoot: 'ff' }), receipts, parent)).toContain('receipt root')
     expect(check.check(record, [...receipts, new Uint8Array(3)], parent)).toContain('receipts')
   })
 
-  it('acknowledged: detects a receipt that is missing, moved or changed', () => {
+  it('the acknowledgement check detects a receipt that is missing, moved or changed', () => {
     const other = { ...acknowledged, id: 'ab'.repeat(32) }
     expect(acknowledgedProblem(other, ledger)).toContain('is not there')
     expect(acknowledgedProblem({ ...acknowledged, index: 9 }, ledger)).toContain('appears at')

@@ -9,7 +9,7 @@ const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((file) => resolve('test', file))
   .filter((file) => file.endsWith('.test.ts') && /expectTypeOf[<(]/.test(readFileSync(file, 'utf8')))
 
-it('the public types are as the tests expect them', () => {
+it('the public types satisfy the type assertions in the tests', () => {
   const planted = resolve('test/planted-type.ts')
   const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile)
   const { options } = ts.convertCompilerOptionsFromJson({ ...config.compilerOptions, incremental: false }, resolve('.'))

@@ -120,23 +120,26 @@ test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async ()
   await close(page)
 })
 
-test.skipIf(!isInstalled)("a newcomer runs the tour's commands, and tampers with the receipt", async () => {
-  expect([COMMANDS.length, VERDICTS.length]).toEqual([2, 2])
-  const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.cluster.folder])
-  const appended = await inProcess(...append)
-  expect(appended.exit, appended.stderr).toBe(0)
-  expect((await inProcess(...verify)).stdout.split('\n')[0]).toBe(VERDICTS[0])
+test.skipIf(!isInstalled)(
+  "a newcomer can run the tour's commands, and verification fails once the receipt is tampered with",
+  async () => {
+    expect([COMMANDS.length, VERDICTS.length]).toEqual([2, 2])
+    const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.cluster.folder])
+    const appended = await inProcess(...append)
+    expect(appended.exit, appended.stderr).toBe(0)
+    expect((await inProcess(...verify)).stdout.split('\n')[0]).toBe(VERDICTS[0])
 
-  const [, receipt = ''] = verify
-  const changed = readFileSync(receipt, 'utf8').replace(/(?<="payloadHash": ?")\w/, (digit) =>
-    digit === '0' ? '1' : '0',
-  )
-  writeFileSync(receipt, changed)
-  const refused = await inProcess(...verify)
-  expect([refused.exit, refused.stdout + refused.stderr]).toEqual([1, expect.stringContaining(VERDICTS[1] ?? '')])
-})
+    const [, receipt = ''] = verify
+    const changed = readFileSync(receipt, 'utf8').replace(/(?<="payloadHash": ?")\w/, (digit) =>
+      digit === '0' ? '1' : '0',
+    )
+    writeFileSync(receipt, changed)
+    const refused = await inProcess(...verify)
+    expect([refused.exit, refused.stdout + refused.stderr]).toEqual([1, expect.stringContaining(VERDICTS[1] ?? '')])
+  },
+)
 
-test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first one', async () => {
+test.skipIf(!isInstalled)('a reader can page through the list of blocks back to the first block', async () => {
   await expect.poll(async () => (await processes.status(0)).finalized, { timeout: WAIT_MS }).toBeGreaterThan(2)
   const page = await open('blocks/103')
   await page.getByRole('link', { name: 'Older blocks' }).click()
@@ -146,7 +149,7 @@ test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the list of blocks is short on a phone, and its pages skip no block', async () => {
+test.skipIf(!isInstalled)('the list of blocks uses short pages on a phone, and paging skips no block', async () => {
   await expect.poll(async () => (await processes.status(0)).finalized, { timeout: WAIT_MS }).toBeGreaterThan(12)
   const page = await open('overview')
   await page.setViewportSize(PHONE)
@@ -205,7 +208,7 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the fuel page is short on a phone, and shows more stations on request', async () => {
+test.skipIf(!isInstalled)('the fuel page stays compact on a phone, and shows more stations on request', async () => {
   const page = await open('fuel')
   await page.setViewportSize(PHONE)
   const ranking = page.getByRole('region', { name: 'Which stations to inspect first' })
@@ -579,29 +582,32 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the explorer shows the instrument and the submitter, and filters by them', async () => {
-  // The last scene proposes the meters of houses, at a height that depends on the speed of the machine.
-  const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
-  let below = 1
-  while (below < 60 && !(await receipts(below)).includes('house-')) below++
-  const page = await open(`blocks/${below}`)
-  const column = (name: string) => page.locator(`td[data-label="${name}"]`)
-  await page.getByLabel('Submitted by').fill('maker')
-  await page.getByLabel('Event').fill('pki/proposed')
-  const submitters = () => column('Submitted by').allTextContents()
-  await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['maker', 'maker', 'maker', 'maker'])
-  const [instrument = ''] = await column('Instrument').allTextContents()
-  expect(instrument).toMatch(/^meter-\w{6}-4$/)
-  await page.getByLabel('Instrument', { exact: true }).fill(instrument)
-  await page.getByLabel('Event').fill('pki/endorsed')
-  await page.getByText(NO_MATCH).waitFor()
-  await page.getByLabel('Submitted by').fill('')
-  await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['notified'])
-  await column('Height').getByRole('link').click()
-  const row = page.getByRole('region', { name: 'Transactions' }).getByRole('row').nth(1)
-  expect(await row.textContent()).toMatch(new RegExp(`executedpki/endorsed.*${instrument}notified$`))
-  await close(page)
-})
+test.skipIf(!isInstalled)(
+  "the block explorer shows each transaction's instrument and submitter, and can filter by both",
+  async () => {
+    // The last scene proposes the meters of houses, at a height that depends on the speed of the machine.
+    const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
+    let below = 1
+    while (below < 60 && !(await receipts(below)).includes('house-')) below++
+    const page = await open(`blocks/${below}`)
+    const column = (name: string) => page.locator(`td[data-label="${name}"]`)
+    await page.getByLabel('Submitted by').fill('maker')
+    await page.getByLabel('Event').fill('pki/proposed')
+    const submitters = () => column('Submitted by').allTextContents()
+    await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['maker', 'maker', 'maker', 'maker'])
+    const [instrument = ''] = await column('Instrument').allTextContents()
+    expect(instrument).toMatch(/^meter-\w{6}-4$/)
+    await page.getByLabel('Instrument', { exact: true }).fill(instrument)
+    await page.getByLabel('Event').fill('pki/endorsed')
+    await page.getByText(NO_MATCH).waitFor()
+    await page.getByLabel('Submitted by').fill('')
+    await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['notified'])
+    await column('Height').getByRole('link').click()
+    const row = page.getByRole('region', { name: 'Transactions' }).getByRole('row').nth(1)
+    expect(await row.textContent()).toMatch(new RegExp(`executedpki/endorsed.*${instrument}notified$`))
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)('a table applies a filter that is typed while it is loading', async () => {
   const page = await open('api')
@@ -837,14 +843,14 @@ test.skipIf(!isInstalled)('no page has serious accessibility violations', async 
   await close(page)
 })
 
-test('the pages stay small', () => {
+test("the dashboard's compressed assets stay within their size budget", () => {
   const folder = fileURLToPath(new URL('../../../dist/dashboard/assets/', import.meta.url))
   const bytes = readdirSync(folder).reduce((sum, name) => sum + gzipSync(readFileSync(folder + name)).length, 0)
   expect(bytes).toBeGreaterThan(0)
   expect(bytes).toBeLessThan(BUNDLE_BYTES_MAX)
 })
 
-test('the pages include the licenses of their bundled packages', () => {
+test("the dashboard's pages include the licenses of their bundled packages", () => {
   for (const name of ['licenses.txt', 'verify.html']) {
     const text = readFileSync(new URL(`../../../dist/dashboard/${name}`, import.meta.url), 'utf8')
     const licensed = Array.from(text.matchAll(/(?:^|>)(\S+) [0-9.]+ \(.*MIT.*\)$/gm), ([, part]) => part)

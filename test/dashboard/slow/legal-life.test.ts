@@ -61,7 +61,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with pki 2.2.0', () =>
     expect(await page.getByRole('link', { name: 'new', exact: true }).count()).toBe(0)
   })
 
-  test('lists the archives, and warns about an archive that has stopped closing', async () => {
+  test('lists the archives, and warns about an archive that has had no recent closing', async () => {
     await page.goto(`${network.url(0)}/#/overview`)
     await page.getByRole('cell', { name: 'current' }).waitFor()
     await page.getByRole('cell', { name: 'ended' }).waitFor()

@@ -3,25 +3,28 @@ import { isInstalled, launchBrowser, violations } from '../../support/browser.js
 import { RealObserver } from '../../support/real-observer.js'
 
 // Needs Chromium, which CI installs.
-test.skipIf(!isInstalled)('an observer identifies itself and counts only voters, and a voter lists it', async () => {
-  const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
-  onTestFinished(() => browser.close().then(() => observer.close()))
-  await observer.start(observer.voters)
-  const page = await browser.newPage()
-  page.setDefaultTimeout(120_000)
-  await page.goto(`${observer.url}/#/overview`)
-  await page.getByText('This is an observer run by nmi').waitFor()
-  await page.getByText('4 of 4 replicas are voting').waitFor()
-  await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
-  expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
-  await page.getByText('Held by nmi, notified, maker, utility (self-reported).').waitFor()
-  expect(await violations(page)).toEqual([])
+test.skipIf(!isInstalled)(
+  "an observer's dashboard identifies it as an observer and counts only voters, and a voter's dashboard lists the observer",
+  async () => {
+    const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
+    onTestFinished(() => browser.close().then(() => observer.close()))
+    await observer.start(observer.voters)
+    const page = await browser.newPage()
+    page.setDefaultTimeout(120_000)
+    await page.goto(`${observer.url}/#/overview`)
+    await page.getByText('This is an observer run by nmi').waitFor()
+    await page.getByText('4 of 4 replicas are voting').waitFor()
+    await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
+    expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
+    await page.getByText('Held by nmi, notified, maker, utility (self-reported).').waitFor()
+    expect(await violations(page)).toEqual([])
 
-  await page.goto(`${observer.url}/#/governance`)
-  await page.locator('details.plain summary').click()
-  await page.getByText('Add an observer, which receives the whole ledger').waitFor()
+    await page.goto(`${observer.url}/#/governance`)
+    await page.locator('details.plain summary').click()
+    await page.getByText('Add an observer, which receives the whole ledger').waitFor()
 
-  await page.goto(`${observer.voters[1]}/#/overview`)
-  await page.getByRole('row', { name: `nmi ${observer.node.context.self} connected` }).waitFor()
-  expect(await page.getByText('This is an observer').count()).toBe(0)
-})
+    await page.goto(`${observer.voters[1]}/#/overview`)
+    await page.getByRole('row', { name: `nmi ${observer.node.context.self} connected` }).waitFor()
+    expect(await page.getByText('This is an observer').count()).toBe(0)
+  },
+)

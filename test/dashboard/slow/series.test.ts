@@ -179,7 +179,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     expect(await page.locator('.headline.good').count()).toBe(1)
   })
 
-  it('preselects the only session, and shows its times and card', async () => {
+  it('preselects the charging session if there is only one, and shows its times and card number', async () => {
     await open(seriesText(oneCharge(), START_MS, START_MS + DAY_MS))
     const chosen = page.getByLabel('The bill is for').locator('option:checked')
     await expect.poll(() => chosen.textContent(), WAIT).toBe('1 Mar 2026, 09:00–10:00')

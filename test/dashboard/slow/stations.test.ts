@@ -101,7 +101,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
   })
 
-  test('verifies an evidence file, and gives the verdict at the time of its block', async () => {
+  test("verifies an evidence file, and shows the verdict as of the time of the file's block", async () => {
     const page = await open('verify.html')
     await page.clock.setFixedTime(Date.now() + 1_000 * 86_400_000)
     const files = [

@@ -158,7 +158,7 @@ test.skipIf(!isInstalled)('a page with a newer proof shows that the key was revo
   await page.getByText('NOT entitled: revoked').waitFor()
 })
 
-test.skipIf(!isInstalled)('the page recognizes each file that a reader chooses', async () => {
+test.skipIf(!isInstalled)('the verification page recognizes the type of each file that a reader chooses', async () => {
   await page.goto(`${processes.url(0)}/verify.html`)
   const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
   await choose('newer')
@@ -176,7 +176,7 @@ test.skipIf(!isInstalled)('the page recognizes each file that a reader chooses',
   await says(/^letter.json is not a receipt/)
 })
 
-test.skipIf(!isInstalled)('the page verifies a single record from a batch', async () => {
+test.skipIf(!isInstalled)('the verification page verifies a single record from a batch', async () => {
   await page.goto(`${processes.url(0)}/verify.html`)
   const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
   await choose('genesis', 'record')
@@ -198,7 +198,7 @@ test.skipIf(!isInstalled)('a standalone page verifies the record that it contain
 })
 
 test.skipIf(!isInstalled)(
-  'the page states that the counter was not checked for a record from a fleet batch',
+  'the verification page states that the counter was not checked for a record from a fleet batch',
   async () => {
     await openAlone(files.fleet)
     await says(/^Valid: this is a record of meter-7.*did not check its counter/)
@@ -210,7 +210,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the page rejects a record from a fleet batch if it was modified or its key is revoked',
+  'the verification page rejects a record from a fleet batch if it was modified or its key is revoked',
   async () => {
     await openAlone(files.fleet.replace('12.5', '92.5'))
     await says(/^The record is not proven: the record is not in the batch/)
@@ -230,21 +230,24 @@ test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked l
 
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
 
-test.skipIf(!isInstalled)('the page names the network and the signers of every kind of file', async () => {
-  const { network, replicas } = processes.cluster.genesis
-  const id = JSON.parse(files.reading).network
-  const field = (name: string) => page.locator(`dt:text-is("${name}") + dd`).textContent()
-  for (const name of ['reading', 'record', 'fleet', 'old']) {
-    await page.goto(ALONE)
-    await chooseFiles(path('genesis'), path(name))
-    await page
-      .getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${replicas[0]?.organization}.`)
-      .waitFor()
-    expect([await field('Network ID'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
-  }
-})
+test.skipIf(!isInstalled)(
+  'the verification page names the network and the signers for every kind of file',
+  async () => {
+    const { network, replicas } = processes.cluster.genesis
+    const id = JSON.parse(files.reading).network
+    const field = (name: string) => page.locator(`dt:text-is("${name}") + dd`).textContent()
+    for (const name of ['reading', 'record', 'fleet', 'old']) {
+      await page.goto(ALONE)
+      await chooseFiles(path('genesis'), path(name))
+      await page
+        .getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${replicas[0]?.organization}.`)
+        .waitFor()
+      expect([await field('Network ID'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
+    }
+  },
+)
 
-test.skipIf(!isInstalled)('the page names the same sole signers as the command', async () => {
+test.skipIf(!isInstalled)('the verification page warns about the same sole signers as `etalon verify`', async () => {
   for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
     const { name, expected, genesis, receipt } = JSON.parse(line)
     writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
@@ -257,7 +260,7 @@ test.skipIf(!isInstalled)('the page names the same sole signers as the command',
   }
 })
 
-test.skipIf(!isInstalled)('the page shows when a record from a batch was measured', async () => {
+test.skipIf(!isInstalled)('the verification page shows when a record from a batch was measured', async () => {
   const measured = page.locator('dt:text-is("Measured") + dd')
   await openAlone(files.record)
   expect(await measured.textContent()).toBe('no signed time')
@@ -266,7 +269,7 @@ test.skipIf(!isInstalled)('the page shows when a record from a batch was measure
 })
 
 test.skipIf(!isInstalled)(
-  'the page checks each of several files against the newest state of its instrument',
+  'the verification page checks each of several files against the newest state of its instrument',
   async () => {
     writeFileSync(path('changed'), files.fleet.replace('12.5', '92.5'))
     writeFileSync(path('text'), 'Dear inspector')
@@ -291,7 +294,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the page rejects a file if another file contains the recovery that discarded its block',
+  'the verification page rejects a file if another file contains the recovery that discarded its block',
   async () => {
     const { genesis, kept, lost, inNewView } = await recoveryFiles()
     const chosen = {
@@ -387,7 +390,7 @@ async function openCamera(seeing: Browser, address: string, permissions = ['came
 const isOff = (opened: Page) =>
   opened.waitForFunction(() => !(globalThis as unknown as { stream: MediaStream }).stream.active)
 
-test.skipIf(!isInstalled)('the camera reads a printed receipt, and turns itself off', async () => {
+test.skipIf(!isInstalled)('the scanner reads a printed receipt, and then turns the camera off', async () => {
   await withCamera(/^Proof$/, async (seeing) => {
     const opened = await openCamera(seeing, `${processes.url(0)}/verify.html`)
     await opened.getByRole('heading', { name: /^Valid: .* key was entitled/ }).waitFor()
@@ -395,17 +398,20 @@ test.skipIf(!isInstalled)('the camera reads a printed receipt, and turns itself 
   })
 })
 
-test.skipIf(!isInstalled)('the scanner shows the content of other QR codes until the user closes it', async () => {
-  await withCamera(/^http/, async (seeing) => {
-    const opened = await openCamera(seeing, ALONE)
-    await opened.getByText('This code does not contain an etalon receipt. It says: http').waitFor()
-    expect(await violations(opened)).toEqual([])
-    await opened.getByRole('button', { name: 'Close the camera' }).click()
-    await isOff(opened)
-    const refused = await openCamera(seeing, ALONE, [])
-    await refused.getByText('Camera access is blocked for this page.').waitFor()
-  })
-})
+test.skipIf(!isInstalled)(
+  'the scanner shows the text of a QR code that is not a receipt, until the user closes the camera',
+  async () => {
+    await withCamera(/^http/, async (seeing) => {
+      const opened = await openCamera(seeing, ALONE)
+      await opened.getByText('This code does not contain an etalon receipt. It says: http').waitFor()
+      expect(await violations(opened)).toEqual([])
+      await opened.getByRole('button', { name: 'Close the camera' }).click()
+      await isOff(opened)
+      const refused = await openCamera(seeing, ALONE, [])
+      await refused.getByText('Camera access is blocked for this page.').waitFor()
+    })
+  },
+)
 
 /** Clicks on something, saves the download under the name that the browser proposes, and returns its path. */
 async function download(button: Locator, into = folder): Promise<string> {
@@ -459,19 +465,22 @@ test.skipIf(!isInstalled)('a CSV file has all rows, with ISO times, separate uni
   await page.getByText('Saved all rows: 23').waitFor()
 })
 
-test.skipIf(!isInstalled)('a CSV file that lacks rows is saved only on request, and its name says so', async () => {
-  await show('logbook?name=probe')
-  const rows = rowsOf(await download(csvButton('Entries of probe')))
-  await page.route(`**/v1/transactions/${rows[15]?.Transaction}*`, async (route) => {
-    const response = await route.fetch()
-    await route.fulfill({ response, body: (await response.text()).replace('"done"', '"refused"') })
-  })
-  await csvButton('Entries of probe').click()
-  await page.getByRole('alert').getByText('Not saved').waitFor()
-  const file = await download(page.getByRole('button', { name: 'Save the first 15 rows' }))
-  expect([file, rowsOf(file)]).toEqual([
-    join(folder, 'Entries of probe (incomplete, first 15 rows).csv'),
-    rows.slice(0, 15),
-  ])
-  await page.unrouteAll()
-})
+test.skipIf(!isInstalled)(
+  'an incomplete CSV file is saved only on request, and its file name marks it as incomplete',
+  async () => {
+    await show('logbook?name=probe')
+    const rows = rowsOf(await download(csvButton('Entries of probe')))
+    await page.route(`**/v1/transactions/${rows[15]?.Transaction}*`, async (route) => {
+      const response = await route.fetch()
+      await route.fulfill({ response, body: (await response.text()).replace('"done"', '"refused"') })
+    })
+    await csvButton('Entries of probe').click()
+    await page.getByRole('alert').getByText('Not saved').waitFor()
+    const file = await download(page.getByRole('button', { name: 'Save the first 15 rows' }))
+    expect([file, rowsOf(file)]).toEqual([
+      join(folder, 'Entries of probe (incomplete, first 15 rows).csv'),
+      rows.slice(0, 15),
+    ])
+    await page.unrouteAll()
+  },
+)

@@ -135,7 +135,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     expect(servicesOf('StatefulSet')).toEqual(['nmi-etalon-peers', 'nmi-etalon-api', 'nmi-etalon'])
   })
 
-  it('gives gateways their options and files, and does not probe their health', () => {
+  it('passes options and files to the gateways, and does not use /v1/health as their probe', () => {
     const more = '--set=gateway.tlsSecret=t,gateway.database.passwordSecret=p,gateway.args={--topic=$share/e/#}'
     const [gateway] = render(GATEWAYS, more).one('Deployment').spec.template.spec.containers
     expect(gateway.args).toEqual(expect.arrayContaining(['--data=postgres://db:1,db:2/a', '--topic=$share/e/#']))

@@ -118,18 +118,21 @@ async function difference({ command, expected, line }: Step): Promise<string | u
   return `${PAGE}:${line} prints\n${output}\nwhere the page says\n${shown}`
 }
 
-it.each(steps.filter(({ command }) => !STOPPED.test(command)))('$line: $command', async (step) => {
-  expect(await difference(step)).toBeUndefined()
-})
+it.each(steps.filter(({ command }) => !STOPPED.test(command)))(
+  'the example on line $line prints the documented output: $command',
+  async (step) => {
+    expect(await difference(step)).toBeUndefined()
+  },
+)
 
-it('shows what the commands for stopped replicas print', async () => {
+it('the examples that need a stopped replica print the documented output', async () => {
   await cluster.stop()
   const differences: (string | undefined)[] = []
   for (const step of steps.filter(({ command }) => STOPPED.test(command))) differences.push(await difference(step))
   expect(differences.filter((text) => text !== undefined)).toEqual([])
 })
 
-it('skips only examples that exist on the page', () => {
+it('every example on the skip list exists on the page', () => {
   const commands = stepsOf(page).map(({ command }) => command)
   const starts = [...Object.keys(LEFT_OUT), ...Object.keys(BEFORE)]
   expect(starts.filter((start) => !commands.some((command) => command.startsWith(start)))).toEqual([])

@@ -59,7 +59,7 @@ afterAll(async () => {
   await network?.close(false)
 })
 
-it.each(PAGES)('%s', (page) => followPage(`docs/${page}`, shell, { varying: VARYING }))
+it.each(PAGES)('the commands in %s run as shown', (page) => followPage(`docs/${page}`, shell, { varying: VARYING }))
 
 it('the survey in README.md runs as shown', async () => {
   await shell.run('npx() { "$@"; }')

@@ -59,7 +59,7 @@ async function crashed(): Promise<Database> {
 const LEDGER_SPACES = KEY_SPACES.filter((space) => !['chunk', 'fetched', 'fillIndex'].includes(space))
 
 for (const space of LEDGER_SPACES) {
-  test(`detects any flipped bit in a ${space} row`, async () => {
+  test(`the ledger detects any flipped bit in a ${space} row`, async () => {
     const database = await (space === 'journal' ? crashed() : written())
     const [[key, value] = expect.fail()] = await database.iterator({ ...spaceRange(space), reverse: true }).all()
     const { text } = describeKey(key)
@@ -85,7 +85,7 @@ for (const space of LEDGER_SPACES) {
     else await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   })
 
-  test(`detects a missing ${space} row`, async () => {
+  test(`the ledger detects a missing ${space} row`, async () => {
     const database = await written()
     for (const [key] of await database.iterator(spaceRange(space)).all()) {
       const copy = await copyOf(database)
@@ -98,7 +98,7 @@ for (const space of LEDGER_SPACES) {
   })
 }
 
-test('detects a valid value that is stored under the wrong key', () => {
+test('the ledger detects a valid value that is stored under the wrong key', () => {
   for (const [one, other] of [
     [heightKey('header', 1), heightKey('header', 2)],
     [heightKey('header', 1), heightKey('content', 1)],
@@ -118,7 +118,7 @@ test('detects a valid value that is stored under the wrong key', () => {
   )
 })
 
-test('names the damaged row when a read fails', async () => {
+test('the ledger names the damaged row when a read fails', async () => {
   const database = memoryDatabase()
   const ledger = await openWith({ database })
   await appendBlocks(ledger, 2)
@@ -141,7 +141,7 @@ test('names the damaged row when a read fails', async () => {
   await ledger.close()
 })
 
-test('detects a replaced block at any height during verification, and near the tip on opening', async () => {
+test('a replaced block is detected at any height by verification, and near the tip when the ledger opens', async () => {
   const blocks = TAIL_BLOCKS + 8
   for (const height of [5, blocks - 2]) {
     const database = await written(blocks)
@@ -193,7 +193,7 @@ test('verification detects wrong, missing and extra index entries and pages', as
   expect(await problemsWith(page, indexKey({ first: 2, bits: 1, page: 0 }))).toEqual(['ledger/wrong-index'])
 })
 
-test('continues verification after its callbacks report problems', async () => {
+test('verification continues after its callbacks report problems', async () => {
   const database = await written()
   const { problems } = await verifyLedger(
     { database },
@@ -209,13 +209,13 @@ test('continues verification after its callbacks report problems', async () => {
   ])
 })
 
-test('reports a problem when the verified folder is not a ledger', async () => {
+test('verification reports a problem if the database is not a ledger', async () => {
   const database = memoryDatabase()
   await database.put(Buffer.from('?'), Buffer.from('?'))
   expect(await problemsOf(database)).not.toEqual([])
 })
 
-test('detects a tip that was reset to an older version', async () => {
+test('the ledger detects a tip that was reset to an older version', async () => {
   const database = await written()
   const key = metaKey('tip')
   const tip = Buffer.alloc(40)
@@ -225,7 +225,7 @@ test('detects a tip that was reset to an older version', async () => {
   await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
 })
 
-test("refuses another network's data folder and does not modify it", () =>
+test("the ledger refuses another network's data folder and does not modify it", () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const other = openLedger({ path, networkId: '22'.repeat(32), genesis: genesisOf([]), suite })
@@ -238,7 +238,7 @@ test("refuses another network's data folder and does not modify it", () =>
     await (await openWith({ path })).close()
   }))
 
-test('keeps every acknowledged block, and no partial block, if the process is killed at any moment', () =>
+test('the ledger keeps every acknowledged block, and no partial block, if the process is killed at any moment', () =>
   inFolder(async (folder) => {
     const path = `${folder}/ledger`
     const ledger = await openWith({ path })
@@ -261,7 +261,7 @@ test('keeps every acknowledged block, and no partial block, if the process is ki
     await ledger.close()
   }))
 
-test('refuses a folder that is already open', () =>
+test('the ledger refuses to open a folder that is already open', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/locked', remedy: expect.any(String) })
@@ -276,7 +276,7 @@ test.each([
   [3, 'ledger/format', 'never released', 'Start with an empty data folder and catch up from peers.'],
   [2, 'release/old-protocol', 'signed under another protocol', '`etalon export --config FILE'],
   [1, 'ledger/format', 'never released', 'Start with an empty data folder and catch up from peers.'],
-])('refuses format %i', async (version, code, message, remedy) => {
+])('the ledger refuses to open a database in format %i', async (version, code, message, remedy) => {
   const database = await written()
   const key = metaKey('format')
   const format = Buffer.alloc(36)
@@ -293,7 +293,7 @@ test.each([
   expect(await problemsOf(database)).toMatchObject([{ detail: expect.stringContaining(`format ${version}`) }])
 })
 
-test('does not treat a folder as new just because LevelDB opens it as empty', () =>
+test('the ledger does not treat a folder as new just because LevelDB opens it as empty', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 2)
@@ -302,7 +302,7 @@ test('does not treat a folder as new just because LevelDB opens it as empty', ()
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   }))
 
-test('rejects a folder whose network marker is damaged or names another network', () =>
+test('the ledger rejects a folder whose network marker is damaged or names another network', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     for (const [text, code] of [
@@ -318,7 +318,7 @@ test('rejects a folder whose network marker is damaged or names another network'
     expect(await readFile(`${path}/NETWORK`, 'utf8')).toBe(`${NETWORK}\n`)
   }))
 
-test('reports an error with a remedy when LevelDB cannot read the folder', () =>
+test('the ledger reports an error with a remedy when LevelDB cannot read the folder', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     await writeFile(`${path}/CURRENT`, 'nothing')
@@ -326,7 +326,7 @@ test('reports an error with a remedy when LevelDB cannot read the folder', () =>
     await expect(openWith({ path: `${path}/CURRENT/x` })).rejects.toMatchObject({ code: 'ledger/unavailable' })
   }))
 
-test('reports an error with a remedy when a LevelDB table is truncated', () =>
+test('the ledger reports an error with a remedy when a LevelDB table is truncated', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 3)
@@ -350,7 +350,7 @@ test("verification detects damage in LevelDB's files", () =>
     expect(problems).toEqual([expect.objectContaining({ code: 'ledger/corrupt', height: 7 })])
   }))
 
-test('stops writing after a failed write, and still reads its tip', async () => {
+test('the ledger stops writing after a failed write, but can still read its tip', async () => {
   const database = memoryDatabase()
   const ledger = await openWith({ database })
   await appendBlocks(ledger, 1)

@@ -145,7 +145,7 @@ describe('a checkpoint', () => {
       await ledger.close()
     }))
 
-  it('shows readers the old chain while a snapshot is adopted', () =>
+  it('lets readers see the old chain while a snapshot is being adopted', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
       await appendBlocks(source, 6, setting('new'))
@@ -236,7 +236,7 @@ describe('block contents', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('get no folder when an older-format ledger is refused, because that folder would break the older release', () =>
+  it('do not get their own folder when an older-format ledger is refused, because that folder would break the older release', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
@@ -245,7 +245,7 @@ describe('block contents', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it('are refused as corrupt if the main database has lost its list of tables', () =>
+  it('make the ledger fail to open as corrupt if they exist but the main database has lost its list of tables', () =>
     inFolder(async (path) => {
       await withTable(path)
       await rm(`${path}/CURRENT`)

@@ -80,7 +80,7 @@ function withRows(bytesMax: number) {
 
 const overtaken = expect.objectContaining({ code: 'read/overtaken' })
 
-it('evicts the oldest pin when pins use too much memory, and keeps the newer one', async () => {
+it('the oldest pinned state is evicted when pins use too much memory, and the newer one is kept', async () => {
   const { pins, write } = withRows(1_500)
   const older = pins.pin()
   await write(10)
@@ -92,7 +92,7 @@ it('evicts the oldest pin when pins use too much memory, and keeps the newer one
   expect(younger.get('k1')).toEqual(Buffer.from('old'))
 })
 
-it('reads old values only while a pin exists', async () => {
+it('a write reads the old values only while a pinned state exists', async () => {
   const { pins, reads, write } = withRows(2 ** 30)
   await write(1_000)
   expect(reads).toEqual([])
@@ -103,7 +103,7 @@ it('reads old values only while a pin exists', async () => {
   expect(reads).toEqual([256])
 })
 
-it("never returns another height's value if old rows cannot be read, and reports a damaged row", async () => {
+it("a pinned state never returns another height's value if old rows cannot be read, and reports a damaged row", async () => {
   const { pins, before, write } = withRows(2 ** 30)
   const pin = pins.pin()
   before.getMany = async (keys) => keys.map(() => sealRow(stateKey('other'), utf8('old')))

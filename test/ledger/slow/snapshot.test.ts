@@ -260,7 +260,7 @@ describe('a failed disk write', () => {
     ['storing', ({ staging }) => staging.putBlock(2, utf8('block'))],
     ['sorting out', ({ staging }) => staging.missing([])],
     ['removing', ({ staging }) => staging.clear()],
-  ])('stops all further writes if it fails while %s fetched snapshot parts', async (_, write) => {
+  ])('stops all further writes if it occurs while %s fetched snapshot parts', async (_, write) => {
     const database = memoryDatabase()
     await (await openWith({ database })).staging.putBlock(1, utf8('block'))
     const ledger = await openWith({ database: failingOnce(database) })

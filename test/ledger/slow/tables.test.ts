@@ -97,7 +97,7 @@ async function heal(path) {
   return lost
 }
 
-it('computes the standard CRC-32C check value', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
+it('crc32c computes the standard CRC-32C check value', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
 
 describe('a table in the block contents database', () => {
   it.each([
@@ -218,7 +218,7 @@ it('ledger verification lists the damaged heights and files', async () => {
   })
 })
 
-it('does not restore a row that transaction data could have forged', async () => {
+it('table repair does not restore a salvaged row that could have been forged through transaction data', async () => {
   const database = memoryDatabase()
   await appendBlocks(await openWith({ database }), 4)
   const keys = [1, 2, 3, 4].map((height) => heightKey('content', height))

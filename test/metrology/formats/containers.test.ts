@@ -33,7 +33,7 @@ const values = (...contents: readonly string[]): string =>
   `<?xml version="1.0"?><values>${contents.map((it) => `<value>${it}</value>`).join('\n')}</values>`
 
 describe("the transparency software's XML", () => {
-  it('contains records in any encoding, regardless of its attributes', () => {
+  it('may contain records in any encoding, whatever its attributes declare', () => {
     const xml = signedMeterValue(strong)
     const contents = [ocmf, base64(ocmf), alfen, base64(alfen), sml, toBase64(bytesOf(sml)), xml]
     const container = values(
@@ -58,7 +58,7 @@ describe('a Mennekes bill', () => {
   })
 })
 
-describe('messages', () => {
+describe('JSON messages', () => {
   const key = base64(`oca:base16:asn1:${strong.key}`)
   const signedMeterValue = { signedMeterData: base64(ocmf), encodingMethod: 'OCMF', signingMethod: '', publicKey: key }
   const record = { format: 'ocmf', text: ocmf, publicKey: `oca:base16:asn1:${strong.key}` }
@@ -95,7 +95,7 @@ describe('messages', () => {
     expect(readContainer(JSON.stringify(message))).toEqual(records)
   })
 
-  it('are searched to a limited depth', () => {
+  it('are searched for records only to a limited depth', () => {
     const nested = (levels: number) => `${'['.repeat(levels)}${JSON.stringify(signedMeterValue)}${']'.repeat(levels)}`
     expect([MESSAGE_DEPTH_MAX, MESSAGE_DEPTH_MAX + 1].map((levels) => readContainer(nested(levels)))).toEqual([
       [record],
@@ -103,7 +103,7 @@ describe('messages', () => {
     ])
   })
 
-  it('must be JSON', () => {
+  it('are rejected if they are not valid JSON', () => {
     expect(readContainer('{"signedMeterData"')).toEqual({ problem: 'the message is not JSON' })
   })
 })

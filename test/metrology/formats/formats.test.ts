@@ -222,7 +222,7 @@ describe('the JWS parser', () => {
 })
 
 describe('base64url', () => {
-  it('is base64 with a different alphabet', () => {
+  it('round-trips any bytes, and rejects malformed input and standard base64', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(fromBase64Url(toBase64Url(bytes))).toEqual(bytes)

@@ -102,7 +102,7 @@ describe('signed records', () => {
     ])
   })
 
-  it('show which times have a zone that the signature does not cover', () => {
+  it("expose a reading's local time if the signature does not cover its time zone", () => {
     const localMs = Date.UTC(2026, 2, 1, 10)
     const timesOf = (text: string) => read(text).readings.map((reading) => reading.localMs)
     expect([alfenRecord(weak), pcdfRecord(strong)].flatMap(timesOf)).toEqual([undefined, undefined, undefined])
@@ -141,7 +141,7 @@ describe('compensated meters', () => {
 })
 
 describe('a changed value', () => {
-  it('makes the signature bad, because readings come from the signed bytes', () => {
+  it('invalidates the signature, because readings are taken from the signed bytes', () => {
     const shown = { value: 999_999 }
     const changed = read(edl40Sml(weak, {}, shown))
     expect(changed.readings).toMatchObject([{ value: '99999.9' }])
@@ -150,7 +150,7 @@ describe('a changed value', () => {
     expect(verdicts(pcdf, strong)).toEqual(['bad', 'bad'])
   })
 
-  it('in one of two signed readings makes the record bad', () => {
+  it("in one of two signed readings invalidates that reading's signature", () => {
     const text = mennekesXml(weak).replace('<Value>327500<', '<Value>327400<')
     expect(verdicts(read(text), weak)).toEqual(['bad', 'good', 'bad', 'good'])
   })

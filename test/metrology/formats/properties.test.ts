@@ -68,7 +68,7 @@ describe.each(Object.entries<Parser>(RECORD_PARSERS))('a modified %s record', (_
   })
   const signedBytes = ({ seals }: MeterRecord): string => seals.map(({ bytes }) => toHex(bytes)).join()
 
-  it('shows the same readings unless its signed bytes differ', () => {
+  it('has the same readings as the original if its signed bytes are unchanged', () => {
     const originals = samples.map((sample) => parse(sample) as MeterRecord).filter(({ seals }) => seals.length > 0)
     let compared = 0
     const property = fc.property(mutated(samples), (text) => {

@@ -16,7 +16,7 @@ async function verdictsOf(file: string | object): Promise<string> {
   return verdict.kind === 'records' ? verdict.records.map((it) => it.cryptographic.verdict).join() : verdict.kind
 }
 
-describe('a key beside the record', () => {
+describe('a key stored next to a record', () => {
   it.each<[string, (text: string) => string | object]>([
     ['JSON', (text) => ({ values: [{ text }], info: { PublicKey: spki } })],
     ['XML', (text) => `<a><b>${text}</b><meter key="${spki}"/></a>`],
@@ -27,7 +27,7 @@ describe('a key beside the record', () => {
     expect(await verdictsOf(fileOf(altered(record)))).toBe('bad')
   })
 
-  it('is chosen among several by the signature', async () => {
+  it('is selected from several candidates by checking the signature', async () => {
     const file = { keys: [otherSpki, spki], values: [record, foreign, altered(record)] }
     expect(await verdictsOf(file)).toBe('good,good,not-checked')
   })
@@ -56,7 +56,7 @@ describe('an OCMF record split across two OCPI fields', () => {
     expect(await verdictsOf(ocpi(altered(plain), signed))).toBe('bad')
   })
 
-  it('does not let the plain data replace a whole record', async () => {
+  it('never replaces a complete signed record with the plain data field', async () => {
     expect(await verdictsOf(ocpi(record, altered(record)))).toBe('bad')
   })
 })

@@ -66,13 +66,13 @@ it('a client skips several unresponsive names, looks up each once, and exits whi
   expect(silent).toEqual([...new Set(silent)])
 })
 
-it('an error lists the names that do not resolve', async () => {
+it("a client's error message lists the host names that do not resolve", async () => {
   const { printed } = await run(`${clientOf(['gone.invalid', 'lost.invalid'])}
     await client.status().catch(({ message }) => console.log(message))`)
   expect(printed).toContain(`${at('gone.invalid')} (its name does not resolve)`)
 })
 
-it('a client keeps the dispatcher that its program has given to fetch', async () => {
+it('a client uses the custom fetch dispatcher that the application has installed', async () => {
   const { printed, asked } = await run(`${clientOf(['gone.invalid', 'lost.invalid'])}
     new Response()
     const key = Symbol.for('undici.globalDispatcher.1')
@@ -110,7 +110,7 @@ it('a replica whose own name does not resolve still finishes its duplicate proce
 it.each([
   ['with', process.env.PATH],
   ['without', '/nowhere'],
-])('resolves names through the system %s getent', async (_, path) => {
+])('host names are resolved through the system %s getent', async (_, path) => {
   // The C library answers this form of an address without a server.
   const { printed } = await run(`
     import { inForeground, names } from '${built('net/names')}'

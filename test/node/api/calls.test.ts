@@ -31,14 +31,14 @@ async function receiptOf(response: Promise<Response>) {
   return read.proven.receipt
 }
 
-it('executes a call that was sent as JSON, and returns a receipt that can be verified', async () => {
+it('POST /v1/calls executes a call that was sent as JSON, and returns a receipt that can be verified', async () => {
   const receipt = await receiptOf(append('hello'))
   expect(receipt).toMatchObject({ status: 'done' })
   const [event] = receipt.events
   expect(event?.name).toBe('logbook/appended')
 })
 
-it('executes requests with the same Idempotency-Key once, and requests without a key every time', async () => {
+it('POST /v1/calls executes requests with the same Idempotency-Key once, and requests without a key every time', async () => {
   const { timeMs } = network.get(0).replica.status()
   const query = `?validUntil=${timeMs + 40_000}`
   const again = () => receiptOf(append('once', query, { 'idempotency-key': 'reading 17' }))
@@ -49,7 +49,7 @@ it('executes requests with the same Idempotency-Key once, and requests without a
   expect(new Set([first, other, without, anew].map(({ transaction }) => transaction)).size).toBe(4)
 })
 
-it('returns the transaction id at once if the client does not wait', async () => {
+it('POST /v1/calls returns the transaction id immediately if the client does not wait', async () => {
   const response = await append('later', '?wait=accepted')
   expect(response.status).toBe(202)
   const { transaction, validUntil } = (await response.json()) as { transaction: string; validUntil: number }
@@ -58,7 +58,7 @@ it('returns the transaction id at once if the client does not wait', async () =>
   await expect.poll(read, { timeout: 200_000 }).toBe(200)
 })
 
-it('refuses calls that cannot be executed, whether the client waits or not', async () => {
+it('POST /v1/calls refuses calls that cannot be executed, whether the client waits or not', async () => {
   const call = (path: string, body: string, headers = AUTHORIZATION) => post(`${url}/v1/calls/${path}`, body, headers)
   for (const wait of ['', '?wait=accepted']) {
     await expectProblem(await post(`${url}/v1/calls/logbook/append${wait}`, entry('x')), 401, 'api/unauthorized')

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { COUNTER_FAMILIES, familyOf, metricOf } from '../../../src/node/api/counter-families.js'
 
-it('maps a counter to its metric name and `kind` label', () => {
+it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(familyOf('rejected.bad-signature')).toEqual(['rejected', 'bad-signature'])
   expect(familyOf('peers.paused.consensus')).toEqual(['peers', 'paused.consensus'])
   expect(familyOf('wal-syncs')).toEqual(['wal-syncs', undefined])

@@ -5,7 +5,7 @@ import type { ApiModules } from '../../../src/node/api/modules.js'
 it.each([
   ['etalon_disk_free_bytes', 'diskFreeBytes', 5_000, 5_000],
   ['etalon_consensus_key_since_seconds', 'keySinceMs', 5_000, 5],
-])('%s has a sample only while its value is known', async (name, field, value, shown) => {
+])('the gauge %s has a sample only while its value is known', async (name, field, value, shown) => {
   let status = {}
   const { registry } = metricsOf({ replica: { status: () => status } } as unknown as ApiModules)
   const samples = async () => (await registry.getSingleMetricAsString(name)).match(/^etalon.*/gm)
@@ -24,7 +24,7 @@ it.each([
   ['etalon_uplink_queued_bytes', 3_000],
   ['etalon_uplink_window_bytes', 4_000],
   ['etalon_uplink_queueing_delay_seconds', 0.05],
-])('%s reports the status in base units', async (name, shown) => {
+])('the gauge %s reports its status field in base units', async (name, shown) => {
   const uplink = { limited: true, bytesPerS: 2_000, queuedBytes: 3_000, windowBytes: 4_000, queueingDelayMs: 50 }
   const { registry } = metricsOf({ replica: { status: () => ({ uplink }) } } as unknown as ApiModules)
   expect((await registry.getSingleMetricAsString(name)).match(/^etalon.*/gm)).toEqual([`${name} ${shown}`])

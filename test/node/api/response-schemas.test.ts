@@ -10,7 +10,7 @@ function schemas(source: string) {
   return schemasOf(at('types.ts'))
 }
 
-it('derives fields, presence and descriptions from a type', () => {
+it('the schema generator derives fields, optionality and descriptions from a type', () => {
   const { Answer } = schemas(`
     /** A measurement. */
     type Fractional = number
@@ -47,7 +47,7 @@ it('derives fields, presence and descriptions from a type', () => {
   })
 })
 
-it('names every field that has no description or no JSON form', () => {
+it('the schema generator reports every field that has no description or no JSON form', () => {
   const source =
     'export interface Answer {\n bare: string\n /** Big. */\n big: bigint\n /** Either. */\n either: string | number }'
   expect(() => schemas(source)).toThrow(

@@ -52,7 +52,7 @@ const setLinks = (change: 'disconnect' | 'reconnect', id: number, others: number
   for (const other of others) network.network[change](id, other)
 }
 
-it('keeps the transaction ids of 0.7.0, and recognizes a retry with reordered keys', async () => {
+it('the API derives the same transaction ids as 0.7.0, and recognizes a retry with reordered JSON keys', async () => {
   const { networkId, sha256 } = network.get(0).replica.context
   const body = encodeTransactionBody(networkId, {
     organization: 'org0',
@@ -72,7 +72,7 @@ it('keeps the transaction ids of 0.7.0, and recognizes a retry with reordered ke
   expect(await executed()).toBe(2)
 })
 
-it('recognizes a reordered retry after a restart, and long after the deadline', async () => {
+it('the API recognizes a retry with reordered JSON keys after a restart, and long after the deadline', async () => {
   const { transaction } = await pay(FIRST)
   await restart()
   expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
@@ -83,7 +83,7 @@ it('recognizes a reordered retry after a restart, and long after the deadline', 
   expect(await executed()).toBe(1)
 })
 
-it('holds back a reordered retry until a restarted replica has caught up', async () => {
+it('the API holds back a retry with reordered JSON keys until a restarted replica has caught up', async () => {
   const { transaction } = await pay(FIRST)
   await network.stop(0)
   network.loseDisk(0)
@@ -105,20 +105,23 @@ it.each([
       vi.spyOn(ledger, 'locate').mockReturnValue(undefined)
     },
   ],
-])('reports an unknown outcome if the replica %s the blocks from that period', async (_case, lose) => {
-  const { transaction } = await pay(FIRST)
-  advanceClocks(3 * WINDOW_MS)
-  await network.append(0, 'later')
-  await network.written([0])
-  await lose(network.get(0).ledger)
-  expect(await pay(FIRST)).toMatchObject({
-    code: 'transaction/outcome-unknown',
-    transaction,
-    remedy: expect.stringContaining('same Idempotency-Key'),
-  })
-})
+])(
+  "a retry gets an unknown outcome if the replica %s the blocks from the transaction's validity period",
+  async (_case, lose) => {
+    const { transaction } = await pay(FIRST)
+    advanceClocks(3 * WINDOW_MS)
+    await network.append(0, 'later')
+    await network.written([0])
+    await lose(network.get(0).ledger)
+    expect(await pay(FIRST)).toMatchObject({
+      code: 'transaction/outcome-unknown',
+      transaction,
+      remedy: expect.stringContaining('same Idempotency-Key'),
+    })
+  },
+)
 
-it("never advises resubmitting until the replica has a block from after the transaction's deadline", async () => {
+it("the API never advises resubmitting until the replica has a block from after the transaction's deadline", async () => {
   const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
   setLinks('disconnect', 0, [1, 2, 3])
   advanceClocks(WINDOW_MS)

@@ -134,7 +134,7 @@ describe('GET /v1/transactions/:id', () => {
   })
 })
 
-it("returns a transaction's content to the organization's clients, which verify it against the transaction id", async () => {
+it("the API returns a transaction's content to the organization's clients, which verify it against the transaction id", async () => {
   const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
   const reader = new EtalonClient({
     genesis: network.genesis,
@@ -157,7 +157,7 @@ it("returns a transaction's content to the organization's clients, which verify 
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })
 
-it("returns a transaction's content right after its receipt, before its block is written", async () => {
+it("the API returns a transaction's content right after its receipt, before its block is written", async () => {
   for (let i = 0; i < 4; i++) {
     const { transaction } = await client.submit('logbook', 'append', entry(`entry ${i}`))
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -209,7 +209,7 @@ describe("a transaction's content, when read with a key,", () => {
   })
 })
 
-it('follows blocks with their events, verified and without a gap', async () => {
+it('a client follows verified blocks and their events without gaps', async () => {
   const { height } = await client.submit('logbook', 'append', entry('first'))
   const stop = new AbortController()
   const seen: number[] = []
@@ -224,7 +224,7 @@ it('follows blocks with their events, verified and without a gap', async () => {
   expect([...names]).toEqual(['logbook/appended'])
 })
 
-it('lets clients cache blocks and receipts, which never change', async () => {
+it('the API lets clients cache blocks and receipts, which never change', async () => {
   const receipt = await client.submit('logbook', 'append', entry('kept'))
   for (const path of [`/v1/blocks/${receipt.height}`, `/v1/transactions/${receipt.transaction}`]) {
     const first = await get(path)

@@ -28,32 +28,38 @@ it.each([
   { length: 50_000, code: 'transaction/malformed', overHttp: 'transaction/malformed', limit: 49_152 },
   { length: 100_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
   { length: 5_000_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
-])('reports the size, limit and remedy for a value of $length bytes', async ({ length, code, overHttp, limit }) => {
-  const size = `${String(length).slice(0, -3)}\\d{3} bytes, and the limit is ${limit}`
-  const error = { message: expect.stringMatching(size), remedy: expect.stringMatching(/^(?!.*SDK).*split.*hash/i) }
-  await expect(client.submit('logbook', 'append', entry(length))).rejects.toMatchObject({ code: overHttp, ...error })
-  const inTest = () => new TestNetwork([]).submit('nmi', 'logbook', 'append', entry(length))
-  expect(inTest).toThrow(expect.objectContaining({ code, ...error }))
+])(
+  'the error for a value of $length bytes states the size, the limit and a remedy',
+  async ({ length, code, overHttp, limit }) => {
+    const size = `${String(length).slice(0, -3)}\\d{3} bytes, and the limit is ${limit}`
+    const error = { message: expect.stringMatching(size), remedy: expect.stringMatching(/^(?!.*SDK).*split.*hash/i) }
+    await expect(client.submit('logbook', 'append', entry(length))).rejects.toMatchObject({ code: overHttp, ...error })
+    const inTest = () => new TestNetwork([]).submit('nmi', 'logbook', 'append', entry(length))
+    expect(inTest).toThrow(expect.objectContaining({ code, ...error }))
 
-  const channel = await client.channel()
-  onTestFinished(() => channel.close())
-  const large = await client.encode('logbook', 'append', entry(length))
-  const small = await client.encode('logbook', 'append', entry(1))
-  const refusal = { kind: 'refused', code, detail: expect.stringMatching(`${size}; split`) }
-  expect(await Promise.all([channel.submit(large), channel.submit(small)])).toMatchObject([refusal, { kind: 'final' }])
-  expect(await new Promise((resolve) => node.replica.submit(large.bytes, {}, resolve))).toMatchObject(refusal)
-})
+    const channel = await client.channel()
+    onTestFinished(() => channel.close())
+    const large = await client.encode('logbook', 'append', entry(length))
+    const small = await client.encode('logbook', 'append', entry(1))
+    const refusal = { kind: 'refused', code, detail: expect.stringMatching(`${size}; split`) }
+    expect(await Promise.all([channel.submit(large), channel.submit(small)])).toMatchObject([
+      refusal,
+      { kind: 'final' },
+    ])
+    expect(await new Promise((resolve) => node.replica.submit(large.bytes, {}, resolve))).toMatchObject(refusal)
+  },
+)
 
-it('reports the size and limit of an oversized JSON call', async () => {
+it('the error for an oversized JSON call states its size and the limit', async () => {
   const problem = await expectProblem(await call(JSON.stringify(entry(50_000))), 400, 'transaction/malformed')
   expect(problem.detail).toContain('the arguments have 50043 bytes, and the limit is 49152')
 })
 
-it('reports the length and limit of an overlong name', async () => {
+it('the error for an overlong name states its length and the limit', async () => {
   await expect(client.submit('c'.repeat(70), 'append', {})).rejects.toThrow('70 characters, and the limit is 64')
 })
 
-it('reports the nesting depth of arguments that would overflow the stack', async () => {
+it('the error for arguments that would overflow the stack states their nesting depth', async () => {
   const text = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
   const depth = '20000 levels, and the limit is 8; flatten'
   await expect(client.encode('logbook', 'append', JSON.parse(text))).rejects.toThrow(depth)

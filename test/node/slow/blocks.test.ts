@@ -65,7 +65,7 @@ function passDedupWindow(): void {
 const ledgerOf = (id: number) => network.get(id).ledger
 
 it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
-  'yields each height exactly once across crashes, seed %i',
+  'the block iterator yields each height exactly once across crashes, seed %i',
   async (seed) => {
     await begin({})
     const random = new Random(seed)
@@ -97,7 +97,7 @@ it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
   },
 )
 
-it("lets the replica continue while a reader waits, and throws if the reader's next block is pruned", async () => {
+it("the block iterator lets the replica continue while a reader waits, and throws if the reader's next block is pruned", async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const slow = blocks(1)
@@ -118,7 +118,7 @@ it("lets the replica continue while a reader waits, and throws if the reader's n
   expectAllOf(fast.slice(0, last), 1, last)
 })
 
-it('throws instead of skipping the blocks of a snapshot, and can resume from the oldest block after the gap', async () => {
+it('the block iterator throws instead of skipping the blocks of a snapshot, and can resume from the oldest block after the gap', async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const reader = blocks(1)
@@ -141,7 +141,7 @@ it('throws instead of skipping the blocks of a snapshot, and can resume from the
   expectAllOf(read, from, last)
 })
 
-it('throws when the replica halts while a reader waits', async () => {
+it('the block iterator throws if the replica halts while a reader is waiting', async () => {
   await begin({})
   const waiting = (await embed())(1).next()
   vi.spyOn(ledgerOf(FOLLOWED), 'append').mockRejectedValue(new Error('the disk failed'))

@@ -194,7 +194,7 @@ it.each([
     'transaction/outcome-unknown',
   ],
   ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
-])('an observer reports only the outcome that it can be sure of if %s', async (_, voters, status, code) => {
+])('an observer reports a definite outcome only when it is certain: %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )
@@ -359,7 +359,7 @@ it('an observer does not count as a witness that a transaction was not executed'
 it.each([
   ['does not confirm the time of a voter', ['observer', 'late', 'right', 'right2'], 0],
   ['gives the time to a client that knows no voter', ['observer'], -60_000],
-])('%s', async (_, urls, aheadMs) => {
+])('an observer %s', async (_, urls, aheadMs) => {
   const answer = async (url) => {
     const isRight = url.startsWith('right')
     if (isRight) await new Promise((resolve) => setTimeout(resolve, 20))

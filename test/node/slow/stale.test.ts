@@ -76,7 +76,7 @@ describe('a replica', () => {
     await until(() => stale(OBSERVER) === undefined, 'it has caught up')
   })
 
-  it('is not ready before it has executed the blocks below a recovery', async () => {
+  it('is not ready until it has executed the blocks that precede a recovery', async () => {
     network = await observedNetwork()
     holdBack(OBSERVER)
     await network.append(0, 'below the base')

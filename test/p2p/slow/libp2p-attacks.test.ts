@@ -268,7 +268,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('can keep only one connection that it dialled open at a time', async () => {
+  it('can have only one connection to the victim at a time, because each new dial replaces the previous one', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const connections: Connection[] = []

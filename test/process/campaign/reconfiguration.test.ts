@@ -13,7 +13,7 @@ afterEach(async ({ task }) => {
   await processes?.close(task.result?.state === 'fail')
 })
 
-test('grows from 4 to 7 replicas and shrinks to 4 under load, without loss or divergence, and erases old keys', async () => {
+test('a network grows from 4 to 7 replicas and shrinks to 4 under load, without loss or divergence, and erases old keys', async () => {
   processes = await Processes.start(4, { organizations: 7 })
   const { cluster } = processes
   const founders = [0, 1, 2, 3]

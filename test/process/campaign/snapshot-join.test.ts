@@ -32,7 +32,7 @@ async function expectLevel(ids: readonly number[]): Promise<void> {
   expect(new Set(blocks.map(({ hash }) => hash)).size).toBe(1)
 }
 
-test('lets a new replica and one with a lost ledger join by snapshots from peers that have pruned their blocks', async () => {
+test('a new replica and a replica that lost its ledger both join through snapshots from peers that have pruned their blocks', async () => {
   const config = { retainBlocks: 1, pruneWaitMs: 0, snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS }
   processes = await Processes.start(4, { organizations: 5, parameters: { dedupWindowMs: DEDUP_WINDOW_MS }, config })
   const { cluster } = processes

@@ -10,7 +10,7 @@ afterEach(async ({ task }) => {
   await processes?.close(task.result?.state === 'fail')
 })
 
-test('replaces the leader after kill -9, and the restarted replica votes again', async () => {
+test('the leader is replaced after kill -9, and votes again once it is restarted', async () => {
   processes = await Processes.start(4)
   const { cluster } = processes
   const targets = cluster.running().map(({ id, url }) => ({ url, identity: processes.identity(id) }))

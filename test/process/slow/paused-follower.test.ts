@@ -41,7 +41,7 @@ async function growth(ids: readonly number[]): Promise<readonly number[]> {
 }
 
 test(
-  'lets a paused follower catch up under load, without halts, false accusations or unbounded queues',
+  'a paused follower catches up under load, without halts, false accusations or unbounded queues',
   async () => {
     processes = await Processes.start(4)
     const { cluster } = processes

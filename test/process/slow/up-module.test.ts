@@ -91,7 +91,7 @@ it('`etalon up` deploys a higher version on a later start, but never different c
   await eventually(async () => /"analysisMs":5000\b/.test((await settings()).stdout), 'the vote of the demo')
 })
 
-describe('`etalon up` in the folder from an earlier run', () => {
+describe('`etalon up` with a module and a persistent folder', () => {
   const MODULE = at('tally.mjs')
   const FIRST = `import { defineMethod, defineQuery, nextVersion, object } from 'etalon/contracts'
     const plain = { summary: 'A probe.', args: object({}), roles: 'any', events: [], refusals: [] }
@@ -110,7 +110,7 @@ describe('`etalon up` in the folder from an earlier run', () => {
   }
   const genesis = () => readFileSync(at('up', 'genesis.json'), 'utf8')
 
-  it("names the contract in the genesis, and prints a query's fault", async () => {
+  it('names the contract in the genesis, and prints the error that a query throws', async () => {
     writeFileSync(MODULE, FIRST)
     await start(at(), [...(await options()), '--module', 'tally.mjs'], (text) =>
       text.includes('contract   tally 1.0.0'),
@@ -121,7 +121,7 @@ describe('`etalon up` in the folder from an earlier run', () => {
     expect(printed).toContain('tally mean failed: Error: no mean yet\n')
   })
 
-  it('loads the same module without the option, and does not print earlier faults again', async () => {
+  it('loads the same module again without --module, and does not reprint earlier errors', async () => {
     const { exit, stderr } = await up(FIRST)
     expect([exit, stderr]).toEqual([0, expect.stringContaining('contract   tally 1.0.0\n')])
     expect(stderr).not.toContain('failed')

@@ -90,12 +90,12 @@ describe('a certificate', () => {
   })
 })
 
-describe("a batch's signatures", () => {
+describe('the signatures to verify in a batch', () => {
   const members = membersOf({ id: 0, replicas: testGenesis(4).replicas })
   const statement = batchStatement(NETWORK_ID, 0, BATCH_DIGEST)
   const signature = createSigner(testSeed('replica 1')).sign(statement)
 
-  it('include the signature of its author, who is a member of the view', () => {
+  it("include the signature of the batch's author, who must be a member of the view", () => {
     expect(isSignedBy(nativeSuite, members, 1, statement, signature)).toBe(true)
     expect(isSignedBy(nativeSuite, members, 2, statement, signature)).toBe(false)
     expect(isSignedBy(nativeSuite, members, 9, statement, signature)).toBe(false)
@@ -108,14 +108,14 @@ describe("a batch's signatures", () => {
     return transaction
   }
 
-  it.each(['ed25519', 'p256'] as const)('include those of clients with %s keys', (kind) => {
+  it.each(['ed25519', 'p256'] as const)('include the signatures of clients with %s keys', (kind) => {
     const job = clientSignature(transactionOf(kind))
     if (job === undefined) throw new Error('expected a signature to verify')
     expect(isValidSignature(nativeSuite, job)).toBe(true)
     expect(isValidSignature(nativeSuite, { ...job, message: new Uint8Array(job.message.length) })).toBe(false)
   })
 
-  it("exclude those of clients that their organization's replica vouches for", () => {
+  it("include none for a vouched transaction, which only its own organization's replica may vouch for", () => {
     const vouched = transactionOf('vouched')
     const batch = { digest: BATCH_DIGEST, lane: 0, incarnation: 1, number: 1, transactions: [vouched], bytes: BATCH }
     expect(clientSignature(vouched)).toBeUndefined()

@@ -141,7 +141,7 @@ const DECODERS: readonly {
   },
 ]
 
-describe.each(DECODERS)('the decoder of a $what', ({ decode, sample }) => {
+describe.each(DECODERS)('the decoder for $what', ({ decode, sample }) => {
   it('never throws on random bytes', () => {
     check(bytes({ maxLength: 300 }), (input) => {
       decode(input)

@@ -37,7 +37,7 @@ describe("ExactReader's string decoding", () => {
     for (let i = 0; i < 3_000; i++) expectSame(utf8(`meter-${i}`))
   })
 
-  it('refuses the Latin-1 bytes of a name that it has read as UTF-8', () => {
+  it('refuses the Latin-1 encoding of a name, even after reading the same name as UTF-8', () => {
     for (let i = 0; i < 10_000; i++) {
       const name = `${i}${String.fromCharCode(0xa0 + (i % 89))}`
       expectSame(utf8(name))

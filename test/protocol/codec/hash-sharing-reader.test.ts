@@ -10,25 +10,25 @@ function roundTrip(path: Uint8Array[], fieldsMax?: number): Uint8Array[] | undef
   return decodeWire(wire.ProvenReceipt, new HashSharingReader(bytes), fieldsMax)?.path
 }
 
-it('returns the same array view for a repeated hash', () => {
+it('the hash-sharing reader returns the same array view for a repeated hash', () => {
   const [first, , third] = roundTrip([HASH, HASH.toReversed(), HASH]) ?? []
   expect(first).toEqual(HASH)
   expect(third).toBe(first)
 })
 
-it('distinguishes hashes that differ in any single byte', () => {
+it('the hash-sharing reader distinguishes hashes that differ in any single byte', () => {
   for (let i = 0; i < HASH.length; i++) {
     const path = [HASH, HASH.with(i, 0), HASH]
     expect(roundTrip(path), `byte ${i}`).toEqual(path)
   }
 })
 
-it('does not mistake a longer or shorter field for a hash', () => {
+it('the hash-sharing reader does not mistake a longer or shorter field for a hash', () => {
   const path = [HASH, Uint8Array.of(...HASH, 0), HASH.slice(0, 31)]
   expect(roundTrip(path)).toEqual(path)
 })
 
-it('counts repeated hashes against the field limit', () => {
+it('the hash-sharing reader counts repeated hashes against the field limit', () => {
   expect(roundTrip([HASH, HASH], 2)).toHaveLength(2)
   expect(roundTrip([HASH, HASH, HASH], 2)).toBeUndefined()
 })

@@ -146,7 +146,7 @@ describe('the limits of a batch', () => {
     expect(batch(many(11, () => large))).toMatchObject({ refused: 'batch/too-large' })
   })
 
-  it('exclude transactions that would be refused individually', () => {
+  it('reject a batch that contains a transaction that would be refused on its own', () => {
     const foreign = encodeTransaction(
       encodeTransactionBody(sha256(NETWORK_ID), TRANSACTION_FIELDS.vouched),
       NO_SIGNATURE,

@@ -20,13 +20,13 @@ it.each([
   expect(list).toMatchObject({ links: [{ view: { id: 1 } }], problem: expect.any(String) })
 })
 
-it('rejects an overlong list without reading any link', () => {
+it('the view link reader rejects an overlong list without reading any link', () => {
   const documents = [1, 2, 3].map(to)
   expect(readViewLinks(sha256, documents, 3).links).toHaveLength(3)
   expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })
 })
 
-it('accepts gaps between view links only in the list of recoveries that a ledger stores', () => {
+it('gaps between view links are accepted only in the list of recoveries that a ledger stores', () => {
   const bytes = utf8(JSON.stringify([to(2), to(5)]))
   expect(decodeStoredLinks(sha256, bytes)).toHaveLength(2)
   expect(decodeViewLinks(sha256, bytes)).toBeUndefined()

@@ -53,7 +53,7 @@ it.each([
   expect(envelopes.some(byRoundTrip)).toBe(true)
 })
 
-it('puts the right digests into statements, regardless of earlier calls', () => {
+it('vote statements contain the correct digests, regardless of earlier calls', () => {
   for (const pair of ['ab', 'ab', 'ba', 'ca', 'bb', 'dc', 'ab']) {
     const [digest, header] = [...pair].map(digestOf)
     const statement = statementBytes(context.networkId, { ...ACCEPT, view: 0, digest, header })

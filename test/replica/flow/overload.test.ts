@@ -53,7 +53,7 @@ it('L9: a saturated uplink admits only what it can send within seconds, however 
   expect(new Set(outcomes)).toEqual(new Set(['replica/busy']))
 })
 
-it('L6: a voter that an author leaves out still gets the batch after the others have written its block', async () => {
+it('L6: a voter still gets a batch that its author withheld, even after the other voters have written the block that contains it', async () => {
   const { world, submit, run } = await slowNetwork(100)
   for (const peer of [0, 1, 2]) world.network.quality(3, peer).delayMs = 400
   world.network.withhold = (_, to, frame) => to === 3 && decodeFrame(world.crypto.suite.sha256, frame).kind === 'batch'

@@ -50,7 +50,7 @@ it.each<[string, number, number, Record<number, Status>, number[]]>([
   expect(status.holders.map(({ replica }) => replica)).toEqual(holders)
 })
 
-it('reports at most 16 gaps to its peers, and never claims a block that it lacks', () => {
+it('a replica reports at most 16 gaps to its peers, and never claims a block that it lacks', () => {
   const held = Array.from({ length: 20 }, (_, i) => heightsFrom(2 * i + 2, 2 * i + 2)).reduce(union, heightsFrom(42))
   const history = watchOf(0, 50, {}, held).claim()
   expect([history.gaps.length, history.gaps.at(-1)]).toEqual([16, { from: 31, to: 41 }])

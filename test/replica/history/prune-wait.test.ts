@@ -61,13 +61,13 @@ function started(third: Partial<HistoryClaim>, waitMs = WAIT_MS): PruneWait {
 
 const limit = (wait: PruneWait) => wait.limit(DUE, DUE)
 
-describe('rule H3: pruning waits for a full replica', () => {
+describe('rule H3: pruning', () => {
   it.each<[string, Partial<HistoryClaim>, number]>([
     ['that has everything', {}, DUE],
     ['above its tip', { written: 20 }, 21],
     ['in its gap', { gaps: [{ from: 7, to: 30 }] }, 7],
     ['whose operator pruned it', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
-  ])('and keeps exactly the blocks that the full replica still needs (case: %s)', (_, history, below) => {
+  ])('keeps exactly the blocks that a full replica still needs (case: %s)', (_, history, below) => {
     const wait = started(history)
     expect(limit(wait)).toBe(below)
     expect(wait.status()?.replicas).toEqual(
@@ -76,12 +76,12 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect([errors, counters.get('history.pruned-in-spite')]).toEqual([[], 0])
   })
 
-  it('but only for blocks that the pruning replica still has', async () => {
+  it('waits for a full replica only on account of blocks that the pruning replica still has', async () => {
     await ledger.prune(31)
     expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
   })
 
-  it('that has never sent a status, or that is an observer', () => {
+  it('waits for a full replica that has never sent a status, or that is an observer', () => {
     expect(limit(start())).toBe(1)
     const wait = started({})
     observers.set(OBSERVER, { id: OBSERVER, ...testReplica(4) })
@@ -91,13 +91,13 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('unless it has left the network while the pruning replica is still catching up', () => {
+  it('does not wait for a full replica that has left the network, even while the pruning replica is still catching up', () => {
     const wait = started({ written: 20 })
     context.views.learn({ id: 5, replicas: genesis.replicas.slice(0, 3) })
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('that runs release 0.6.0, and treats it as full as long as it has block 1', () => {
+  it('treats a replica on release 0.6.0 as full, and waits for it, as long as that replica has block 1', () => {
     const wait = started({})
     peers.note(3, statusOf({ final: 20 }), 0)
     expect(limit(wait)).toBe(21)
@@ -105,7 +105,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('even across a restart, which does not extend the wait', async () => {
+  it('keeps waiting for a full replica across a restart, which does not extend the wait', async () => {
     const before = started({ written: 20 })
     limit(before)
     await before.save(true)
@@ -119,7 +119,7 @@ describe('rule H3: pruning waits for a full replica', () => {
   })
 })
 
-describe('rule H3: the wait ends with an alert', () => {
+describe('rule H3: pruning stops waiting for a full replica, and raises an alert,', () => {
   it('after pruneWaitMs, but blocks younger than pruneWaitMs are still kept', () => {
     nowMs = ledger.header(30)?.header.timeMs ?? 0
     const wait = started({ written: 20 })
@@ -161,7 +161,7 @@ describe('rule H3: the wait ends with an alert', () => {
   })
 })
 
-it('begins a new wait once pruning has caught up', () => {
+it('the wait for a full replica starts over once pruning has caught up', () => {
   const wait = started({ written: 20 })
   limit(wait)
   nowMs += WAIT_MS - 1

@@ -49,7 +49,7 @@ it.each([0, 1])('T2: a new replica with a seeded ledger votes after %i restarts'
 })
 
 describe('T2: a voter that is restored with its original key file abstains', () => {
-  it.each(['before', 'after'])('if its ledger was copied %s its admission', async (when) => {
+  it.each(['before', 'after'])('if its ledger was copied %s it was admitted', async (when) => {
     const early = await foundersLedger()
     await network.start(NEW)
     await admit()

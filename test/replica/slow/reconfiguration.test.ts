@@ -145,7 +145,7 @@ describe('reconfiguration', () => {
     sameBlocks()
   })
 
-  it('includes a replica that was offline during the whole change', async () => {
+  it('lets a replica that was offline during the whole change catch up and vote', async () => {
     await network.stop(3)
     await network.start(4)
     await change([add(4)], [0, 1, 2])

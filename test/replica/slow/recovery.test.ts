@@ -105,7 +105,7 @@ describe('T3: a recovery by statement', () => {
     expect(status(0).finalized).toBeGreaterThan(base + 3)
   })
 
-  it("stores the statement's content in the state and in the view links", async () => {
+  it('is recorded in the state, with its base, reason and time', async () => {
     const base = await loseTwo()
     const link = await agree()
     await apply(ALL, [link])

@@ -273,7 +273,7 @@ describe('the scrub of a running replica', () => {
     expect((await verifyLedger({ database: network.database(0) }, { suite: nativeSuite })).problems).toEqual([])
   })
 
-  it('halts before the next execution if the state is damaged', async () => {
+  it('halts the replica if the state is damaged', async () => {
     await start([0, 1, 2])
     await work(0, 2)
     await damage(0, stateKey('identity/organizations/org1'))

@@ -28,7 +28,7 @@ describe('duplicate process detection', () => {
     expect(watched([0, 0, 0]).twins(3_000)).toEqual([])
   })
 
-  it('clears a minute after the ids last alternated', () => {
+  it('stops reporting a duplicate a minute after the process ids last alternated', () => {
     expect(watched([5, 6, 5, 6, 5]).twins(70_000)).toEqual([])
   })
 
@@ -65,7 +65,7 @@ describe('two processes with the same replica key', () => {
   const status = (id: number) => network.get(id).replica.status()
   const health = async (id: number) => await fetch(`${network.get(id).url}/v1/health`)
 
-  it('both abstain and are reported by the other replicas, and the key votes again once only one process is started', async () => {
+  it('both abstain and are reported by the other replicas, and the replica votes again once it is restarted as a single process', async () => {
     const before = await network.append(0, 'before')
     const twin = await network.startTwin(3)
     await until(() => status(3).silent === 'twin', 'the first one is silent')

@@ -5,7 +5,7 @@ import { run } from '../../../src/sim/program.js'
 const sim = (...args: readonly string[]) =>
   spawnSync(process.execPath, ['dist/src/sim/main.js', ...args], { encoding: 'utf8' })
 
-it('runs seeds in workers and prints one JSON object at the end', () => {
+it('the simulator runs seeds in workers, and prints one JSON object at the end', () => {
   const { status, stdout } = sim('--seeds', '2', '--hours', '0.01', '--json')
   expect(status).toBe(0)
   const lines = stdout.trimEnd().split('\n')
@@ -18,7 +18,7 @@ it('runs seeds in workers and prints one JSON object at the end', () => {
   expect(Object.keys(result.faults as object).length).toBeGreaterThan(0)
 })
 
-it('replays one seed and prints its transcript', () => {
+it('the simulator replays one seed and prints its transcript', () => {
   const { status, stderr } = sim('--seed', '2', '--hours', '0.01')
   expect(status).toBe(0)
   expect(stderr).toMatch(/world fault/)
@@ -26,7 +26,7 @@ it('replays one seed and prints its transcript', () => {
   expect(stderr).toMatch(/trace [0-9a-f]{16}/)
 })
 
-it('runs a sample of the Twins scenarios that depends only on the seed', () => {
+it('the simulator runs a sample of the Twins scenarios that depends only on the seed', () => {
   const { status, stdout } = sim('--twins', '1', '--sample', '4', '--first-seed', '7', '--json')
   expect(status).toBe(0)
   const result = JSON.parse(stdout.trimEnd()) as Record<string, unknown>
@@ -34,7 +34,7 @@ it('runs a sample of the Twins scenarios that depends only on the seed', () => {
   expect(result.acknowledged).toBeGreaterThan(0)
 })
 
-it('reports a usage error with a distinct exit status', async () => {
+it('the simulator reports a usage error with a distinct exit status', async () => {
   const stdout = vi.spyOn(process.stdout, 'write')
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   for (const args of [

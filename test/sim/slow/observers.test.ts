@@ -31,13 +31,13 @@ it('observers reach the same headers as the voters, despite crashes, a leader ch
   }
 })
 
-it('reports an observer that does not catch up', async () => {
+it('the simulator reports an observer that does not catch up', async () => {
   const history = new History(1, QUIET)
   history.world.network.withhold = (_, to) => to === 1
   expect((await history.run(10_000)).violations).toMatchObject([{ kind: 'stuck' }])
 })
 
-it('reports an observer that sends a consensus message', async () => {
+it('the simulator reports an observer that sends a consensus message', async () => {
   const history = new History(1, { ...QUIET, n: 2 })
   const { network } = history.world
   const heard = network.onConsensus
@@ -46,7 +46,7 @@ it('reports an observer that sends a consensus message', async () => {
   expect(first).toMatchObject({ replica: 2, detail: expect.stringMatching(/^an observer sent/) })
 })
 
-it("plans faults for the observers, and leaves the voters' faults unchanged", () => {
+it("the planner adds faults for the observers, and leaves the voters' faults unchanged", () => {
   const faultsOf = (options) => makePlan(3, 1, { voters: 7, ...options }).rounds.flatMap(({ faults }) => faults)
   const faults = faultsOf({ observers: 60 })
   const own = faults.filter(({ targets }) => targets.every((address) => address >= 7 && address < 67))
@@ -58,7 +58,7 @@ it.each([
   [['--observers', '65'], 'at most 64'],
   [['--voters', '0'], 'above 0'],
   [['--observers', '2', '--scenario', 'collusion'], 'excludes --observers'],
-])('rejects %j', async (args, cause) => {
+])('the simulator rejects the arguments %j', async (args, cause) => {
   const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   expect(await run(['--seeds', '1', ...args])).toBe(2)
   expect(written).toHaveBeenCalledWith(expect.stringContaining(cause))

@@ -52,8 +52,8 @@ describe('simulated time', () => {
   })
 })
 
-describe('a slow event loop', () => {
-  it('delays incoming events until its next turn and keeps their order, but does not delay events scheduled within a turn', async () => {
+describe('a simulated process', () => {
+  it('with a slow event loop delays incoming events until its next turn and keeps their order, but does not delay events scheduled within a turn', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const process = newProcess(scheduler)
@@ -146,7 +146,7 @@ describe('a simulated disk', () => {
     }
   })
 
-  it('keeps all synced data and an arbitrary prefix of the unsynced data after a power failure', async () => {
+  it('keeps all synced data after a power failure, but may truncate or corrupt the unsynced data', async () => {
     const lengths = new Set<number>()
     let torn = 0
     for (let seed = 0; seed < 60; seed++) {
@@ -319,7 +319,7 @@ describe('a simulated network', () => {
     expect([...mixed.came].sort((x, y) => x - y)).toEqual(Array.from({ length: 50 }, (_, i) => i))
   })
 
-  it('refuses and reports oversized messages', async () => {
+  it('refuses messages that do not fit into the outbox', async () => {
     const { taken } = await two({ outboxBytesMax: 200 }, 10)
     expect(taken.filter(Boolean)).toHaveLength(3)
   })

@@ -12,7 +12,7 @@ async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-it('ordinary seeds include every scenario, and dense seeds those that exercise the safety guards', () => {
+it('ordinary seeds cover every scenario, and both ordinary and dense seeds get the scenario that is assigned to them', () => {
   expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
   for (const dense of [false, true]) {
     const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']

@@ -91,7 +91,7 @@ describe('Twins', () => {
     expect(result.violations.map(({ kind }) => kind)).toContain('agreement')
   })
 
-  it("ignores a twin's responses", async () => {
+  it("does not count a twinned replica's responses as acknowledgements", async () => {
     // The only replica has a twin. Both order and answer, but clients do not count their answers.
     const rounds = [{ lastsMs: 4_000, restMs: 0, faults: [] }]
     const plan = { ...planOfTwins({ twins: [0], rounds: [] }), n: 1, rounds }

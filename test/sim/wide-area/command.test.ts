@@ -11,7 +11,7 @@ async function wideArea(line: string, ...more: string[]) {
   return { status, out: out.join('\n'), errors: errors.join('\n') }
 }
 
-it('sweeps over lists of parameter values, writes identical labelled files on every run, and never overwrites results', async () => {
+it('the wide-area command sweeps over lists of parameter values, writes identical labelled files on every run, and never overwrites results', async () => {
   const root = mkdtempSync(join(tmpdir(), 'etalon-wide-area-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   const sweep = (name: string) =>
@@ -36,7 +36,7 @@ it('sweeps over lists of parameter values, writes identical labelled files on ev
   expect(await sweep('a')).toMatchObject({ status: 2, errors: expect.stringContaining('already has a results.csv') })
 })
 
-it('exits with 1 if a scenario misses its target', async () => {
+it('the wide-area command exits with status 1 if a scenario misses its target', async () => {
   const { status, out } = await wideArea('--scenario full-4 --clients 1 --warm-up 0 --seconds 1')
   expect(status).toBe(1)
   expect(out).toMatch(/MISSED: shareOfLimit is 0\.0\d+, but must be at least 0\.85\n0 of 1 met/)
@@ -56,6 +56,6 @@ it.each([
   ['--scenario full', 'expected one of full-4'],
   ['--publish --seed 2', '--publish takes no'],
   ['--hours 1', "Unknown option '--hours'"],
-])('rejects %s before it runs anything', async (line, message) => {
+])('the wide-area command rejects %s before it runs anything', async (line, message) => {
   expect(await wideArea(line)).toEqual({ status: 2, out: '', errors: expect.stringContaining(message) })
 })

@@ -6,7 +6,7 @@ import { settingsOf } from '../../../src/sim/wide-area/settings.js'
 
 const call = (state: Call['state'], sentMs: number, endMs = Infinity): Call => ({ state, sentMs, endMs })
 
-it('does not count the warm-up backlog toward the served share, and includes open and expired calls in the latency', () => {
+it('the service figures exclude the warm-up backlog from the served share, and include open and expired calls in the latency', () => {
   const warmUp = [call('final', 0, 500), call('final', 0, 1_100), call('refused', 0, 0)]
   const measured = [
     call('final', 1_200, 1_300),
@@ -32,11 +32,11 @@ it.each([
   [{ slow: [0], slowUplinkMbit: 12 }, 3_500],
   [{ downlinkMbit: 6 }, 1_000],
   [{ downlinkMbit: 6, at: [0, 1] }, 750],
-])('derives the throughput limit from the link speeds: %j', (given, tps) => {
+])('the throughput limit is derived from the link speeds: %j', (given, tps) => {
   expect(limitOf(settingsOf({ uplinkMbit: 24, ...given }), 1_000)).toBeCloseTo(tps)
 })
 
-it('reports missed targets, unmeasured figures and violations', () => {
+it('the scenario check reports missed targets, unmeasured figures and violations', () => {
   const misses = (figures: Partial<Figures>) => missesOf(figures as Figures, WIDE_AREA_SCENARIOS['full-4'])
   expect(misses({ shareOfLimit: 0.85, leaderChanges: 0, gapMs: 1_000 })).toEqual([])
   expect(misses({ shareOfLimit: 0.849, gapMs: 1_001, violation: 'a fork' })).toEqual([

@@ -44,7 +44,7 @@ describe.each([loseDisk, prune])('the durability proof for $name', (action) => {
   })
 })
 
-describe('the removal of a guard', () => {
+describe('the check that a guard is needed', () => {
   it.each<Answer>(['unknown', 'unsat'])(
     'stays undecided if the solver returns unknown and small systems give %s',
     async (small) => {

@@ -77,7 +77,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(() => readStateFile(new LightClient(genesis), sha256, changed)).toThrow('the state proof does not fit')
   })
 
-  it('prove a record of a batch', async () => {
+  it('prove that a record belongs to a batch', async () => {
     const { exit, json } = await etalon(
       at,
       'meter check-record /files/batch-record.json --proof /files/meter.proof.json G',

@@ -21,7 +21,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     return etalon(at, `${command} /handled.json G`)
   }
 
-  it.each(readdirSync(at('receipts')))('verify with sorted keys: receipt %s', async (name) => {
+  it.each(readdirSync(at('receipts')))('still verify after their JSON keys are sorted: receipt %s', async (name) => {
     const { json } = await etalon(at, `verify /receipts/${name} G`)
     expect((await check('verify', sorted(`receipts/${name}`))).json).toEqual({
       ...json,
@@ -35,12 +35,12 @@ describe.each(OPENED)('the files of %s', (release) => {
     ['verify', 'absent.proof.json'],
     ['meter check-record --proof /files/meter.proof.json', 'batch-record.json'],
     ['log verify-export', 'log-export.json'],
-  ])('verify with sorted keys: %s %s', async (command, name) => {
+  ])('still verify after their JSON keys are sorted: %s %s', async (command, name) => {
     const { json } = await etalon(at, `${command} /files/${name} G`)
     expect(await check(command, sorted(`files/${name}`))).toMatchObject({ exit: 0, json })
   })
 
-  it('verify with sorted keys: an export of blocks', async () => {
+  it('still verify after their JSON keys are sorted: an export of blocks', async () => {
     await etalon(at, 'export --data /network/nmi/data G --out /blocks.jsonl')
     const { json } = await etalon(at, 'export verify /blocks.jsonl G')
     const lines = textOf(at('blocks.jsonl')).trim().split('\n')
@@ -49,7 +49,7 @@ describe.each(OPENED)('the files of %s', (release) => {
   })
 
   it.each(['receipts/pki.json', 'files/meter.proof.json'])(
-    'fail to verify if they are changed, even with sorted keys: %s',
+    'fail to verify if they are changed, even with sorted JSON keys: %s',
     async (path) => {
       const text = sorted(path)
       const changes = [

@@ -137,7 +137,7 @@ describe('a lying voter that poses as the sole founder', () => {
     await CALLS['a fresh query'](veteran)
   })
 
-  it('cannot confirm a query for a client that has only one other address', async () => {
+  it('cannot get a query result confirmed if the client has only one other address', async () => {
     const client = stand.clientOf(network, [founder, far(0)])
     await expect(client.confirmedQuery(...QUERY)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
@@ -185,7 +185,7 @@ it('a client with one address marks a refusal as unconfirmed, and still reads an
   for (const name of ['state', 'height', 'submit']) await CALLS[name](client)
 })
 
-it('a voter that sends one view link per timeout is abandoned after the second', async () => {
+it('a client gives up after two pages on a voter that sends only one view link per timeout period', async () => {
   let [skippedMs, pages] = [0, 0]
   const dripping = changed(({ view, links }) => {
     skippedMs += 190_000

@@ -96,7 +96,7 @@ describe('V5: the search for voters', () => {
     expect([sim.hintsOf(1), sim.hintsOf(2)]).toEqual([[], [at(2)]])
   })
 
-  it('soon ignores a flapping peer, and still reacts to the other peers immediately', async () => {
+  it('soon stops reacting to a flapping peer, but still reacts to other peers immediately', async () => {
     sim.connect(1, truth)
     for (let second = 0; second < SECONDS; second++) {
       sim.connect(0, truth)

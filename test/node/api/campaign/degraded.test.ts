@@ -11,7 +11,7 @@ const get = async (url: string): Promise<string> => (await fetch(url)).text()
 const run = async (url: string, ...args: string[]): Promise<string> =>
   (await inProcess(...args, '--url', url)).stdout.replace(/\s+/g, ' ')
 
-it('reports a missing link between two other voters, and a hung disk', async () => {
+it('the API reports a missing link between two other voters, and a hung disk', async () => {
   network = await InProcessNetwork.start(4, PATIENT)
   await network.append(0, 'first')
   await network.written([0, 1, 2, 3])

@@ -49,7 +49,7 @@ function run(url: string): Promise<{ readonly exit: number | null; readonly outp
   return new Promise((resolve) => child.once('close', (exit) => resolve({ exit, output })))
 }
 
-it.skipIf(!isInstalled)('responds to generated requests as the OpenAPI document specifies', async () => {
+it.skipIf(!isInstalled)('the API responds to generated requests as the OpenAPI document specifies', async () => {
   const network = await InProcessNetwork.start(1)
   try {
     const { exit, output } = await run(await network.serve(0))

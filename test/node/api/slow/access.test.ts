@@ -121,7 +121,7 @@ describe('a request', () => {
   })
 })
 
-it("applies a client's individual quota if it has one", async () => {
+it("the API applies a client's individual quota if one is configured", async () => {
   const node = await RealNode.create()
   try {
     const token = 'secret'
@@ -185,7 +185,7 @@ describe('HTTPS', () => {
       sent.once('error', reject).end()
     })
 
-  it('reports the certificate in use while the certificate files are invalid', async () => {
+  it('reports the expiry of the certificate in use, even while the certificate files are invalid', async () => {
     const signer = await newSigner('kept')
     write(signer)
     const url = await network.serve(0, { tls: { certificate: at('tls.pem'), key: at('tls.key') } })
@@ -233,7 +233,7 @@ describe('HTTPS', () => {
     await eventually(async () => (await served(url, [first, second])) === 'second', 'the new certificate')
   })
 
-  it('names the files that cannot be read', async () => {
+  it('fails to start if the certificate files cannot be read', async () => {
     const tls = { certificate: at('absent'), key: at('absent') }
     await expect(network.serve(0, { tls })).rejects.toMatchObject({ code: 'api/bad-certificate' })
   })

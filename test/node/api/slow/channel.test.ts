@@ -40,7 +40,7 @@ function open(path = '/v1/channel', headers: Record<string, string> = {}): Promi
 
 const closeCode = (socket: WebSocket): Promise<number> => new Promise((resolve) => socket.once('close', resolve))
 
-it('an address may end with a slash', async () => {
+it('a replica URL may end with a slash', async () => {
   const slashed = new EtalonClient({
     genesis: network.genesis,
     urls: [`${url}/`],

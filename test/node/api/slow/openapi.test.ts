@@ -254,7 +254,7 @@ describe('the OpenAPI document', () => {
     }
   })
 
-  it("permits fields that later releases may add, although this suite's stricter check rejects them", async () => {
+  it('permits fields that later releases may add, although the stricter check in these tests rejects them', async () => {
     const schema = document.components.schemas.NodeStatus ?? {}
     const status = await call(observer, '/v1/status')
     for (const addition of [{ later: 1 }, { scrub: { ...status.scrub, later: 1 } }, { quorum: 'later' }]) {

@@ -4,7 +4,7 @@ import { EtalonClient } from '../../../../src/client/index.js'
 import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 
-it('queues channel and HTTP submissions under overload, reports the queue, and returns 202 only for an accepted call', async () => {
+it('under overload, the API queues channel and HTTP submissions, reports the queue, and returns 202 only for an accepted call', async () => {
   // Without a quorum, nothing that is accepted frees its place.
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
@@ -36,7 +36,7 @@ it('queues channel and HTTP submissions under overload, reports the queue, and r
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('\netalon_submissions_queued_total 7\n')
 })
 
-it("bases a replica's capacity on an equal share of each block", async () => {
+it("a replica's admission capacity is based on an equal share of each block", async () => {
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
   const finished = vi.spyOn(Admission.prototype, 'finished')

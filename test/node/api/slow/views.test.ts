@@ -43,7 +43,7 @@ describe('a client that has only the genesis', () => {
     expect(light.newestView).toBe(2)
   })
 
-  it("follows the view links up to a state proof's view, including over the channel", async () => {
+  it('fetches the view links that it needs for a state proof, or for a receipt from the channel', async () => {
     const client = newClient()
     expect((await client.state('governance/register')).value).toMatchObject({ view: 2 })
     expect(client.light.newestView).toBe(2)

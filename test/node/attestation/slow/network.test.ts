@@ -103,7 +103,7 @@ describe('the approval of a program', () => {
     ['R', 'measure/vector-differs'],
     ['!no', 'measuring/bad-input'],
     ['T', 'measure/program-failed'],
-  ])('cannot be proposed with the faulty test vector %s', async (vector, code) => {
+  ])('cannot be requested with the faulty test vector %s', async (vector, code) => {
     expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
   })
 
@@ -332,7 +332,7 @@ describe('a result', () => {
     expect(stdout).toMatch(/computed by +this machine\n$/)
   })
 
-  it('does not put raw data on the ledger if the system or the version is mistyped', async () => {
+  it('is requested without putting raw data on the ledger, even if the system or the version is mistyped', async () => {
     const json = JSON.stringify({ secret: SECRET })
     expect((await done('utility', 'measure', 'run', 'flat', '1.0.9', json)).result).toMatchObject({ reason: 'unknown' })
     expect(lastJson(await as('utility', 'measure', 'run', 'flats', '1.0.0', json))).toMatchObject({

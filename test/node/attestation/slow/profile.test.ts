@@ -297,7 +297,7 @@ describe('the stack', () => {
       expect(stackWarning(it)).toBeUndefined()
   })
 
-  it.skipIf(!hasClang)("is recognized in clang's stripped output", () => {
+  it.skipIf(!hasClang)("is located correctly in clang's stripped output", () => {
     writeFileSync(at('main.c'), '#include <stdio.h>\nint main(void) { return printf("%f", 1.5); }')
     const built = (...flags: readonly string[]) => {
       execFileSync('clang-19', ['--target=wasm32-wasi', '-s', ...flags, at('main.c'), '-o', at('main.wasm')])

@@ -119,7 +119,7 @@ describe('the program runner process', () => {
   })
 })
 
-describe('scheduling slots', () => {
+describe('the scheduler for program runs', () => {
   /** Each job runs until the test ends it. None starts a process. */
   function turnsOf(processes: number) {
     const turns = new Turns(processes, { timeMsMax: 1, memoryBytesMax: 1 })
@@ -142,21 +142,21 @@ describe('scheduling slots', () => {
     return { turns, begun, request, end }
   }
 
-  it('rotate among the organizations', async () => {
+  it('serves the organizations in turn', async () => {
     const { begun, request, end } = turnsOf(1)
     for (const job of ['a1', 'a2', 'a3', 'b1', 'b2', 'c1']) void request(job)
     for (const job of ['a1', 'b1', 'c1', 'a2', 'b2']) await end(job)
     expect(begun).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3'])
   })
 
-  it('give an organization one process at a time', async () => {
+  it('gives an organization one process at a time', async () => {
     const { turns, begun, request, end } = turnsOf(2)
     for (const job of ['a1', 'a2', 'b1', 'b2']) void request(job)
     await end('b1')
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it("restart a process before it serves another organization, because it has seen the previous organization's raw data", async () => {
+  it("restarts a process before it serves another organization, because the process has seen the previous organization's raw data", async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
@@ -170,7 +170,7 @@ describe('scheduling slots', () => {
     expect(stops.slice(1)).toEqual([0, 1])
   })
 
-  it('skip a request whose client has disconnected', async () => {
+  it('skips a request whose client has disconnected', async () => {
     const { begun, request, end } = turnsOf(1)
     const hangUp = new AbortController()
     const [, dropped] = [request('a1'), request('a2', hangUp.signal), request('a3')]
@@ -179,7 +179,7 @@ describe('scheduling slots', () => {
     expect([begun, await dropped]).toEqual([['a1', 'a3'], 'replica/stopping'])
   })
 
-  it("limit each organization's open requests and raw data", () => {
+  it("limits each organization's open requests and raw data", () => {
     const { turns } = turnsOf(1)
     const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
     expect(() => turns.admit('a', 1)).toThrow('too many measurements of a')

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
 import { missesOf, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.js'
 
-it.each(Object.entries(WIDE_AREA_SCENARIOS))('meets the targets of %s', async (_, scenario) => {
+it.each(Object.entries(WIDE_AREA_SCENARIOS))('the wide-area scenario %s meets its targets', async (_, scenario) => {
   expect(missesOf(await runExperiment(scenario.settings), scenario)).toEqual([])
 })
 
@@ -12,7 +12,7 @@ it('under sustained overload, replicas refuse transactions instead of letting th
   expect(figures.refused).toBeGreaterThan(0)
 })
 
-it('counts transactions that expire without a quorum separately from refusals', async () => {
+it('transactions that expire without a quorum are counted separately from refusals', async () => {
   const figures = await runExperiment({ replicas: 2, cut: [[0, 1]], rate: 1, seconds: 120 })
   expect(figures).toMatchObject({ tps: 0, gapMs: 120_000 })
   expect(figures.expired).toBeGreaterThan(0)

@@ -11,7 +11,7 @@ const rows = (section.match(/^\| \d.*/gm) ?? []).map(
   (line) => line.replaceAll(',', '').split('|').slice(1, -1).map(Number) as Row,
 )
 
-it('finds the bandwidth table in sizing.md', () => {
+it('sizing.md has a bandwidth table for these tests to check', () => {
   expect(rows.length).toBeGreaterThan(0)
 })
 

@@ -8,7 +8,7 @@ it.each<[ScenarioName, Partial<Settings>]>([
   ['two-upload', { bulk: 250, warmUpSeconds: 0, seconds: 5 }],
   ['broken-link', { rate: 5, warmUpSeconds: 3, seconds: 3 }],
   ['nine-dead', { replicas: 10, dead: 3, seconds: 6 }],
-])('meets the targets of %s in a smaller run: %j', async (name, smaller) => {
+])('the wide-area scenario %s meets its targets in a smaller run: %j', async (name, smaller) => {
   const scenario = WIDE_AREA_SCENARIOS[name]
   expect(missesOf(await runExperiment({ ...scenario.settings, ...smaller }), scenario)).toEqual([])
 })
