@@ -37,7 +37,7 @@ function occurrences(id: number, transaction: string): number {
   return count
 }
 
-it('executes a transaction only once even if it is sent to every replica many times, and always returns the first receipt', async () => {
+it('the network executes a transaction only once, even if it is sent to every replica many times, and always returns the first receipt', async () => {
   const transaction = await encode('many times')
   const rounds = await Promise.all(
     Array.from({ length: 40 }, async (_, i) => {
@@ -53,7 +53,7 @@ it('executes a transaction only once even if it is sent to every replica many ti
   }
 })
 
-it('returns the first receipt for a transaction that is sent again while it becomes final, even with a slow disk', async () => {
+it('a replica returns the first receipt for a transaction that is resent while it becomes final, even with a slow disk', async () => {
   network.ledgerWriteDelayMs = 20
   for (let i = 0; i < 5; i++) {
     const transaction = await encode(`moment ${i}`)
@@ -71,7 +71,7 @@ it('returns the first receipt for a transaction that is sent again while it beco
   }
 })
 
-it('returns the first receipt for a transaction that is sent again after the replica restarts', async () => {
+it('a replica returns the first receipt for a transaction that is resent after the replica restarts', async () => {
   const transaction = await encode('restart')
   const first = place(await network.submit(2, transaction))
   await network.stop(2)
@@ -79,7 +79,7 @@ it('returns the first receipt for a transaction that is sent again after the rep
   expect(place(await network.submit(2, transaction))).toBe(first)
 })
 
-it('does not treat a copy with a different signature as a second transaction', async () => {
+it("a replica does not treat a transaction's copy with a different signature as a second transaction", async () => {
   const transaction = await encode('copy')
   const first = place(await network.submit(0, transaction))
   const copy = { ...transaction, bytes: transaction.bytes.with(-1, (transaction.bytes.at(-1) ?? 0) ^ 1) }
@@ -92,7 +92,7 @@ it('does not treat a copy with a different signature as a second transaction', a
   expect(occurrences(1, transaction.id)).toBe(1)
 })
 
-it('skips an already executed transaction that a member puts into another batch', async () => {
+it('replicas skip an already executed transaction that a member puts into another batch', async () => {
   const transaction = await encode('batched again')
   const first = place(await network.submit(0, transaction))
   await isWritten(1, transaction.id)
@@ -112,7 +112,7 @@ it('skips an already executed transaction that a member puts into another batch'
   await member.leave()
 })
 
-it('returns the same receipt to a client that resends its transaction to another replica after a failure', async () => {
+it('a client gets the same receipt if it resends its transaction to another replica after a failure', async () => {
   const urls = [await network.serve(0), await network.serve(1)]
   const identity = network.identity(0)
   const { genesis } = network

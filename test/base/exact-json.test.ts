@@ -43,7 +43,7 @@ describe('parseExactJson', () => {
   })
 })
 
-it('handles a number with millions of zeros in less than quadratic time', () => {
+it('isExactNumber handles a number with millions of zeros in less than quadratic time', () => {
   const zeros = '0'.repeat(3_000_000)
   expect([isExactNumber(`1.${zeros}1`), isExactNumber(`1.${zeros}`)]).toEqual([false, true])
 })

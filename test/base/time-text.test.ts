@@ -15,19 +15,19 @@ it.each([
   ['2026-03-01T13:00+01:00', 1_772_366_400_000],
   ['2024-02-29T23:59:59.999Z', 1_709_251_199_999],
   ['2026-03-01T12:00:00.1000Z', 1_772_366_400_100],
-])('parses the time %s', (text, timeMs) => {
+])('parseTime parses %s', (text, timeMs) => {
   expect(parseTime(text)).toBe(timeMs)
 })
 
 it.each(['2026-02-30T00:00:00Z', '2026-02-29T12:00:00+01:00', '2026-04-31T00:00:00Z', '2026-13-01T00:00:00Z'])(
-  'rejects %s, which is not a date',
+  'parseTime rejects %s, which is not a valid date',
   (text) => {
     expect(parseTime(text)).toBeUndefined()
   },
 )
 
 it.each(['2026-03-01T12:00:00.0009Z', '2026-03-01T12:00:00', '2026-03-01', '1772366400000', 'now'])(
-  'refuses %s, which would be parsed as a different time',
+  'parseTime rejects %s, which is not an ISO time with a zone and at most millisecond precision',
   (text) => {
     expect(parseTime(text)).toBeUndefined()
   },
@@ -44,12 +44,12 @@ it.each([
     'the block time 1797987717888, got block 7 of 1797987717888',
     'the block time 2026-12-23T…, got block 7 of 2026-12-23T',
   ],
-])('formats the timestamps in the refusal message %j as dates', (detail, text) => {
+])('refusalText formats the timestamps in %j as dates', (detail, text) => {
   expect(refusalText(detail).replaceAll(/(?<=-23T)[\d:.]+Z/g, '…')).toBe(`${text}…`)
 })
 
 it.each(['key 1 of 1797987717888 is unknown', 'the last counter of key 1 is 1797987717888', 'at 17979877178880'])(
-  'leaves other numbers in a refusal unchanged: %j',
+  'refusalText leaves numbers that are not timestamps unchanged: %j',
   (detail) => {
     expect(refusalText(detail)).toBe(detail)
   },

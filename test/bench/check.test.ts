@@ -12,7 +12,7 @@ it.each([
   expect(pairs).toBe(client.length)
 })
 
-it('accepts a slowdown compared with a release only if the newest changelog section names the scenario', () => {
+it('the performance check accepts a slowdown since a release only if the newest changelog section announces it for that scenario', () => {
   const changelog =
     '# Changelog\n\n## 2\n\n- "refuels"\n- **Slower.** "200 clients, signed"\n\n## 1\n\n- **Slower.** "one client"\n'
   const announced = ['refuels', '200 clients', '200 clients, signed', 'one client'].filter((it) =>
@@ -27,6 +27,6 @@ it.each([
   [[1, 1.02], false],
   [[1.02, 1, 1], true],
   [[1, Number.NaN], false],
-])('decides early from the ratios %j whether the median of three pairs passes: %s', (ratios, expected) => {
+])('given the ratios %j so far, the median of three pairs is known to be within the limit: %s', (ratios, expected) => {
   expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
 })

@@ -6,7 +6,7 @@ const node = (id: number, functionName: string, url: string, hitCount: number, .
   callFrame: { functionName, url, scriptId: '1', lineNumber: 0, columnNumber: 0 },
 })
 
-it('ignores idle time, counts recursion once, and charges native code to its caller', () => {
+it('the CPU profile summary ignores idle time, counts recursion once, and charges native code to its caller', () => {
   const nodes = [
     node(1, '(root)', '', 0, 2, 3, 7),
     node(2, '(idle)', '', 90),

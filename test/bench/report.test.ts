@@ -17,25 +17,25 @@ const RESULT = {
   rssMiBEachMinute: [],
 } as unknown as ClusterBenchResult
 
-it('expresses CPU time in signature verifications of the same run', () => {
+it('the benchmark report expresses CPU time in units of one signature verification, as measured in the same run', () => {
   expect(figuresOf(RESULT)).toMatchObject({ replica: 2, client: 1, block: 20, tps: 1_000 })
   const { transactionsPerBlock: _, ...older } = RESULT
   expect(figuresOf(older as ClusterBenchResult)).not.toHaveProperty('block')
 })
 
-it('takes the median of an even and an odd number of runs', () => {
+it('the benchmark report takes the median of both an even and an odd number of runs', () => {
   expect(spreadOf([3, 1, 2])).toEqual({ median: 2, min: 1, max: 3 })
   expect(spreadOf([4, 1, 2, 3])).toEqual({ median: 2.5, min: 1, max: 4 })
 })
 
-it("compares runs within each pair, so that changes in the machine's speed cancel out", () => {
+it("the benchmark report compares runs within each pair, so that changes in the machine's speed cancel out", () => {
   const run = (replica: number) => ({ ...figuresOf(RESULT), replica })
   // The machine became ten times slower after the first pair.
   expect(change([run(1), run(10)], [run(2), run(20)], 'replica')).toEqual({ median: 2, min: 2, max: 2 })
   expect(change([], [run(2)], 'replica')).toBeUndefined()
 })
 
-it('writes a table with both versions and the ratio', () => {
+it('the benchmark report compares two versions in a table that includes their ratio', () => {
   const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
   const series = (checkout: string, cpuMicrosPerTxReplica: number): Series => {
     const results = [{ ...RESULT, cpuMicrosPerTxReplica }]
@@ -46,7 +46,7 @@ it('writes a table with both versions and the ratio', () => {
   expect(table).toContain('| CPU per transaction and replica, v | 2.00 | 1.00 | 0.50 |')
 })
 
-it("shows each warning mark only once per row, however many of the row's runs have it", () => {
+it("the benchmark report shows each warning mark only once per row, however many of the row's runs have it", () => {
   const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
   const marked = { ...RESULT, marks: [{ letter: 'c', text: 'the cost was still falling' }] }
   const results = [RESULT, marked, marked]
@@ -55,11 +55,11 @@ it("shows each warning mark only once per row, however many of the row's runs ha
   expect(comparison({ ...series, results: [RESULT] }, series)).toContain('| marks |  | the cost was still falling |')
 })
 
-it('rounds numbers to their significant digits', () => {
+it('the benchmark report prints fewer decimal places for larger numbers', () => {
   expect([0.123, 12.34, 1_234.5].map(numberText)).toEqual(['0.12', '12.3', '1,235'])
 })
 
-it('draws every point within the plot area, even on a logarithmic axis', () => {
+it('a plot draws every point within its plot area, even on a logarithmic axis', () => {
   const points = [
     [1, 0.5],
     [900, 40],

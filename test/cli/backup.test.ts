@@ -39,7 +39,7 @@ describe('etalon backup', () => {
     renameSync(at('aside'), node.path('keys.json.used'))
   })
 
-  it('copies the keys, the marker and the ledger, but not the write-ahead log', async () => {
+  it('copies the keys, the key-use marker and the ledger, but not the write-ahead log', async () => {
     const done = await backup('copy')
     expect([done.exit, lastJson(done)]).toMatchObject([0, { replica: 0, height: 1 }])
     expect(readdirSync(at('copy')).sort()).toEqual(['keys.json', 'keys.json.used', 'ledger', 'manifest.json'])
@@ -112,7 +112,7 @@ describe('etalon restore', () => {
     )
   })
 
-  it('keeps an existing key file and marker, and refuses a config from another network', async () => {
+  it('keeps an existing key file and key-use marker, and refuses a config from another network', async () => {
     rmSync(node.path('data'), { recursive: true })
     writeFileSync(node.path('keys.json.used'), '7\n', { mode: 0o600 })
     expect(lastJson(await restore('copy'))).toMatchObject({ keys: 'kept' })

@@ -119,14 +119,14 @@ describe('a charge detail record', () => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
-  it('is undecided if its last digit is truncated, and then fails only with --strict', async () => {
+  it('is undecided if only rounding could explain its amount, which fails the check only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
     expect((await verify(cdr('11.75'), '--strict')).exit).toBe(0)
   })
 
-  it('counts once if a log repeats it, and names the card and the outlet that the meter signed', async () => {
+  it('counts once if a log repeats it, and must name the card and the outlet that the meter signed', async () => {
     const signed = [BEGIN, END].map((it) => withMembers(it, '"ID":"04A1","CI":"DE*ABC*E1*2"'))
     const at = (evse: string) => cdr('11.75', signed, { cdr_token: { uid: '04a1' }, cdr_location: { evse_id: evse } })
     const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
@@ -156,7 +156,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
   })
 
-  it('from a meter with a relative clock is undecided if it is dated another day, and differs if its duration is longer', async () => {
+  it('from a meter with a relative clock is undecided if it is dated another day, and is a mismatch if it states a longer duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -186,7 +186,7 @@ describe('a charge detail record', () => {
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
   ])(
-    'from a meter whose unsynchronized clock shows %i, with the longer times %j, gets the verdict "%s"',
+    'gets a verdict despite an unsynchronized meter clock that shows %i: the overstated times %j give "%s"',
     async (dayMs, times, verdict) => {
       const values = ['B', 'E'].map((TX, i) =>
         record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
@@ -286,7 +286,7 @@ describe('--billed with signed records', () => {
     expect([exit, title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
   })
 
-  it('accepts either imported energy register if there are several, but not the export register', async () => {
+  it('accepts the amount of either import register if there are two, but not that of the export register', async () => {
     const readings = (RI: string, wh: number) =>
       ['B', 'E'].map((TX, i) => ({ timeMs: START_MS + i * HOUR_MS, wh: i * wh, more: { TX, RI } }))
     const all = [
@@ -307,7 +307,7 @@ describe('--billed with signed records', () => {
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
   ])(
-    'gives the expected verdict on an Alfen charge %s signed start and stop commands',
+    'checks the bill for an Alfen charge %s signed start and stop commands, and reports a mismatch only if they are present',
     async (_, verdict, [begin, end]) => {
       const weak = testKey('secp192r1', 3_790)
       const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]

@@ -69,7 +69,7 @@ describe('org propose code', () => {
     expect((await inProcess('code', 'show', hashOf(text))).stderr).toContain('code/unknown')
   })
 
-  it("uses the network's genesis file, and skips the genesis function of replacement code", async () => {
+  it("runs the contract's genesis function on the network's genesis file, but skips it if the code replaces an earlier version", async () => {
     const needsOneReplica = withGenesis("[{ key: 'share', value: 1 / genesis.replicas.length }]", 'shares')
     expect(() => new TestNetwork([needsOneReplica])).toThrow('its genesis failed')
     expect(lastJson(await approve(await propose(needsOneReplica))).result).toMatchObject({ status: 'approved' })
@@ -80,7 +80,7 @@ describe('org propose code', () => {
   })
 })
 
-it('org vote refuses to approve code whose genesis function fails, even if another tool proposed it, but can reject it', async () => {
+it('org vote cannot approve, but can reject, code whose genesis function fails, even if another tool proposed that code', async () => {
   const text = withGenesis("[{ key: 'share', value: 0.5 }]")
   const code = hashOf(text)
   for (const part of uploadCalls(text, code)) await admin.submit('governance', 'upload', part)

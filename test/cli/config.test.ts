@@ -39,7 +39,7 @@ it('the config command shows every setting with its value and origin, but no sec
   expect(shown.stdout).not.toContain('tokenHash')
 })
 
-it('the config command shows origins on request', async () => {
+it('the config command shows where each setting comes from if --origin is given', async () => {
   const text = async (...more: string[]) => (await inProcess('config', 'show', '--config', path, ...more)).stdout
   expect(await text()).toMatch(/^logLevel +warn$/m)
   expect(await text('--origin')).toMatch(/^logLevel +file +warn$/m)

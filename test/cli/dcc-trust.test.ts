@@ -38,7 +38,7 @@ describe('a signature', () => {
     ['RSA-PSS with SHA-256', RSA, { pss: true }],
     ['RSA-PSS with SHA-384', RSA, { pss: true, hash: 'sha384' }],
     ['RSA-PSS with SHA-512', RSA, { pss: true, hash: 'sha512' }],
-  ] as const)('by %s is verified', async (_, algorithm, options) => {
+  ] as const)('made with %s is verified', async (_, algorithm, options) => {
     const signed = signedDcc(await newSigner('Lab', { algorithm }), options)
     expect(stateOf(signed)).toBe('valid')
     expect(read(signed.replace('20.05', '20.06')).signature).toMatchObject({

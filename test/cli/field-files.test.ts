@@ -34,7 +34,7 @@ describe('files from other programs', () => {
     ['CR LF line breaks', '\r\n'],
     ['trailing whitespace', ' \n'],
     ['no-break spaces', '\n\u00a0'],
-  ])('are distinguished from forgeries if an editor introduced %s', async (trace, lineBreak) => {
+  ])('fail verification with a hint at the cause if an editor introduced %s', async (trace, lineBreak) => {
     const { exit, stdout, stderr } = await verify(trace, record.replace('\n', lineBreak))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
     expect(stderr).toContain(`has ${trace}`)

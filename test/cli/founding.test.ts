@@ -66,7 +66,7 @@ const all = (verdict: string) => [verdict, verdict, verdict]
 const WRONG = all('genesis/wrong-admin-key')
 
 describe('the admin key in a genesis', () => {
-  it("is confirmed, even after a rotation and without the administrator's files", async () => {
+  it("is confirmed as the founder's own, even after a key rotation and without the administrator's files", async () => {
     await found('right')
     const shown = await inProcess('genesis', at('right', 'genesis.json'), '--json')
     expect(lastJson(shown).adminKey).toMatchObject({ organization: 'right', verdict: 'same' })
@@ -99,7 +99,7 @@ describe('the admin key in a genesis', () => {
     expect(await verdicts('old')).toEqual(all('warning'))
   })
 
-  it('is compared with the folder that --founder names, even without a replica', async () => {
+  it('is compared with the key in the folder given by --founder, even if that founder runs no replica', async () => {
     await found('host')
     await init('guest')
     edit<{ organization: object }>(

@@ -31,7 +31,7 @@ const filling: HistoryStatus = {
   warning: 'Only one.',
 }
 
-it("the status lists the history holders according to the best-informed replica, and each replica's gaps", () => {
+it('the status lists the replicas that hold the whole history, and the blocks that each replica lacks', () => {
   expect(historyLines([{ ...nmi, history: pruning }, { ...lab, history: filling }, nmi])).toEqual([
     'whole history claimed by: maker',
     'replica 0 of nmi lacks blocks 1 to 40; it prunes old blocks',
@@ -62,6 +62,6 @@ it.each([
   ['a voter and its observer', [nmi, { ...nmi, replica: 9 }], 1, 2, undefined],
   ['two copies in one of four organizations', [nmi, { ...nmi, replica: 9 }], 2, 5, /only by nmi, but at least 2/],
   ['f + 1 organizations', [nmi, lab], 2, 4, undefined],
-])('the status assesses the number of history copies for %s', (_, holders, needed, replicas, warning) => {
+])('the status warns only if there are too few copies of the history: %s', (_, holders, needed, replicas, warning) => {
   expect(historyWarning(holders, needed, replicas)).toEqual(warning && expect.stringMatching(warning))
 })

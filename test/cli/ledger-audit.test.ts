@@ -83,7 +83,7 @@ beforeAll(async () => {
 afterAll(() => network?.close())
 
 describe('LedgerAudit', () => {
-  it('accepts the blocks of a network, even when they are executed again', () => {
+  it("accepts a network's valid blocks, with and without re-executing them", () => {
     for (const replay of [false, true]) {
       const audit = auditOf(genesis, replay)
       expect(problemsIn(audit, ...blocks)).toEqual([])

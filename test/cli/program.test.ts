@@ -64,7 +64,7 @@ describe('etalon', () => {
     expect([state.exit, state.stderr]).toEqual([2, expect.stringContaining('set ETALON_GENESIS')])
   })
 
-  it('ends without an error if its output is closed', async () => {
+  it('exits without an error if its standard output is closed', async () => {
     const deaf = await spawned(['contracts'], { deaf: true })
     expect(deaf.stderr).toBe('')
   })
@@ -108,7 +108,7 @@ describe('etalon contracts', () => {
     expect(lastJson(await inProcess('contracts', '--json'))).toHaveProperty('refusals')
   })
 
-  it('suggests the valid names for an unknown one', async () => {
+  it('lists the valid names if a contract or method is unknown', async () => {
     const contract = await inProcess('contracts', 'logbok')
     expect([contract.exit, contract.stderr]).toEqual([2, expect.stringContaining('identity, logbook, measuring, pki')])
     const method = await inProcess('contracts', 'logbook', 'apend')

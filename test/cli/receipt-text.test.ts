@@ -34,7 +34,7 @@ describe('receiptText', () => {
   it.each([
     [0, 'replica 3 of maker, maker, a test organization', '4 of 4 replicas signed the block, 3 needed'],
     [1, 'replica 4 of late', '4 of 5 replicas signed the block, 4 needed'],
-  ])('counts signatures against the view that signed: view %i', (view, signer, final) => {
+  ])('counts signatures against the members of the view that signed the block (view %i)', (view, signer, final) => {
     const lines = receiptText(genesis, summarize(genesis, new Uint8Array(32), proven(view))).split('\n')
     expect(lines.at(-2)).toBe(`  signed by  ${signer}`)
     expect(lines.at(-1)).toBe(`  final      ${final}`)

@@ -89,12 +89,12 @@ it.each<[string, Row]>([
   ['needs 5 to replace a leader', rowOf(6, { 3: { connected: false } })],
   ['inconsistent status', rowOf(4, {}, { voting: 0 })],
   ['is not responding', { url: 'http://127.0.0.1:1', error: 'client/unreachable' }],
-])('stopping is unsafe, with the reason "%s"', (reason, row) => {
+])('the safe-to-stop check reports that stopping is unsafe, with the reason "%s"', (reason, row) => {
   const { outcome, reasons } = judged(row)
   expect([outcome, reasons.join(' ')]).toEqual(['unsafe', expect.stringContaining(reason)])
 })
 
-it('the safe-to-stop check evaluates several replicas together, based on what each one sees', () => {
+it("the safe-to-stop check decides whether several replicas can stop together, based on each replica's status", () => {
   const both = (n: number, changes = {}) => judged(rowOf(n), rowOf(n, changes, { replica: 1 })).outcome
   expect([both(4), both(7), both(7, { 3: { connected: false } })]).toEqual(['unsafe', 'safe', 'unsafe'])
   expect(judged(rowOf(4), rowOf(4)).outcome).toBe('safe')

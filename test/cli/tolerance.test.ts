@@ -22,7 +22,10 @@ it.each([
     [expect.stringContaining('tolerate')],
   ],
   ['the last one goes, which the contract refuses', 1, [remove(0)], [], []],
-])('the fault tolerance warning is correct if %s', (_, n, changes, silent, expected) => {
-  const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
-  expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)
-})
+])(
+  'the CLI gives the expected fault tolerance warnings for a replica change: %s',
+  (_, n, changes, silent, expected) => {
+    const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
+    expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)
+  },
+)

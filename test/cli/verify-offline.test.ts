@@ -83,7 +83,7 @@ describe('containers', () => {
     expect(records[0]).toMatchObject({ cryptographic: { verdict: 'good' }, counter: 1 })
   })
 
-  it('fail if one record is in an unsupported format, and produce a note if they state a different key', async () => {
+  it('fail verification if one record is in an unsupported format, and produce a note if they state a different key', async () => {
     const unknown = '<value><signedData format="NEW">?</signedData></value>'
     const mixed = await verify(`<values>${value('OCMF')}${unknown}</values>`)
     expect([mixed.exit, mixed.stdout]).toEqual([
@@ -100,7 +100,7 @@ describe('records in other formats', () => {
   const weak = testKey('secp192r1', 923)
   const offline = (text: string, ...more: readonly string[]) => inProcess('meter', 'verify', text, ...more)
 
-  it("are recognized without naming the key's curve", async () => {
+  it("are recognized and verified even if the key's curve is not specified", async () => {
     writeFileSync(at('weak'), weak.key.slice(2))
     for (const [text, format] of [
       [alfenRecord(weak), 'alfen'],

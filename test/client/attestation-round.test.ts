@@ -72,7 +72,7 @@ describe('an independent voter', () => {
 })
 
 describe('waiting for attestations', () => {
-  it('lasts as long as a slow program runs, without showing the raw data to a third voter', async () => {
+  it('continues for as long as a slow program runs, without sending the raw data to a third voter', async () => {
     expect(await collect([300, 550, 1, 1], [0, 1])).toEqual({ signed: [0, 1], saw: [0, 1], failed: [], seconds: 550 })
     expect(await collect([500], [0])).toMatchObject({ signed: [0], seconds: 500 })
   })

@@ -66,7 +66,7 @@ describe('client.blocks', () => {
     ['the rate is limited for a while', [atFirst(9, limited), pruned], [1, 2, 3]],
     ['the rate is limited for ever', [limited], ['api/too-many-requests']],
     ['the last block is not final', [(url: string) => recordedAnswer(url, 1, 2)], [1, 2, 'read/behind']],
-  ])('ends if %s', async (_, replicas, expected) => {
+  ])('gives the expected blocks or error if %s', async (_, replicas, expected) => {
     expect(await read(clientOf(...replicas).blocks({ from: 1, to: 3 }))).toEqual(expected)
   })
 
@@ -104,7 +104,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(whole).blocks(options))).toEqual(['client/bad-arguments'])
   })
 
-  it('keeps waiting when called with positional arguments, unless all but one of the addresses report that the block is pruned', async () => {
+  it('when called with positional arguments, waits through an outage, unless all but one of the addresses report the block as pruned', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

@@ -47,7 +47,7 @@ it.each([
   for (const pauseMs of pauses) expect(Math.abs(pauseMs - meanMs)).toBeLessThanOrEqual(meanMs / 2)
 })
 
-it('a busy retry uses the shortest requested delay, unless enough other replicas gave the same refusal', () => {
+it('a busy retry uses the shortest requested delay, and is skipped if enough other replicas agree on a refusal', () => {
   const attempt = (code: string, retryAfterMs: number) => {
     return { url: code, error: EtalonError.reported(code, code), elsewhere: code === 'replica/busy', retryAfterMs }
   }

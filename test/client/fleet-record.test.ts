@@ -199,7 +199,7 @@ describe('the proof for a record in a fleet batch', () => {
     expect(read(changed({ state: undefined })).cryptographic.verdict).toBe('not-checked')
   })
 
-  it('is accepted from a third-party organization only if the counter is signed', async () => {
+  it("is accepted for a batch anchored by a third-party organization only if the record's counter is signed", async () => {
     const [signed, unsigned] = await anchored([entryOf(two, 4), bare(two)], stranger)
     expect(read(signed)).toMatchObject({ organization: 'org2', legal: { verdict: 'entitled' } })
     expect(() => read(unsigned)).toThrow('org2 neither registered nor operates m-2')

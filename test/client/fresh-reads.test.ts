@@ -69,7 +69,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     expect(await seen(true)).toContain('"name":"late"')
   })
 
-  it('request a receipt with the certified height as minHeight', async () => {
+  it('find a receipt by requesting it with the certified height as minHeight', async () => {
     const catchingUp: Address = (url, init) =>
       (Number(url.searchParams.get('minHeight')) >= receipt.height ? live(2) : liar(before, 2))(url, init)
     const proving: Address = (url, init) => (url.pathname.startsWith('/v1/state/') ? live(3) : down)(url, init)

@@ -39,7 +39,7 @@ describe('entitlement from a proven record', () => {
     expect(entitlementOf(state, { timeMs: at, knownAtHeight: 10_000 }).knownAtHeight).toBe(chain.height)
   })
 
-  it('is unknown if the instrument does not exist, and throws if the record is not an instrument', () => {
+  it('is unknown if the instrument does not exist, and cannot be computed from a record that is not an instrument', () => {
     const absent = entitlementOf({ ...state, value: undefined }, { timeMs: at })
     expect(absent).toMatchObject({ instrument: 'meter', key: 0, status: 'unknown', entitled: false })
     expect(() => entitlementOf({ ...state, key: 'identity/organizations/maker' }, { timeMs: at })).toThrow(

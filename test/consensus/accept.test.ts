@@ -147,7 +147,7 @@ describe('N5: ACCEPT', () => {
     expect(logged).toEqual([1, 2, 3])
   })
 
-  it('is sent separately for a lower height if that height is stuck', () => {
+  it('is resent separately for a lower height if that height is stuck', () => {
     const one = new OneReplica(SELF)
     one.prepare(2)
     one.prepare(1)
@@ -204,7 +204,7 @@ describe('N6: a certificate', () => {
     ])
   })
 
-  it('also decides every height below', () => {
+  it('also decides all lower heights', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)

@@ -83,7 +83,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(sent(one.wait(1_000), 'accept')).toEqual([])
   })
 
-  it('does not blame the leader for that height, and sends no ACCEPT above it', () => {
+  it('does not blame the leader for the height whose header changed, and sends no ACCEPT above that height', () => {
     const one = changed()
     one.giveBatch(2)
     const effects = [...one.propose(2, one.value(2), 3), ...one.writes(2, one.value(2), 3), ...one.wait(10_000)]
@@ -106,7 +106,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(one.core.durableRecords().findLast(({ kind }) => kind === 'accept')).toMatchObject({ header: NEW })
   })
 
-  it('does not report a change if the block below differs', () => {
+  it('does not report a change if the header differs only because the block below it was replaced', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     one.restart()

@@ -50,7 +50,7 @@ describe('L4: the turn clock', () => {
     isAbout(full.waitFor('stop', 5_000), finishMs)
   })
 
-  it('is at least four round trips', () => {
+  it('allows at least four round trips before it expires', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 500, proposalMs: 0 })
     for (const id of one.others) one.hear(id, { roundTripMs: 500 })

@@ -13,7 +13,7 @@ const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
 describe('deployed code', () => {
-  it('N1: is proposed within its actual execution cost, while voters check the agreed cost', () => {
+  it("N1: is limited by its expected execution cost in a leader's proposal, while voters check only the agreed cost", () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)
     leader.take(testBatch(0, 1), 1, { expectedCost: 2_500 })
@@ -34,7 +34,7 @@ describe('deployed code', () => {
     expect(batchesOf([...leader.accepts(1, first?.value), ...leader.wait(100)])).toEqual({ 2: 1 })
   })
 
-  it("L4: pauses the turn clock during that wait, and extends its height's timeout by 1 ms per cost unit", () => {
+  it("L4: pauses the turn clock while the leader waits for it to execute, and extends its height's timeout by 1 ms per cost unit", () => {
     const waitedMs = (cost: number, hasMoreWork: boolean): number => {
       const one = new OneReplica(2, { bounds: { ...bounds, costMax: 400 } })
       one.take(testBatch(0, 1), 1, ofCode(cost))

@@ -109,7 +109,7 @@ describe('D3: after a crash, a replica', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')).toHaveLength(1)
   })
 
-  it('votes again in the same regency above H + 2W, where H includes its own log', () => {
+  it('votes again in the same regency above height H + 2W, where the bound H also takes its own log into account', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()

@@ -68,7 +68,7 @@ describe('T2: the voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('apply until the replica has caught up past them, so that its status does not mislead other replicas', () => {
+  it('remain in effect until the replica itself has caught up past them, so that its status does not mislead other replicas', () => {
     const one = lostOf(4)
     for (const id of one.others) one.hear(id, {})
     one.learn(certificateAt(2 * WINDOW + 1))

@@ -99,7 +99,7 @@ describe('L2: held vectors', () => {
 })
 
 describe('L3: the round robin over lanes', () => {
-  it('has a pointer that only moves forward, and so serves each lane in turn', () => {
+  it('serves each lane in turn', () => {
     const leader = new OneReplica(1, { bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const served: string[] = []
     for (let number = 1; number <= 2; number++)
@@ -160,7 +160,7 @@ describe("L3: the leader's duty to serve a lane", () => {
     expect(sent(one.wait(50), 'stop')).toEqual([])
   })
 
-  it('also ends the regency after a third of the dedup window, even if the leader rarely proposes', () => {
+  it('ends the regency if it is unmet for a third of the dedup window, even if the leader rarely proposes', () => {
     const one = new OneReplica(2, { dedupWindowMs: 9_000 })
     one.giveBatch(1, 3)
     shows(one, 3, 1)

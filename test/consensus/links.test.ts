@@ -25,7 +25,7 @@ describe('L10: a replica that receives nothing from a member', () => {
     expect(hearOnly(one, [1, 2, 3], 1)).toEqual([])
   })
 
-  it('keeps a relay that delivers, and replaces one that does not', () => {
+  it("keeps a relay that forwards the member's messages, and replaces a relay that does not", () => {
     const one = new OneReplica(0)
     hearOnly(one, [2, 3], 3)
     for (let number = 1; number <= 6; number++) {

@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests a regency change only once the regency bound G is the last thing that keeps it from voting', () => {
+  it('requests a regency change only once the regency bound G is the only remaining obstacle to voting', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])
@@ -147,7 +147,7 @@ describe('T2: a replica with a lost disk', () => {
     }
   })
 
-  it('votes again in an idle network, even if a request from before the loss had no effect', () => {
+  it("votes again in an idle network, even if another replica's earlier leader change request had no effect", () => {
     const cluster = new Cluster(4, 31)
     cluster.run(2_000)
     // Only replica 0 is cut off for a while, and requests another leader. No other replica receives this.
@@ -164,7 +164,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(cluster.run(30_000, () => cluster.node(2).core.status().silent === undefined)).toBe(true)
   })
 
-  it('has its bounds rechecked before every vote, and abstains again if it loses a height that was only in memory', () => {
+  it('abstains again if a crash loses the in-memory block that had put it past its voting bounds', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW)
     one.decide(9)
@@ -231,7 +231,7 @@ const zero = (one: OneReplica) => {
 }
 
 describe('T2: empty blocks for peers that abstain', () => {
-  it('are proposed a few at a time, until the peer votes again', () => {
+  it('are proposed by an idle leader once a peer reports that it abstains', () => {
     const leader = new OneReplica(1)
     leader.decide(1)
     expect(sent(leader.wait(500), 'propose')).toEqual([])

@@ -242,7 +242,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('any vote while the disk already counts as lost, or any vote below the resulting bounds', () => {
+  it('any further vote once the disk already counts as lost, or any vote below the resulting voting bounds', () => {
     const one = asking()
     told(one, 3, accept(7))
     expect(all(told(one, 0, accept(8), stopDataOf(9)), 'unknown-vote')).toEqual([])
@@ -294,7 +294,7 @@ describe('detection of an old copy of a disk', () => {
     expect(cluster.run(5_000, () => cluster.nodes.every(({ up }, id) => !up || cluster.isFinal(id, digest)))).toBe(true)
   }
 
-  it('relies on the votes that other replicas hold, and keeps the replica from voting until no earlier vote can matter', () => {
+  it('uses the votes that other replicas hold, and keeps the restored replica from voting until its forgotten votes no longer matter', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = started(seed)
       serve(cluster, 0)

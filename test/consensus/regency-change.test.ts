@@ -53,14 +53,14 @@ it('a replica releases the batches of abandoned proposals, but keeps the batches
 })
 
 describe('R1: a STOP only requests a leader change', () => {
-  it('its sender keeps voting in the current regency', () => {
+  it('the replica that sent the STOP keeps voting in the current regency', () => {
     const one = wishing()
     expect(sent(one.propose(1), 'write')).toMatchObject([{ regency: 1 }])
     expect(sent(one.writes(1), 'accept')).toMatchObject([{ regency: 1 }])
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it("a newly installed regency records this replica's reason for the change, or else the leader's reason", () => {
+  it("a newly installed regency records this replica's own reason for the change, or else the old leader's reason", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -130,7 +130,7 @@ describe('R2: leader change requests', () => {
     expect(isJoined(one.give(0, stop(2, 1, 2)))).toBe(true)
   })
 
-  it('from before a restart are stale, regardless of their number', () => {
+  it('sent before their sender restarted are ignored as stale, regardless of their number', () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
     one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
@@ -152,7 +152,7 @@ describe('R2: leader change requests', () => {
     expect(sent(one.wait(500), 'stop')).toEqual([])
   })
 
-  it('are withdrawn by a replica that merely joined them once the other replicas withdraw theirs', () => {
+  it('are withdrawn by a replica that only joined them, as soon as the original senders withdraw theirs', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stops([0, 3], 2))).toBe(true)
     expect(sent([...one.stops([0, 3], 0), ...one.wait(50)], 'stop')).toMatchObject([{ regency: 0 }])
@@ -173,7 +173,7 @@ describe('R2: leader change requests', () => {
     expect(one.core.status()).toMatchObject({ regency: 2, phase: 'syncing' })
   })
 
-  it('are joined at once if the leader resigns, or fewer than a quorum can vote (D3, D4)', () => {
+  it('are joined at once if the leader resigns, or if fewer than a quorum of replicas can vote (D3, D4)', () => {
     expect(isJoined(new OneReplica(SELF).stop(1, 2, 'resign'))).toBe(true)
     expect(isJoined(new OneReplica(SELF).stop(0, 2, 'resign'))).toBe(false)
     const one = new OneReplica(SELF)
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast, and a replica keeps voting while it is the only one to have seen the evidence', () => {
+  it('is broadcast, but a replica that is the only one to have seen it keeps voting', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]
@@ -247,7 +247,7 @@ describe('R10: evidence', () => {
     expect(sent(one.writes(1), 'accept')).toHaveLength(1)
   })
 
-  it('takes effect when it is forwarded, and is then forwarded once more', () => {
+  it('that is received from a peer triggers a STOP, and is forwarded only once', () => {
     const one = new OneReplica(SELF)
     const effects = one.step(evidence(proposal(1), proposal(2)))
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 2 }])

@@ -43,7 +43,7 @@ describe('the choice of values in a regency change', () => {
     })
   })
 
-  it('R7: drops final heights', () => {
+  it('R7: ignores locks for heights that are already final', () => {
     expect(choose([say({ locks: [lock(1, 2), lock(2, 2)] }), say({ base: baseAt(2) })])).toMatchObject({
       base: 2,
       top: 2,

@@ -111,11 +111,11 @@ describe('L6: responses to resent messages', () => {
   })
 })
 
-describe('L6: one lost message costs about one retransmission, and no leader change', () => {
+describe('L6: one lost message costs about one retransmission, and causes no leader change,', () => {
   const kinds: readonly MessageKind[] = ['propose', 'write', 'accept']
   const cases = kinds.flatMap((kind) => [0, 1, 2, 3].map((to) => [kind, to] as const))
 
-  it.each(cases)('if it is the first %s to replica %i', (kind, to) => {
+  it.each(cases)('if the lost message is the first %s sent to replica %i', (kind, to) => {
     const cluster = new Cluster(4, to)
     // Replica 3 is down, or 2 if the messages to 3 are lost. So every vote is needed.
     cluster.crash(to === 3 ? 2 : 3)

@@ -285,7 +285,7 @@ describe('R6: SYNC', () => {
 })
 
 describe('R7: the result of a SYNC', () => {
-  it('binds the locks from the base up to the first gap; heights above are free', () => {
+  it('binds the locked values from the base up to the first gap, and leaves higher heights free for new proposals', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2, 4]) one.prepare(height)
     const locks = [1, 2, 4].map((height) => lockOn(one, height))
@@ -312,7 +312,7 @@ describe('R7: the result of a SYNC', () => {
     expect(sent([...effects, ...other], 'write').map(({ digest }) => digest)).toEqual([one.value(1).digest])
   })
 
-  it("binds nothing below the base, and delivers the base's certificate", () => {
+  it('binds nothing at or below the base, and finalizes the base with its certificate', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     const header = headerOf('', one.value(1).digest)

@@ -121,7 +121,7 @@ describe('V1: a view that ends', () => {
     expect(cids(one.propose(4), 'write')).toEqual([])
   })
 
-  it('replaces a leader that fails to propose its remaining blocks', () => {
+  it('has its leader replaced if that leader fails to propose the remaining blocks', () => {
     expect(start(0, ends).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })

@@ -35,7 +35,7 @@ describe('N1: the proposal bounds', () => {
     expect(sent(allowed.propose(1, allowed.valueOf(fewer)), 'write')).toHaveLength(1)
   })
 
-  it('always permit a single batch', () => {
+  it('always permit a proposal with a single batch, even an oversized one', () => {
     const one = new OneReplica(SELF, { bounds })
     one.take(sized(1, 500), 50)
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
@@ -61,7 +61,7 @@ describe('N2: the window', () => {
     expect(sent(one.execute(first ?? expect.fail()), 'write')).toMatchObject([{ height: 5 }])
   })
 
-  it('begins above the newest certificate', () => {
+  it('starts above the highest certified height, so lower proposals get no WRITE', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 3; height++) one.giveBatch(height)
     const { digest } = one.value(2)
@@ -192,7 +192,7 @@ describe("L7: a proposal's timestamp", () => {
     expect(sent(proposed(other, 60_001, 19), 'write')).toEqual([])
   })
 
-  it('is not checked if a quorum has sent WRITE, or if the value is bound', () => {
+  it('is not checked if a quorum has sent WRITE, or if a SYNC has bound the value', () => {
     const one = new OneReplica(SELF)
     const value = one.valueOf(one.value(1).batches, one.wallMs + 10 * clockDriftMsMax)
     one.giveBatch(1)
@@ -267,7 +267,7 @@ describe('L1: a proposal that is checked against the lane order', () => {
     expect(sent(one.propose(2, one.value(2)), 'write')).toHaveLength(1)
   })
 
-  it('may begin a new incarnation at 1, but may not return to an earlier incarnation', () => {
+  it("may start a lane's new incarnation at batch 1, but may not return to an earlier incarnation", () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.giveBatch(1, 0, 2)

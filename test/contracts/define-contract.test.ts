@@ -156,7 +156,7 @@ describe('a contract added by vote', () => {
     expect(switchTo(network, next)).toBe(997)
   })
 
-  it('starts empty and with a different hash unless it opts in, as in 0.4.0', () => {
+  it('starts with an empty state and has a different code hash if it is defined as in 0.4.0, without opting in to an initial state', () => {
     expect(switchTo(new TestNetwork([asIn040], { versions: { tokens: null } }), asIn040)).toBe(-1)
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })

@@ -62,7 +62,7 @@ describe("an organization's DID", () => {
     expect(names(await resolve(chain, 'maker'))).toEqual(['admin'])
   })
 
-  it('is paged', async () => {
+  it('resolves to a document whose keys can be read in pages', async () => {
     const chain = start()
     const first = await resolve(chain, 'maker', { limit: 1 })
     expect([names(first), first.next]).toEqual([['admin'], 'admin'])

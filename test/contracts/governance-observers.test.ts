@@ -27,7 +27,7 @@ const listed = async (chain) => (await chain.ask('governance.observers', {})).va
 const refusal = (chain, ...changes) => propose(chain, ...changes).receipt.detail
 
 describe('votes on observers', () => {
-  it('do not overwrite each other, or the daily budget', async () => {
+  it("do not overwrite each other's changes or the daily budget setting", async () => {
     const chain = start()
     decide(chain, settings({ dailyBytesMax: 100_000 }))
     const open = [propose(chain, add('a')), propose(chain, add('b')), propose(chain, add('a'))]
@@ -68,7 +68,7 @@ describe('votes on observers', () => {
     expect(propose(chain, add('c', organization)).code).toBe('governance/unknown-organization')
   })
 
-  it('refuse two keys with the same number', () => {
+  it('cannot add two observers whose keys map to the same number', () => {
     const seen = new Map()
     let peerId = ''
     for (let i = 0; !seen.has(observerId(peerId)); peerId = `k${(++i * 2_654_435_761).toString(36)}`)

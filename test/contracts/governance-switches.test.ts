@@ -81,12 +81,15 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(propose(chain, CANCEL).receipt.detail).toBe('no switch of pki is more than a window ahead')
   })
 
-  it.each(['2.2.0', '2.3.0'])('is handled as before by governance %s', async (governance) => {
-    const chain = start(governance)
-    decide(chain, to('2.2.0', 500))
-    expect(propose(chain, to('2.2.0', 0)).receipt.detail).toBe('another version of pki already starts at height 500')
-    expect(propose(chain, CANCEL).code).toBe('runtime/invalid-arguments')
-    decide(chain, to('2.2.0', 900))
-    expect(await planned(chain)).toEqual(['2.2.0 500', '2.2.0 900'])
-  })
+  it.each(['2.2.0', '2.3.0'])(
+    'keeps the old behaviour under governance %s: it can add a switch, but cannot replace or cancel one',
+    async (governance) => {
+      const chain = start(governance)
+      decide(chain, to('2.2.0', 500))
+      expect(propose(chain, to('2.2.0', 0)).receipt.detail).toBe('another version of pki already starts at height 500')
+      expect(propose(chain, CANCEL).code).toBe('runtime/invalid-arguments')
+      decide(chain, to('2.2.0', 900))
+      expect(await planned(chain)).toEqual(['2.2.0 500', '2.2.0 900'])
+    },
+  )
 })

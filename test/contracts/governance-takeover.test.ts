@@ -207,7 +207,7 @@ describe('a takeover by a new admin', () => {
     expect(propose(start(), await replacement(NEW, statement)).code).toBe('governance/bad-takeover')
   })
 
-  it('is refused without a delay, twice in a proposal, and for an organization that does not exist', async () => {
+  it('is refused if its delay is too short, if the proposal has two takeover changes for the organization, or if the organization does not exist', async () => {
     const [chain, change] = [start(), await replacement()]
     expect(propose(chain, { ...change, delayMs: 9_999 }).code).toBe('runtime/invalid-arguments')
     expect(propose(chain, change, KEEP).code).toBe('governance/bad-takeover')
@@ -305,7 +305,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, await replacement())
   })
 
-  it('is not checked against takeovers by 2.4.0, and a conflict approved there does not block unrelated proposals later', async () => {
+  it('is not checked for conflicts with takeovers under 2.4.0, and a conflict approved there does not block unrelated proposals later', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

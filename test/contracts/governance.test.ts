@@ -62,7 +62,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 0, false).value).toMatchObject({ status: 'rejected' })
   })
 
-  it('expires together with its candidates', async () => {
+  it('expires, and its candidate replicas are then removed', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }], 'maker', 2_000)
     chain.block()
@@ -72,7 +72,7 @@ describe('a proposal', () => {
     expect(await chain.ask('governance.candidates')).toMatchObject({ value: [] })
   })
 
-  it('replaces a replica under a new id', async () => {
+  it('can replace a replica, and the replacement gets a new id', async () => {
     const chain = start()
     const added = { ...FOURTH, organization: 'body' }
     expect(propose(chain, [{ kind: 'add', ...added }]).code).toBe('governance/no-view')
@@ -95,7 +95,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 1).value).toMatchObject({ status: 'void' })
   })
 
-  it('results in a single view together with another proposal that passes in the same block', async () => {
+  it('is merged into a single new view with another proposal that passes in the same block', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(31) }], 'grid')
@@ -200,8 +200,8 @@ describe('V4: a key rotation', () => {
   })
 })
 
-describe('keys', () => {
-  it('cannot be announced by a replica that does not hold them, so it cannot void a proposal that way', () => {
+describe('consensus keys', () => {
+  it('cannot be announced by a replica that does not hold them, so that a replica cannot void a proposal by claiming its key', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }
@@ -231,7 +231,7 @@ describe('keys', () => {
     expect(announce(chain, 'inmetro', 41).code).toBe('governance/key-used')
   })
 
-  it('cannot be used twice, regardless of how they were submitted', () => {
+  it('cannot be used by two replicas, whether they were proposed or announced', () => {
     const chain = start()
     expect(propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: VIEW[1]?.consensusKey }]).code).toBe(
       'governance/key-used',

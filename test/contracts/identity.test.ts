@@ -95,7 +95,7 @@ describe('enroll and retire', () => {
     expect(chain.send('identity.enroll', { from: 'grid', args: grid }).code).toBe('identity/key-taken')
   })
 
-  it('retire members in the same organization, except the last admin', async () => {
+  it("let an admin retire the organization's members, but not its last admin", async () => {
     const chain = new Chain()
     expect(chain.send('identity.retire', { from: 'maker', args: { name: 'operator' } }).code).toBe('')
     expect(

@@ -38,7 +38,7 @@ describe('logbook.append', () => {
     expect(append(chain, { payload: '' }).value).toMatchObject({ payloadHash: hashOf('') })
   })
 
-  it('accepts payloads of 4096 characters, regardless of their bytes', () => {
+  it('accepts payloads of 4096 characters, regardless of their size in bytes', () => {
     const chain = new Chain()
     for (const character of ['x', 'é', '😀', '\u0000']) {
       expect(append(chain, { payload: character.repeat(4096) }).value).toMatchObject({
@@ -239,7 +239,7 @@ describe('the registry of calibration certificates', () => {
     ['2026-04-31', '2026-05-01', 'logbook/dcc-bad-dates'],
     ['2026-03-05', '2026-03-04', 'logbook/dcc-bad-dates'],
     ['2026-3-5', '2026-03-05', 'runtime/invalid-arguments'],
-  ])('checks the dates from %s to %s: %s', (begin, after, code) => {
+  ])('validates the calibration period from %s to %s (refusal code: "%s")', (begin, after, code) => {
     expect(registered(new Chain(), 'D-1', { performed: { begin, end: after } }).code).toBe(code)
   })
 

@@ -11,7 +11,7 @@ import { genesisOf, hashOf } from './support.js'
 /** Version 1.1.0: algorithms as code, and raw data that an instrument signs. */
 
 describe('an algorithm deployed as code', () => {
-  it('runs only once approved, and its result includes its hash', async () => {
+  it('runs only once it is approved, and its result includes its code hash', async () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
     bench.register('plain', 'scale')
@@ -162,7 +162,7 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
     expect(bench.signed(system, 6).code).toBe('measuring/bad-signature')
   })
 
-  it('name the key that signed them', () => {
+  it('give a result that names the key that signed them', () => {
     const bench = new Bench().withInstrument()
     const next = testKey('ed25519', 2)
     bench.chain.rotate('meter', KEY, next)
@@ -190,7 +190,7 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
     expect(bench.signed(system, 1).code).toBe('measuring/key-not-valid')
   })
 
-  it('are required by every method', () => {
+  it('are required: every method refuses unsigned data', () => {
     const bench = new Bench().withInstrument()
     expect(bench.measure(system, '1.0.0', BRAKE).code).toBe('measuring/unsigned')
     expect(bench.code(system, inputs).code).toBe('measuring/unsigned')

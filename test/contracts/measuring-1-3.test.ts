@@ -47,7 +47,7 @@ describe("an instrument's counters", () => {
     }
   })
 
-  it('may be up to 4,096 below the highest counter', () => {
+  it('are accepted up to 4,096 below the highest recorded counter, and count as used below that', () => {
     const top = Number.MAX_SAFE_INTEGER
     const bench = new DeviceBench().withProgram()
     expect(places(bench, [1, top, top - 4_097, top - 4_096, top - 4_096, 1]).slice(2)).toEqual([
@@ -137,7 +137,7 @@ describe('the files of a pending proposal', () => {
     expect(filesOf(bench)).toHaveLength(20)
   })
 
-  it('are released by a withdrawal after a downgrade, and 1.2.0 can still upload', () => {
+  it('are released if the proposal is withdrawn after a downgrade to 1.2.0, so that uploads still work', () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) bench.proposeFull(number)
     bench.switchTo('1.2.0').withdrawAs('body')
@@ -166,7 +166,7 @@ describe('a program version', () => {
   it.each([
     ['1.2.0', 32],
     ['1.3.0', 256],
-  ])('in measuring %s may have a result with up to %i values', (version, count) => {
+  ])('may return, under measuring %s, a result with up to %i values', (version, count) => {
     const bench = new DeviceBench().switchTo(version).withProgram()
     const codeWith = (length: number) => {
       const result = { ...RESULT, values: Array(length).fill(resultWith(1).values[0]) }
@@ -180,7 +180,7 @@ describe('a program version', () => {
     ['declared twice', [GAIN, GAIN], {}],
     ['both a parameter and a device parameter', [{ ...GAIN, name: 'base' }], {}],
     ['in a test vector, gainPpm has no value', [GAIN], { vectors: [{ rawData: sha256(VECTOR), result: RESULT }] }],
-  ])('is refused with the detail "%s"', (detail, declared, changes) => {
+  ])('with invalid device parameters is refused with the detail "%s"', (detail, declared, changes) => {
     expect(outcomeOf(new DeviceBench().proposeDeclaring(declared, changes))).toMatch(
       new RegExp(`^measuring/bad-parameters .*${detail}`),
     )

@@ -81,7 +81,7 @@ describe('a recalibration', () => {
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('keeps the values from 1.3.0 for late data, and is overridden by a change made after a downgrade', () => {
+  it('leaves the values set under 1.3.0 in effect for late data, and is overridden by a change made after a downgrade', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -183,7 +183,7 @@ describe('a version that ignores a device value', () => {
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
   })
 
-  it('keeps running while instruments are prepared for a version that is not yet allowed', () => {
+  it('keeps running while instruments are calibrated for a successor version that is not yet allowed', () => {
     const bench = calibrated()
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0', allowedFrom: 1_000_000 })
     expect(bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' }).code).toBe('')

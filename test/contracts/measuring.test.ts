@@ -32,7 +32,7 @@ describe('a software version', () => {
     expect(it.approve(it.propose('brake-2', '1.0.0'), 'grid').code).toBe('identity/not-authorized')
   })
 
-  it('may be used from its first height onward', () => {
+  it('may be used only from its allowedFrom height onward', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0', { allowedFrom: 6 })
     it.register('b-1', 'brake')
@@ -132,7 +132,7 @@ describe('the event log of a system', () => {
     expect(refused.events[0]?.data).toMatchObject({ organization: 'grid', by: 'collector' })
   })
 
-  it('belongs to one system', () => {
+  it('has a counter that is independent of other systems', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')
@@ -156,7 +156,7 @@ describe('a faulty version and its successor', () => {
     expect(holds(right, 'parking-efficiency')).toBe(true)
   })
 
-  it('both are reproducible bit for bit after they are superseded and withdrawn', async () => {
+  it('the results of both versions are reproducible bit for bit, even after the versions are superseded or withdrawn', async () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')

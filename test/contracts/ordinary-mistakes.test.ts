@@ -197,7 +197,7 @@ describe('a method that depends on more than the ledger', () => {
     },
   )
 
-  it('fails when it reads what another call left in the module', () => {
+  it('faults when it reads a module variable that another call has set', () => {
     let last = 0
     const handler: Handler = (_, { n }) => {
       if (n === 0) return last
@@ -239,7 +239,7 @@ describe('a method that depends on more than the ledger', () => {
     expect(warnings).toEqual([])
   })
 
-  it('runs once if the checks are off', () => {
+  it('runs only once if checkContracts is off', () => {
     let runs = 0
     expect(
       networkOf(
@@ -306,7 +306,7 @@ describe('a query', () => {
   })
 })
 
-it('two ids that map to the same key share that key, and the collision causes one warning', () => {
+it('two table ids that map to the same state key share one record, and the collision causes one warning', () => {
   const files = table<number, [string, string]>('files')
   const Part = Type.String({ maxLength: 8 })
   const contract = defineContract({

@@ -194,7 +194,7 @@ describe('corrections', () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it("backdate a key's activation as far as all endorsers agree, without changing its status as of earlier heights", () => {
+  it("can backdate a key's activation as far as all endorsers agree, without changing its status as of earlier heights", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [

@@ -79,7 +79,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it('is judged at its own time: late records of a retired key count, records after its retirement do not', () => {
+  it("is judged at its signed time: a record made before the key's retirement is accepted even if it arrives later, but one made afterwards is not", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

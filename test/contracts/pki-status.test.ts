@@ -184,7 +184,7 @@ describe('statusAt', () => {
     )
   })
 
-  it('never changes as of a given height, regardless of later events', () => {
+  it('gives the same status as of a given height, regardless of later events', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) => {
         const chain = new MeterChain()

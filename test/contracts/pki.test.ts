@@ -34,7 +34,7 @@ describe('keys and signatures from fabpki clients', () => {
 })
 
 describe("a key's life cycle", () => {
-  it('starts with a proposal and continues with endorsements until it is active', async () => {
+  it('starts with a proposal, and the key becomes active once it has enough endorsements', async () => {
     const chain = new Chain()
     const proposed = chain.propose('meter', key)
     expect(proposed.value).toEqual({ instrument: 'meter', key: 1, status: 'proposed', endorsementsNeeded: 2 })
@@ -145,7 +145,7 @@ describe('revocation', () => {
     expect(chain.revoke('meter', 4_000).code).toBe('pki/already-revoked')
   })
 
-  it('is reflected in the status for a given time only as of the height at which it was recorded', async () => {
+  it('affects a status query only if the query is as of the height that recorded the revocation, or later', async () => {
     const chain = new Chain()
     chain.activate('meter', key) // Proposed at height 1 (2 s), active at height 3 (4 s).
     chain.block()
@@ -310,7 +310,7 @@ describe('verify', () => {
   })
 })
 
-it('pki stores its state as small canonical JSON', () => {
+it("pki stores a proposed instrument under two state keys, and the key index holds only the instrument's id", () => {
   const chain = new Chain()
   chain.propose('meter', key)
   expect(chain.changes.map((change) => change.key)).toEqual([

@@ -7,7 +7,7 @@ import { Chain, hashOf } from './support.js'
 
 /** docs/explanation/contracts/privacy.md, "Sums". */
 describe('a Paillier key', () => {
-  it('is registered with its proof, and N, G and N² must match', () => {
+  it('is registered with its proof, but refused if its stated N² does not match N', () => {
     const n = fromDigits(PUBLIC.n)
     const whole = { g: toDigits(n + 1n, 512), nSquared: toDigits(n * n, 1_024) }
     const { value, events } = new Privacy(new Chain()).registerKey(whole)
@@ -68,7 +68,7 @@ describe('a sum', () => {
     expect(it.close('grid', 'street-8').code).toBe('privacy/cohort-too-small')
   })
 
-  it('reports through a query whether a meter has contributed to it', async () => {
+  it('can be queried for whether a meter has contributed to it', async () => {
     const it = new Privacy(new Chain()).filled()
     const ask = (meter: string) => it.chain.ask('privacy.contribution', { cohort: 'street-7', meter })
     expect(await ask('meter-1')).toMatchObject({ value: { ciphertextHash: expect.any(String) } })

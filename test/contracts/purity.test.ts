@@ -62,7 +62,7 @@ describe('the purity check of src/contracts and src/metrology/formats', () => {
   const all = [...filesOf('src/contracts'), ...filesOf('src/metrology/formats'), ...filesOf('src/sealed')]
   const files = all.filter((file) => !inSandbox.includes(file))
 
-  it('reads every file', () => {
+  it('covers more than 20 files', () => {
     expect(files.length).toBeGreaterThan(20)
   })
 

@@ -44,11 +44,14 @@ describe("a query's height and time", () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
-  it.each(['height', 'timeMs'])('are not exposed to a code file that requests %s the way 0.6.0 did', async (fact) => {
-    const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
-    expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
-    await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
-  })
+  it.each(['height', 'timeMs'])(
+    'are not exposed to a code file that requests %s through the host call that 0.6.0 used',
+    async (fact) => {
+      const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
+      expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
+      await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
+    },
+  )
 
   it('cause a fault instead of using a made-up value if no block time is available', async () => {
     const genesis = genesisOf()

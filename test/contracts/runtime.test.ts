@@ -171,7 +171,7 @@ describe('a method call', () => {
         for (let i = 0; i <= STATE_CHANGES_MAX; i++) ctx.state.set(`${i}`, 1)
       },
     ],
-  ])('produces the same receipt on every replica for %s', (_, handler) => {
+  ])('ends with the same generic fault receipt and no changes for %s', (_, handler) => {
     const chain = trial((ctx) => {
       ctx.state.set('before', 1)
       return handler(ctx)
@@ -259,7 +259,7 @@ describe('a block', () => {
     expect(chain.changes[0]).toEqual({ key: 'trial/a', value: utf8('20') })
   })
 
-  it('deletes existing keys, and omits keys that never existed', () => {
+  it('reports the deletion of an existing key as a change, but not the deletion of a key that never existed', () => {
     const chain = trial((ctx) => {
       if (ctx.state.get('a') === undefined) ctx.state.set('a', 1)
       else ctx.state.delete('a')

@@ -52,9 +52,12 @@ describe('the released code identities', () => {
 })
 
 describe('the sealed sources', () => {
-  it.each(Object.entries(SEALS))('of %s include everything that it imports', (name, { files }) => {
-    expect([...new Set(reachedFrom(`contracts/measuring/algorithms/${name}.ts`))].sort()).toEqual(files)
-  })
+  it.each(Object.entries(SEALS))(
+    'of the algorithm %s include every file that the algorithm imports',
+    (name, { files }) => {
+      expect([...new Set(reachedFrom(`contracts/measuring/algorithms/${name}.ts`))].sort()).toEqual(files)
+    },
+  )
 
   it('have the hash that the commands in their README compute', () => {
     const [, script = ''] = /```sh\n(.*?)```/s.exec(readFileSync('src/sealed/README.md', 'utf8')) ?? []

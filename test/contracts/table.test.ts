@@ -186,7 +186,7 @@ it('a table applies its key format to `within` and `after` in deployed code too'
   expect(await new TestNetwork([code]).query('stock', 'rest')).toEqual([10])
 })
 
-it('a table stores a value typed as an interface, and reports the field and the remedy if an optional argument was omitted', () => {
+it('a table accepts an interface as its value type, and names the field and the remedy if a stored field is undefined', () => {
   interface Parcel {
     readonly id: string
     readonly note?: string

@@ -45,7 +45,7 @@ const fail = (): never => {
 describe('a task', () => {
   const sum: Task<{ list: number[] }, number> = ({ list }, input) => ({ sum: list.reduce((a, b) => a + b, input) })
 
-  it('gives the same receipt with and without the first stage, and is not run again after that stage', () =>
+  it('gives the same receipt with and without the first execution stage, and is not run again after that stage', () =>
     expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
 
   it.each<[string, Partial<Ahead>]>([

@@ -73,7 +73,7 @@ const costs = (costOf: (it: ReturnType<typeof transaction>) => number) =>
   ['kept', 'changed', 'added'].map((name) => costOf(transaction(`dial.${name}`, { from: 'grid', client: 'c' })))
 
 describe('the next version of a contract', () => {
-  it('keeps, replaces and adds methods from its first height onward', () => {
+  it('keeps, replaces and adds methods from its activation height onward', () => {
     const chain = start([FIRST, SECOND])
     expect(call(chain, 'changed').value.says).toBe('old')
     expect(call(chain, 'added').code).toBe('runtime/unknown-method')
@@ -182,7 +182,7 @@ describe('the versions in a genesis', () => {
     expect(call(start([{ ...FIRST, byVotes: true }], {}), 'kept').code).toBe('runtime/unknown-contract')
   })
 
-  it('make the contract set independent of the order of modules', () => {
+  it('make the contract set hash independent of the order of the modules', () => {
     const other = { ...FIRST, name: 'knob', refusals: {}, methods: {} }
     const hash = (...contracts: Contract[]) => start(contracts, foundingVersions()).runtime.contractSetHash
     expect(hash(FIRST, other)).toBe(hash(other, FIRST))
@@ -203,7 +203,7 @@ describe('the versions in a genesis', () => {
     expect(runtime.versions.map(({ name }) => name)).not.toContain('fuel')
   })
 
-  describe('let a program choose among the built-in contracts', () => {
+  describe('when a program supplies its own contract list,', () => {
     const NAMES = ['governance', 'identity', 'pki']
     const named = (name: string) => BUILT_IN_CONTRACTS.filter((it) => it.name === name)
     const [first, newest] = [named('pki')[0], named('pki').at(-1)] as [Contract, Contract]
@@ -217,17 +217,20 @@ describe('the versions in a genesis', () => {
       return inForce.at(-1)
     }
 
-    it.each([first, newest])('by name, even if the program passes pki $version', (found) => {
-      expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
-      expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
-      expect(pkiOf([found])?.version).toBe('2.0.0')
-    })
+    it.each([first, newest])(
+      "select a built-in contract's version by name, even if the program passes pki $version",
+      (found) => {
+        expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
+        expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
+        expect(pkiOf([found])?.version).toBe('2.0.0')
+      },
+    )
 
-    it('or replace a built-in contract with a modified copy', () => {
+    it('do not override a modified copy of a built-in contract', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
     })
 
-    it('and add a custom version whose number a later release also uses', () => {
+    it("select the program's custom version, even if a later release uses the same version number", () => {
       const own = nextVersion(first, { version: newest.version })
       expect(pkiOf([...named('pki'), own], foundingVersions())?.code).toBe(codeHashOf(own, nativeSuite))
     })

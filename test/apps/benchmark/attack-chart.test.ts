@@ -50,7 +50,7 @@ describe('the attack chart', () => {
     expect(servedPercentOf(run({}, load(9_999, 2, { refused: 1 })))).toBe(99.9)
   })
 
-  it('shows no latency if everything was refused', () => {
+  it('shows no latency if every transaction was refused', () => {
     const [bars] = barsOf(run({}, load(0, 0, { refused: 9 })))
     expect(bars.map(({ caption }) => caption)).toEqual(['0 %', '-', '-', '7 ms (r)'])
   })

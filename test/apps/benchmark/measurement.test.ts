@@ -134,7 +134,7 @@ it('the load generator starts at the replica assigned to its first client, and t
   expect(open.arrivals).toEqual([0, 0, 1, 0])
 })
 
-it('a falling CPU cost per transaction is detected regardless of the sampling duration', () => {
+it('the measurement detects a falling CPU cost per transaction regardless of the number of samples', () => {
   const samples = (count, cpuAt) => Array.from({ length: count + 1 }, (_, i) => ({ cpuMicros: cpuAt(i), finalized: i }))
   for (const count of [9, 900]) expect(costFall(samples(count, Math.sqrt))).toBeCloseTo(0.233, 2)
   expect(costFall(samples(9, (i) => (i === 0 ? 0 : 1_000 + i)))).toBe(0)

@@ -7,6 +7,6 @@ it.each([
   ['a fixed warm-up', 60_000, 58_300, 2_000],
   ['a warm-up that was steady just in time', 45_000, 40_000, 5_000],
   ['a warm-up that was steady early', 900_000, 40_000, 10_000],
-])('the benchmark gives the target load time to settle after %s', (_, warmUpMs, passedMs, expected) => {
+])('the benchmark chooses how long the target load may settle after %s', (_, warmUpMs, passedMs, expected) => {
   expect(settleMs(warmUpMs, passedMs)).toBe(expected)
 })

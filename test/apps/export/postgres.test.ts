@@ -10,7 +10,7 @@ import { blockAt } from '../../support/recorded.js'
 const START = { height: 0, hash: null, timeMs: null }
 
 describe('rows encoded for COPY', () => {
-  it('escape separators and backslashes, which occur in every unit', () => {
+  it('escape tabs, line breaks and backslashes', () => {
     const run = new Run(START)
     const refused = {
       id: 'a',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
 import { initialCounts } from '../../../src/apps/gateway/store/counts.js'
 
-it('the longest --keep applies until all gateways agree, even while one is down', () => {
+it('the longest --keep among the gateways applies until they all agree, even while one of them is down', () => {
   const { sharing } = initialCounts()
   const beat = (member: string, keepMs: number, ...others: string[]) => {
     sharing.members = Object.fromEntries([member, ...others].map((it) => [it, 1]))

@@ -23,7 +23,7 @@ describe('a PostgreSQL URL', () => {
     ['u@h/d?sslrootcert=ca.pem', { sslMode: 'require' }],
     ['u@h/d?schema=public&uselibpqcompat=true', { ignored: ['schema'] }],
     ['u@h/d?password=se&cret=1', { ignored: ['an unknown parameter'] }],
-  ])('is read: %s', (rest, expected) => {
+  ])('is parsed into connection settings: %s', (rest, expected) => {
     expect(settingsOf(`postgres://${rest}`, {})).toMatchObject(expected)
   })
 

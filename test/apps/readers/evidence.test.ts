@@ -130,7 +130,7 @@ describe('evidence read from interval data', () => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('gives the increase of a cumulative register, and only the consumption if a file has both import and export', async () => {
+  it('is the increase of a cumulative register, or only the import if a file has both import and export', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
     expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')
@@ -139,11 +139,14 @@ describe('evidence read from interval data', () => {
   it.each([
     ['29/03/2026', 23, '03-28T23:00 230 null'],
     ['25/10/2026', 25, '10-24T22:00 250 null'],
-  ])('reads the day %s with hours numbered up to %i', async (date, hours, expected) => {
-    expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
-  })
+  ])(
+    'covers the whole daylight saving changeover day %s, whose hours are numbered up to %i',
+    async (date, hours, expected) => {
+      expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
+    },
+  )
 
-  it('separates the repeated daylight saving hour in a table sorted by local time', async () => {
+  it('puts the repeated daylight saving hour in the right order if the table is sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
     const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
     expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])

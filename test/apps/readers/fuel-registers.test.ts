@@ -17,7 +17,7 @@ async function read(...lines: string[]) {
 }
 
 describe('a register of stations', () => {
-  it("is read in Italy's layout, with lone quotation marks and bars in names", async () => {
+  it("is read in Italy's layout, even with unmatched quotation marks and pipe characters in names", async () => {
     expect(
       await read(
         'Estrazione del 2026-08-21',
@@ -111,7 +111,7 @@ describe('a station in a statement', () => {
     ['an address of two stations', { name: 'Posto Sol', address: 'Rua A 5' }, undefined],
     ['a highway without a number', { name: 'Posto Rio', address: 'Rod BR 116 s/n' }, undefined],
     ['a closed station', { name: 'Posto Fim', address: 'Rua B 9' }, undefined],
-  ])('is matched only if it is unambiguous, when looked up by %s', (_, place, station) => {
+  ])('is looked up in the register by %s, and matched only if the result is unambiguous', (_, place, station) => {
     expect(matcher.find({ id: '', name: '', address: '', city: 'SAO PAULO', taxId: '', ...place })?.station).toBe(
       station,
     )

@@ -85,7 +85,7 @@ describe('interval data', () => {
     ['2026-10-25T01:00 60 9,8', hourly('Beginn;Wh', '25.10.2026', '02', '03')],
     ['2026-10-24T23:00 60 9,8,7,6', hourly('Ende;Wh', '25.10.2026', '02', '03', '03', '04')],
     ['2026-10-25T21:00 60 9,8', hourly('Ende;Wh', '25.10.2026', '23', '24')],
-  ])('starts at %s around a daylight saving change', (expected, text) => {
+  ])('in local time is read as "%s" around a daylight saving change', (expected, text) => {
     expect(outcome(text, BERLIN)).toBe(expected)
   })
 

@@ -17,7 +17,7 @@ const sampled = (value: string): string => line('MeterValues', { sampledValue: [
 const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
-it('the log reader accepts an announced key, but accepts the serial number only once it appears in a record signed with that key', () => {
+it('the log reader lists an announced key, but lists the serial number only once it appears in a record signed with that key', () => {
   expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })

@@ -35,7 +35,7 @@ describe('a download', () => {
     [307, 'POST /a/new query Basic secret'],
     [308, 'POST /a/new query Basic secret'],
     [300, 'the response has HTTP status 300'],
-  ])('handles status %i: %s', async (status, expected) => {
+  ])('handles a redirect with status %i, with the outcome "%s"', async (status, expected) => {
     const origin = await serve({ '/a/old': to('new', status) })
     expect(await outcome(`${origin}/a/old`, POST)).toBe(expected)
   })

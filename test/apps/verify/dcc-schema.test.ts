@@ -36,7 +36,7 @@ describe('validation against an XML schema', () => {
     expect(problemOf('<a>1</a>', declaring(`SYSTEM '${at('element')}'`))).toContain('No matching global declaration')
   })
 
-  it('keeps the library from computing the path of each error', () => {
+  it('does not compute an XPath for each error', () => {
     const validator = XsdValidator.fromDoc(XmlDocument.fromString(schema(ELEMENT)))
     const details = [expect.not.objectContaining({ xpath: '/a' })]
     expect(() => validator.validate(XmlDocument.fromString('<a/>'))).toThrow(expect.objectContaining({ details }))

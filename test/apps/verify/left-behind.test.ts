@@ -34,7 +34,7 @@ describe('a block discarded by a recovery', () => {
     expect(await verdictOf(lost)).toMatch(/recovery/)
   })
 
-  it("does not prove a logbook export, if the export's end proof contains the recovery", async () => {
+  it('cannot prove an entry in a logbook export whose end proof contains the recovery', async () => {
     const log = JSON.parse(lost.log)
     expect(await verdictOn(lost.log)).toBe(true)
     const end = JSON.parse(inNewView(JSON.stringify(log.end)))

@@ -123,7 +123,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it("is not checked if its signer's certificate has a damaged date", async () => {
+  it("is not valid, and its signature is not checked, if its signer's certificate has a damaged date", async () => {
     const file = Buffer.from(files.cms.toString('latin1').replace(/49(\d{10}Z)/, '4x$1'), 'latin1')
     const signature = { state: 'unsupported', why: 'the certificate of the signer has a damaged date' }
     expect(await verifyEvidence(file)).toMatchObject({ valid: false, signature })

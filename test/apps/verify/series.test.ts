@@ -22,7 +22,7 @@ const session = (at: number, from: number): Given[] => [
 const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
 
 describe('the records of one file', () => {
-  it('have the same findings in any order, and with copies', () => {
+  it('get the same findings regardless of their order and of duplicates', () => {
     const records = [begin, end, stationRecord('T3', session(300, 90)), stationRecord('T4', [{ at: 600, value: 95 }])]
     const expected = ['good', 'good', 'good value-decreasing', 'good end-missing']
     const orders = fc.shuffledSubarray([0, 1, 2, 3, 0, 1, 2, 3], { minLength: 7 })

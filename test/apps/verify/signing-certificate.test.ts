@@ -138,7 +138,7 @@ describe('a signed container', () => {
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)
   })
 
-  it("proves only the key if it has no signing-certificate attribute, and nothing if the attribute's digest is unknown", () => {
+  it('proves only the signing key if it has no signing-certificate attribute, and is not checked if that attribute uses an unknown digest', () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })

@@ -187,7 +187,7 @@ describe("the gateway's key", () => {
       ],
     ],
     ['matches', [['retired', MIDNIGHT_MS + 9 * DAY_MS]]],
-  ] as const)('gives the outcome %s after the key events %j', async (expected, events) => {
+  ] as const)('leads to the outcome %s if its history has the events %j', async (expected, events) => {
     expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
   })
 
@@ -221,7 +221,7 @@ describe('several exports', () => {
     expect(await outcome(evening, { moreExports: [morning, morning], billed: '13 kWh' })).toBe('differs')
   })
 
-  it.each([12, 25])('settle nothing if they disagree about hour %i', async (hour) => {
+  it.each([12, 25])('leave a bill undecided if they disagree about the reading for hour %i', async (hour) => {
     const other = xmlOf([gateway.reading(hour, { value: String(41_230_001 + hour * 5_000) })])
     expect(await outcome(XML, { moreExports: [other] })).toBe('undecided')
   })

@@ -45,7 +45,7 @@ it.each([
   ['events', 'GET /v1/events?from=1 HTTP/1.1\r\nHost: x\r\n\r\n'],
   ['an incomplete submission', 'POST /v1/transactions HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n1'],
   ['a request that is not HTTP', '\0\x01\x02\r\n\r\n'],
-])('survives a client that resets its connection during %s', async (_, text) => {
+])('a replica survives a client that resets its connection during %s', async (_, text) => {
   for (let i = 0; i < 40; i++) {
     const socket = await dial(text)
     if (i % 2 === 0) await new Promise((resolve) => setImmediate(resolve))
@@ -54,7 +54,7 @@ it.each([
   await works()
 })
 
-it('limits event streams: refuses a stream above the limit with a retry hint, and accepts it once another stream has ended', async () => {
+it('a replica refuses an event stream above the limit with a retry hint, and accepts one again after other streams have ended', async () => {
   await works()
   const streams = await Promise.all(
     Array.from({ length: EVENT_STREAMS_MAX }, async () => {

@@ -94,7 +94,7 @@ describe('the config', () => {
     await expectStart()
   })
 
-  it('must name a replica that is in the genesis and has matching keys', async () => {
+  it("must name a replica that is in the genesis, and a key file with that replica's keys", async () => {
     node.configure({ replica: 1 })
     await expectRefusal('config/not-in-genesis', 'no replica 1')
     node.configure({ replica: 0 })
@@ -306,7 +306,7 @@ describe('the ledger', () => {
     return chain
   }
 
-  it('is either refused or opens with a prefix of the same chain if one byte is changed', async () => {
+  it('is either refused or opened with a prefix of the original chain if one byte is changed', async () => {
     const whole = await growAndCopy()
     const places = shortOrLong(2, 8)
     let refused = 0

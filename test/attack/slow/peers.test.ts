@@ -163,7 +163,7 @@ describe('votes', () => {
     await counted(0, 'rejected.bad-signature', 2)
   })
 
-  it('are bound to the statement that was signed, and cannot be reused for another one', async () => {
+  it('are rejected if any byte is changed after they were signed', async () => {
     const { bytes } = attacker.sign(write())
     for (let at = 0; at < bytes.length; at++) attacker.sendEnvelope(bytes.with(at, (bytes[at] ?? 0) ^ 1), 0)
     // The counted message arrives after all of them.
@@ -237,7 +237,7 @@ describe('votes', () => {
 describe('a leader', () => {
   const value = () => makeValue(sha256, Date.now(), [])
 
-  it('is determined by the regency: a proposal by another replica gets no votes', async () => {
+  it('is the only replica whose proposals get votes in its regency', async () => {
     const height = next()
     attacker.say({ kind: 'propose', height, regency: 1, value: value() })
     attacker.say({ kind: 'propose', height, regency: 1, value: value() }, { sender: 1 })
@@ -330,7 +330,7 @@ describe('a regency change', () => {
     expect(network.get(0).replica.status()).toMatchObject({ regency: 1, phase: 'normal' })
   })
 
-  it('is not triggered by an invalid SYNC of any regency', async () => {
+  it('is not triggered by an invalid SYNC, whichever regency the SYNC names', async () => {
     const far = Number.MAX_SAFE_INTEGER - (Number.MAX_SAFE_INTEGER % 4) - 1
     const regencies = [3, FAR, far]
     for (const regency of regencies) {
@@ -490,7 +490,7 @@ describe('fetch requests', () => {
     )
   })
 
-  it('are answered in full while a member sends a thousand unsolicited values', async () => {
+  it('are still answered after a member has sent a thousand unsolicited values', async () => {
     // Two remaining replicas have no quorum, so the proposal of the leader stays undecided.
     const leader = () => network.get(0).replica.status().leader
     await until(() => CORRECT.includes(leader()), 'a correct leader')
@@ -728,7 +728,7 @@ describe('a lagging replica', () => {
   })
 })
 
-it('accepts an envelope signed by a correct replica from any peer', async () => {
+it('a replica accepts an envelope signed by a correct replica, whichever peer delivers it', async () => {
   const signed = attacker.sign(write(), { sender: 0, signer: replicaSigner(0) })
   attacker.sendEnvelope(signed.bytes, 1)
   attacker.say(write(), { sender: 9 }, 1)

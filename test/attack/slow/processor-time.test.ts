@@ -47,7 +47,7 @@ afterEach(async () => {
 
 describe('P3: a peer', () => {
   it.each(['batches', 'pulls'] as const)(
-    'can make a replica verify useless batches only within its CPU time budget for %s',
+    'cannot exceed its CPU time budget for %s by making a replica verify useless batches',
     async (of) => {
       const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
       const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))
@@ -71,7 +71,7 @@ describe('P3: a peer', () => {
     }
   })
 
-  it('is charged only for blocks that it fetches again', async () => {
+  it('is charged for fetching blocks only if it has fetched them before', async () => {
     const heights = Array.from({ length: 30 }, (_, i) => i + 1)
     for (const height of heights) await network.append(0, `${height}`)
     for (const height of heights) member.fetch({ fromHeight: height, toHeight: height }, 0)

@@ -84,7 +84,7 @@ async function outcome(bytes: Uint8Array): Promise<string> {
 }
 
 describe('the signer', () => {
-  it('is unknown when its key is not enrolled', async () => {
+  it('is refused as unknown if its key is not enrolled', async () => {
     await expectRefusal(await forge({ signer: testSigner('nobody') }), 403, 'identity/unknown-key')
   })
 
@@ -92,7 +92,7 @@ describe('the signer', () => {
     await expectRefusal(await forge({ signer: testSigner('client 1') }), 403, 'identity/wrong-organization')
   })
 
-  it('is unknown when its organization does not exist', async () => {
+  it('is refused if its organization does not exist', async () => {
     await expectRefusal(await forge({ organization: 'org9' }), 403, 'identity/wrong-organization')
     const authentication = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -122,7 +122,7 @@ describe('the signer', () => {
     await expectRefusal(foreign, 403, 'transaction/foreign-vouching', headers)
   })
 
-  it("must sign where vouching is not allowed, and is limited to its member kind's permissions", async () => {
+  it('must sign calls that do not allow vouching, and has only the permissions of its member kind', async () => {
     const authentication = { mode: 'vouched', client: TEST_CLIENT } as const
     const enroll = { contract: 'identity', method: 'enroll' }
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }

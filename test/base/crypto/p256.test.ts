@@ -256,7 +256,7 @@ describe('the crypto suites, when they decode points,', () => {
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('are tested with x coordinates that are off the curve, and with non-canonical ones (x + p) that are on it', () => {
+  it('are tested with a data set that includes off-curve x coordinates, and an on-curve x that is small enough to be encoded as x + p', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })

@@ -46,7 +46,7 @@ describe('the SHA-256 kernel agrees with OpenSSL', () => {
   )
 })
 
-it.each(['hashEach', 'hashPairs'])('the self-test detects a kernel whose %s is wrong', (method) => {
+it.each(['hashEach', 'hashPairs'])('the crypto self-test detects a SHA-256 kernel whose %s is wrong', (method) => {
   const wrongAnswers = () => cryptoAnswers(nativeSuite).flatMap(([what, isRight]) => (isRight() ? [] : what))
   const broken = vi.spyOn(Sha256Kernel.prototype, method).mockReturnValue(undefined)
   expect(wrongAnswers()).toEqual(['SHA-256 of many inputs at once'])
@@ -58,15 +58,18 @@ it.each(['hashEach', 'hashPairs'])('the self-test detects a kernel whose %s is w
 it.runIf(process.platform === 'linux').each([
   ['WebAssembly', 'true', 'delete globalThis.WebAssembly'],
   ['address space', `ulimit -v ${28 << 20}`, ''],
-])('produces the same hashes if the kernel lacks %s', (cause, shell, first) => {
-  const script = `import { cryptoAnswers } from './dist/src/base/crypto/known-answers.js'
+])(
+  'the native suite still produces correct hashes if the SHA-256 kernel cannot load for lack of %s',
+  (cause, shell, first) => {
+    const script = `import { cryptoAnswers } from './dist/src/base/crypto/known-answers.js'
     import { nativeSuite } from './dist/src/base/crypto/native.js'
     import { loadKernel } from './dist/src/base/crypto/native-sha256.js'
     ${first}
     console.log(JSON.stringify([cryptoAnswers(nativeSuite).every(([, isRight]) => isRight()), loadKernel()]))`
-  const args = ['-c', `${shell}; exec "$@"`, 'sh', process.execPath, '--input-type=module', '-e', script]
-  expect(JSON.parse(execFileSync('sh', args, { encoding: 'utf8' }))).toEqual([
-    true,
-    { problem: expect.stringContaining(cause) },
-  ])
-})
+    const args = ['-c', `${shell}; exec "$@"`, 'sh', process.execPath, '--input-type=module', '-e', script]
+    expect(JSON.parse(execFileSync('sh', args, { encoding: 'utf8' }))).toEqual([
+      true,
+      { problem: expect.stringContaining(cause) },
+    ])
+  },
+)

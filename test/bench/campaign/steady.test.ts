@@ -32,7 +32,7 @@ function changed(name: string, change: string): Checkout {
   return { name, root: join(folder, name) }
 }
 
-it('replays a recorded stream with two builds', async () => {
+it('the steady-state benchmark replays a recorded stream with two builds', async () => {
   const { ratio, builds } = await measure(own)
   for (const figure of [ratio.median, ...builds.flatMap(({ v, rssMiB }) => [v, rssMiB])])
     expect(figure).toBeGreaterThan(0)
@@ -41,6 +41,6 @@ it('replays a recorded stream with two builds', async () => {
 it.each([
   ['ignores its clients', 'Replica.prototype.submitAll = () => {}', 'the replica is idle'],
   ['lacks receipts in its ledger', 'LevelLedger.prototype.receipts = () => undefined', 'must be in the ledger'],
-])('fails if a replica %s', async (name, change, message) => {
+])('the steady-state benchmark fails if a replica %s', async (name, change, message) => {
   await expect(measure(changed(name, change))).rejects.toThrow(message)
 })

@@ -107,20 +107,23 @@ it('a pending transaction is kept if its refusal is unconfirmed, and dropped if 
   expect(client.submitEncoded).toHaveBeenCalledExactlyOnceWith(transaction('c'))
 })
 
-it.each([0, 1_000])('a transaction is resumed once if its pending note was truncated after %i bytes', async (bytes) => {
-  const intent = ['full disk', bytes]
-  const failing = clientWith({})
-  failing.submitEncoded.mockImplementation(async (sent) => {
-    vi.mocked(writeFileSync).mockImplementationOnce((path, text) => {
-      writeFileSync(path, String(text).slice(0, bytes))
-      throw new Error('ENOSPC')
+it.each([0, 1_000])(
+  'a pending transaction is still resumed, exactly once, if a write to its file was truncated after %i bytes',
+  async (bytes) => {
+    const intent = ['full disk', bytes]
+    const failing = clientWith({})
+    failing.submitEncoded.mockImplementation(async (sent) => {
+      vi.mocked(writeFileSync).mockImplementationOnce((path, text) => {
+        writeFileSync(path, String(text).slice(0, bytes))
+        throw new Error('ENOSPC')
+      })
+      throw new OutcomeUnknownError(sent, 'no answer')
     })
-    throw new OutcomeUnknownError(sent, 'no answer')
-  })
-  const say = vi.fn()
-  await expect(submitOnce(failing, intent, async () => transaction('e'), say)).rejects.toThrow('no answer')
-  const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
-  expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('earlier'))
-  expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('new'))
-  expect(say).not.toHaveBeenCalled()
-})
+    const say = vi.fn()
+    await expect(submitOnce(failing, intent, async () => transaction('e'), say)).rejects.toThrow('no answer')
+    const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
+    expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('earlier'))
+    expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('new'))
+    expect(say).not.toHaveBeenCalled()
+  },
+)

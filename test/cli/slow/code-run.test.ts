@@ -79,7 +79,7 @@ describe('etalon code run with an algorithm', () => {
     expect(stderr).toMatch(/at netOf \(code file:\d+.*copy.js.map is missing or from another build/s)
   })
 
-  it('refuses what a replica would refuse', async () => {
+  it('refuses raw data that a replica would refuse', async () => {
     const codeOf = async (...args: string[]) =>
       lastJson(await inProcess('code', 'run', at('out/net.js'), ...args, '--json')).error
     expect(await codeOf('{"gram":1}')).toMatchObject({
@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('runs a program without a profile if it uses tail calls, but refuses it if it also uses another excluded feature', async () => {
+  it('falls back to no profile if the program uses tail calls, but refuses the program if it also uses another excluded feature', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({

@@ -156,7 +156,7 @@ describe('`etalon fuel pool`', () => {
     expect(rows.map(({ litres }) => litres)).toEqual(['40', '17.31', '41.53'])
   })
 
-  it('reports the data that each member is missing', async () => {
+  it("reports which data is missing from each member's files", async () => {
     const files = { 'a/a.csv': FUELLY, 'b/photo.png': '' }
     expect(lastJson(await pool(files, '--json')).members.map(({ lacks }) => lacks)).toEqual([
       [
@@ -351,7 +351,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it("is not assumed just because a cooperative's statement has a member column, and cannot be joined with a second file", async () => {
+  it('is not selected merely because a statement has a member column, and its pooled file cannot be joined with a second file', async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

@@ -79,7 +79,7 @@ it('a report that needs per-file options can be reproduced after its files are r
 })
 
 describe('a station that bills 30 L and delivers 27 L', () => {
-  it('is detected whether its owner never registers it, or registers it and declares the volume actually delivered', async () => {
+  it('is detected even if its owner never registers it, or registers it and declares the volume actually delivered', async () => {
     await list('town')
     const [nmi, owner] = [network.client(0, 0), network.client(0, 7)]
     await nmi.submit('fuel', 'openRegion', { region: 'town', country: 'br' })

@@ -201,7 +201,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it('shows all dispensers if the file does not select a dispenser, as in earlier releases', async () => {
+  it("shows all of the region's dispensers if the file selects none, as in earlier releases", async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')

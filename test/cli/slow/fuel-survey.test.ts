@@ -69,7 +69,7 @@ describe('a survey', () => {
     },
   )
 
-  it('detects a shortage of the reported detectable size, and usually misses one half as large', async () => {
+  it('usually detects a shortage of the reported detectable size, and usually misses one half as large', async () => {
     const atShort = async (share: number, seed: number) => {
       const { stations } = await survey(
         statement({ vehicles: 15, shortage: ({ id }) => (id === SHORT ? share : 0) }, seed),
@@ -207,7 +207,7 @@ describe('the same refuels in another file', () => {
           `${it.vehicle};${it.day}/${it.month}/${it.year};77;${it.name};${it.city};ÓLEO DIESEL;1;1;km/l;${it.km};${it.litres};1`,
       ),
     ],
-  ])('give the same figures: %s', async (_, content) => {
+  ])('give the same survey figures in another export format: %s', async (_, content) => {
     expect(figures(await survey(content))).toEqual(figures(await survey(text)))
   })
 
@@ -264,7 +264,7 @@ describe('several files', () => {
     ['days', (it: string[]) => it.with(2, it[2].slice(0, 10))],
     ['tenths of litres', (it: string[]) => it.with(8, Number(it[8]).toFixed(1))],
     ['another zone', (it: string[]) => it.with(2, later(it[2], -180))],
-  ])('count a refuel once if one of them has %s', async (_, coarse) => {
+  ])('count a refuel only once even if one file records it differently (%s)', async (_, coarse) => {
     const copy = tableOf(header, [...rows.slice(200, 500), rows[200]].map(coarse))
     const whole = figures(await survey(text))
     expect([figures(await survey(text, file(copy))), figures(await survey(copy, file(text)))]).toEqual([whole, whole])
@@ -289,7 +289,7 @@ describe('several files', () => {
     })
   })
 
-  it('may have a column that is named by an option in just one of them, but together must include volumes and a measurement', async () => {
+  it('need not all have the column that --column names, but together must include volumes and a measurement', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
@@ -345,7 +345,7 @@ describe('unusable rows', () => {
     expect(found.refuels + dropped).toBe(240)
   })
 
-  it('do not include refuels that were paid in two parts, or cancelled and booked again', async () => {
+  it('do not include refuels that were paid in two parts, or cancelled and rebooked, because these are merged', async () => {
     const text = statement(ODOMETER)
     const parts = withRows(text, (cells, i) => {
       const litres = Number(cells[8])

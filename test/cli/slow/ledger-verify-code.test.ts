@@ -80,7 +80,7 @@ describe('a ledger whose code was replaced and retired', () => {
   })
 })
 
-it('ledger verification rejects a certified header that names the code of an earlier height', async () => {
+it('ledger verification rejects a certified header whose contract set hash belongs to an earlier height', async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   let forgedAt: number | undefined

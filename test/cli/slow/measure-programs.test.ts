@@ -80,7 +80,7 @@ describe('device parameters', () => {
     expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
   })
 
-  it('are taken as of the time of the measurement in results, logs and recomputations', async () => {
+  it('apply with the values that they had at the time of the measurement, in results, logs and recomputations', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
     const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
@@ -143,7 +143,7 @@ describe('the instrument that produced a result', () => {
   const verify = (receipt: string, ...more: readonly string[]) => inProcess('verify', at(receipt), '--up', up, ...more)
   const expired = "scale 1.0.0: none, but the instrument's verification had expired"
 
-  it('is reported as expired in a new result, its receipt, the log, and a dispute about an earlier result', async () => {
+  it('has its expired verification reported in a new result, its receipt, the log, and the reevaluation of an earlier result', async () => {
     const period = ['--since', '2024-01-01T00:00:00Z', '--until', '2025-01-01T00:00:00Z']
     await done('notified', 'meter', 'set-verification', 's-1', ...period)
     const signed = ['--counter', '11', '--instrument-key', at('s.pem'), '--out', at('net-11.json')]
@@ -156,7 +156,7 @@ describe('the instrument that produced a result', () => {
     expect((await done('nmi', 'measure', 'reevaluate', at('net-1.json'))).stdout).toContain(expired)
   })
 
-  it('invalidates the result if a revocation is backdated to before it, both online and with a saved proof', async () => {
+  it('invalidates that result if its key is revoked retroactively, both online and with a saved proof', async () => {
     const { time } = lastJson(await verify('net-10.json', '--json'))
     await done('nmi', 'meter', 'revoke', 's-1', '--since', time, '--reason', 'key was read out')
     await done('nmi', 'meter', 'proof', 's-1', '--out', at('s-1.json'))
@@ -178,7 +178,7 @@ describe('the instrument that produced a result', () => {
   })
 })
 
-describe('a profile', () => {
+describe("a program's execution profile", () => {
   it('determines how a result is computed and recomputed', async () => {
     await done('maker', 'measure', 'register', 'lab', 'scale')
     for (const [version, options, digit] of [
@@ -285,8 +285,8 @@ describe('a profile', () => {
   })
 })
 
-describe('a withdrawal', () => {
-  it('is reported online, although the saved approval predates it', async () => {
+describe('the withdrawal of a program version', () => {
+  it('is reported by an online reevaluation, although the saved approval predates it', async () => {
     await done('notified', 'measure', 'withdraw', 'scale', '3.0.0', '--reason', 'drifts')
     const { stderr } = await done('nmi', 'measure', 'reevaluate', at('3.0.0.json'))
     expect(stderr).toMatch(/notified withdrew this version on .*: drifts\nidentical/)

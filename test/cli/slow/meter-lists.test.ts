@@ -288,7 +288,7 @@ describe('when life cycle commands are run on a list of meters,', () => {
     ['suspend', 'nmi', ['--reason', 'recall'], 'suspended'],
     ['retire', 'maker', [], 'retired'],
     ['revoke', 'nmi', ['--reason', 'leak', '--since', '2020-01-01T00:00:00Z'], 'revoked'],
-  ])('%s accepts a list of plain ids, and does nothing on a second run', async (name, by, options, status) => {
+  ])('meter %s accepts a list of plain ids, and does nothing on a second run', async (name, by, options, status) => {
     const args = [name, '--list', await active(name), ...options]
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, rows: 2, done: 2 })
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, already: 2 })

@@ -184,7 +184,7 @@ describe("a key's life cycle", () => {
     expect(lastJson(await meter('check', at('absent.json'), '--json'))).toMatchObject({ status: 'unknown', key: 0 })
   })
 
-  it('supports external signing by printing the statements to sign, and rejects a bad signature', async () => {
+  it('supports external signing: the CLI prints the statements to sign, and a bad signature is refused', async () => {
     instrumentKey('outside', 'secp384r1')
     const shown = await meter('statement', 'possession', 'm-out', at('outside.pub'), '--organization', 'maker')
     expect(shown.stdout).toMatch(/^etalon pki possession 2\nmaker\nm-out\n04[0-9a-f]{192}$/)
@@ -225,7 +225,7 @@ describe("a key's life cycle", () => {
     ['an invalid counter', ['sign', 'm', 'x', '--counter', '-1']],
     ['no counter', ['sign', 'm', 'x', '--instrument-key', 'there.pem']],
     ['a second signature for OCMF', ['sign', 'm', 'x', '--format', 'ocmf', '--instrument-key', 'there.pem']],
-  ])('commands reject %s as invalid usage', async (_, args) => {
+  ])('is managed by commands that reject %s as invalid usage', async (_, args) => {
     instrumentKey('there', 'P-256')
     const named = args.map((arg) => (arg.startsWith('there.') ? at(arg) : arg))
     const signed = ['propose', 'revoke', 'endorse'].includes(args[0] ?? '') ? ['--key', keyFile('maker')] : []
@@ -374,7 +374,7 @@ describe('records', () => {
       expect([refused.exit, refused.stderr], name).toEqual([1, expect.stringContaining('error records/invalid')])
     }
   })
-  it('are valid only if the instrument signed them, although an operator can anchor anything', async () => {
+  it('are valid only if the instrument signed them, even if an operator has anchored a forged one', async () => {
     const key = instrumentKey('honest', 'P-256')
     await alive('m-5', key)
     const lines = await signedLines('m-5', key, ['reading 1', 'reading 2', 'reading 3'])
@@ -484,7 +484,7 @@ describe('records', () => {
       expect.stringMatching(/^NOT DECIDED: .*suspended at some of the possible times from .*; the zone is not signed/s),
     ])
   })
-  it('have a receipt that states what it proves, and that a newer proof can refute', async () => {
+  it('get a receipt that states what it proves, and a newer proof of a revocation invalidates that receipt', async () => {
     const key = instrumentKey('late', 'P-256')
     await alive('m-7', key)
     const time = iso()

@@ -164,7 +164,7 @@ describe('organizations', () => {
     await done('utility', 'withdraw', String(result.proposal))
   })
 
-  it('are rejected if their public file has an additional member, or lacks the requested replica', async () => {
+  it('cannot be proposed if their public file has an additional member, or lacks the requested replica', async () => {
     const { public: path } = await founder('bare')
     expectRefused(await by('maker', 'propose', 'admit', path, '--with-replica'), 1, 'bare has no replica')
     const two = edited(path, 'two.json', (it) => {
@@ -253,7 +253,7 @@ describe('governance proposals', () => {
 })
 
 describe('votes', () => {
-  it('come with instructions that name the required key', async () => {
+  it('are prompted by an instruction, printed with each proposal, that names the required key', async () => {
     const { stdout } = await by('maker', 'propose', 'roles', 'maker', 'manufacturer')
     expect(stdout).toMatch(/; vote with: etalon org vote \d+ --approve --key ADMIN-KEY\n/)
   })
@@ -277,29 +277,32 @@ describe('votes', () => {
     { kind: 'hand-over', organization: 'utility' },
     { kind: 'constructor' },
     { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
-  ])('display the unknown change %j, and can approve it only with --unseen', async (change) => {
-    const [first, second] = [
-      await proposed('maker', 'roles', 'maker', 'manufacturer'),
-      await proposed('maker', 'bounds', '--bytes-max', '2097152'),
-    ]
-    const { query } = ConfirmingClient.prototype
-    const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
-    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
-      const answer = await query.apply(this, args)
-      if (args[1] === 'proposals') return answer.map(ofLaterVersion)
-      return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
-    })
-    onTestFinished(() => spy.mockRestore())
-    const shown = `unknown to this release: ${JSON.stringify(change)}`
-    expect((await org('proposals', '--open')).stdout).toContain(shown)
-    const refused = await by('nmi', 'vote', first, '--approve')
-    for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
-    expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
-    expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
-      stdout: expect.stringContaining('is approved'),
-      stderr: expect.stringContaining(shown),
-    })
-  })
+  ])(
+    'on a proposal with the unknown change %j display that change, and can approve it only with --unseen',
+    async (change) => {
+      const [first, second] = [
+        await proposed('maker', 'roles', 'maker', 'manufacturer'),
+        await proposed('maker', 'bounds', '--bytes-max', '2097152'),
+      ]
+      const { query } = ConfirmingClient.prototype
+      const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
+      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
+        const answer = await query.apply(this, args)
+        if (args[1] === 'proposals') return answer.map(ofLaterVersion)
+        return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
+      })
+      onTestFinished(() => spy.mockRestore())
+      const shown = `unknown to this release: ${JSON.stringify(change)}`
+      expect((await org('proposals', '--open')).stdout).toContain(shown)
+      const refused = await by('nmi', 'vote', first, '--approve')
+      for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
+      expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
+      expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
+        stdout: expect.stringContaining('is approved'),
+        stderr: expect.stringContaining(shown),
+      })
+    },
+  )
 
   it('do not accidentally approve a contract version that this release lacks', async () => {
     const unseen = ['contract', 'privacy', '9.0.0', '--from', '99999999', '--code', '0'.repeat(64)]
@@ -323,7 +326,7 @@ describe('votes', () => {
     expect((await inProcess('status')).stdout).not.toContain('privacy')
   })
 
-  it('can give an organization a new admin, which every tool shows, and can cancel that takeover', async () => {
+  it('can give an organization a new admin or cancel that takeover, and the status, list and metrics show it while it is pending', async () => {
     const files = ['--out', at('new.key.json'), '--public', at('new.json')]
     const { publicKey } = lastJson(await inProcess('keys', 'admin', '--organization', 'utility', ...files, '--json'))
     const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)
@@ -349,7 +352,7 @@ describe('votes', () => {
     await done('utility', ...enrolment)
   })
 
-  it('have a deadline', async () => {
+  it('need a valid deadline: a malformed or overlong --expires is refused', async () => {
     const propose = (expires: string) => by('maker', 'propose', 'roles', 'utility', 'owner', '--expires', expires)
     expectRefused(await propose('soon'), 2, 'soon is not a duration')
     expectRefused(await propose('91d'), 1, 'governance/bad-expiry')

@@ -47,7 +47,7 @@ describe('etalon verify', () => {
     expect((await inProcess('verify', at('receipt.json'), '--genesis', genesis)).stdout).toMatch(/^valid\ntransaction /)
   })
 
-  it('detects a change in any line', async () => {
+  it('detects a change in any line of a receipt file', async () => {
     const lines = readFileSync(at('receipt.json'), 'utf8').trimEnd().split('\n')
     let tried = 0
     for (const [i, line] of lines.entries()) {
@@ -152,7 +152,7 @@ describe('etalon ledger verify', () => {
     expect((await inProcess('ledger', 'verify', ...args)).exit).toBe(1)
   })
 
-  it('reports a damaged log, and accepts a ledger without one', async () => {
+  it('reports a damaged write-ahead log, and accepts a ledger without one', async () => {
     cpSync(at('up', 'nmi', 'data'), at('logless'), { recursive: true })
     const verify = () => inProcess('ledger', 'verify', '--data', at('logless'), '--genesis', genesis)
     writeFileSync(at('logless', 'wal'), 'nothing')

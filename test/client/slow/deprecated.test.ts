@@ -48,7 +48,7 @@ describe('the entry point `etalon`', () => {
     expect(maker).toBeInstanceOf(client.EtalonClient)
   })
 
-  it('makes editors flag a name as deprecated, unlike the same name imported from `etalon/client`', () => {
+  it('marks its re-exported client names as deprecated, whereas `etalon/client` does not', () => {
     const path = resolve('program.ts')
     const text = "import { Channel, type Sync, createNode } from 'etalon'\nimport { LightClient } from 'etalon/client'"
     const options = { module: ts.ModuleKind.NodeNext, types: [], noLib: true }
@@ -68,12 +68,12 @@ describe('the entry point `etalon`', () => {
 })
 
 describe('a transaction that a program stored as id and bytes', () => {
-  it('is executed', async () => {
+  it('can still be submitted and executed', async () => {
     const { id, bytes } = await maker.encode('logbook', 'append', ENTRY)
     expect(await maker.submitEncoded({ id, bytes })).toMatchObject({ transaction: id, status: 'done' })
   })
 
-  it('reports its expiry in the error if the outcome is unknown', async () => {
+  it('has its expiry time reported in the error if its outcome is unknown', async () => {
     const { id, bytes, validUntilMs } = await maker.encode('logbook', 'append', ENTRY)
     const server = createServer((request) => request.resume().on('end', () => request.socket.destroy()))
     await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -91,7 +91,7 @@ describe('an error with its remedy as the third argument', () => {
   })
 })
 
-describe('`certificate`', () => {
+describe('the deprecated `certificate` field', () => {
   it('is part of every receipt that the client returns, and of a final block', async () => {
     const blocks: etalon.FinalBlock[] = []
     onTestFinished(node.replica.onFinal((block) => blocks.push(block)))

@@ -136,25 +136,28 @@ it.each([
   ['its queue', { waiting: 3 }, 1_530_000],
   ['the highest limit if it is of 0.6.0', { timeMsMax: undefined }, 1_230_000],
   ['an hour at most', { waiting: 1e9 }, 3_600_000],
-])('the client bases its timeout for a replica on %s', async (_, claim, expectedMs) => {
-  const timers: number[] = []
-  const client = clientOf('utility', {
-    clock: {
-      ...machineClock,
-      after(ms, callback) {
-        timers.push(ms)
-        return machineClock.after(ms, callback)
+])(
+  "the client's attestation timeout for a replica depends on what that replica reports: %s",
+  async (_, claim, expectedMs) => {
+    const timers: number[] = []
+    const client = clientOf('utility', {
+      clock: {
+        ...machineClock,
+        after(ms, callback) {
+          timers.push(ms)
+          return machineClock.after(ms, callback)
+        },
       },
-    },
-    async fetch(url, init) {
-      if (!url.endsWith('/v1/status')) return fetch(url, init)
-      const status = await (await fetch(url, init)).json()
-      return Response.json({ ...status, attestation: { ...status.attestation, ...claim } })
-    },
-  })
-  await client.measure({ ...FLAT, rawData }, { minHeight })
-  expect(Math.max(...timers)).toBe(expectedMs)
-})
+      async fetch(url, init) {
+        if (!url.endsWith('/v1/status')) return fetch(url, init)
+        const status = await (await fetch(url, init)).json()
+        return Response.json({ ...status, attestation: { ...status.attestation, ...claim } })
+      },
+    })
+    await client.measure({ ...FLAT, rawData }, { minHeight })
+    expect(Math.max(...timers)).toBe(expectedMs)
+  },
+)
 
 it('the client sends no raw data if the network requires an independent voter and none is available', async () => {
   const values = JSON.stringify({ attestersMin: 1, independentAttester: true })

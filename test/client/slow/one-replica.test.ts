@@ -50,7 +50,7 @@ async function expired(client: EtalonClient) {
 
 describe('the outcome of an expired transaction', () => {
   it.each([1, 4])(
-    'is proven in an idle network, which creates one block for the purpose (%i addresses)',
+    'is proven even in an idle network, which creates an empty block for that purpose (%i addresses)',
     async (count) => {
       const client = clientOf({ urls: urls.slice(0, count) })
       const transaction = await expired(client)
@@ -89,7 +89,7 @@ describe('a refusal', () => {
       path === '/v1/transactions' ? refusal(code) : honest()
 
   it.each(['transaction/expired', 'transaction/bad-signature'])(
-    'with %s from one replica is retried at the next',
+    'with %s from one replica makes the client try the next replica',
     async (code) => {
       const receipt = await clientOf({ fetch: firstLies(refusing(code)) }).submit('logbook', 'append', entry())
       expect(receipt.status).toBe('done')
@@ -105,7 +105,7 @@ describe('a refusal', () => {
     })
   })
 
-  it('is not assumed if the request merely timed out', async () => {
+  it('is not inferred from an api/request-timeout response, so the client tries another replica', async () => {
     const slow: ClientOptions['fetch'] = async (url, init) =>
       init.method === 'POST' && !url.startsWith(urls[3]) ? refusal('api/request-timeout', 408) : fetch(url, init)
     expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
@@ -128,7 +128,7 @@ describe('reads', () => {
     expect(await client.receipt(transaction, { minHeight: height })).toMatchObject({ height })
   })
 
-  it('wait only once for a first replica that is cut off', async () => {
+  it('try a cut-off first replica only once, and then use the others', async () => {
     let asked = 0
     const behind: Lie = () => {
       asked += 1
@@ -212,7 +212,7 @@ describe('the network time', () => {
   })
 
   it.each([-60, 60])(
-    "is the earliest available time if too few replicas respond and one replica's clock is off by %i min",
+    "is the earliest of the available times if too few replicas respond and one replica's clock is off by %i min",
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })

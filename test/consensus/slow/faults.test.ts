@@ -104,7 +104,7 @@ describe('D1, N5: a decision never depends on data that a crash can lose', () =>
 })
 
 describe('L1, L3, L4: a leader must serve every lane, not just make progress', () => {
-  it('replaces a leader that proposes empty values', () => {
+  it('a leader that proposes empty values is replaced', () => {
     const cluster = new Cluster(4, 1)
     const changes = countChanges(cluster)
     rewriteProposals(cluster, LEADER, ({ value }) => makeValue(sha256, value.timestampMs, []))
@@ -113,7 +113,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(Math.max(...took.values())).toBeLessThan(5_000)
   })
 
-  it('limits the delay from a leader that proposes at the last moment to T_turn per proposal', () => {
+  it('a leader that proposes at the last moment causes only a bounded delay', () => {
     const cluster = new Cluster(4, 2, { window: 8 })
     const changes = countChanges(cluster)
     let lastMs = cluster.nowMs
@@ -128,7 +128,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(changes()).toBeLessThan(3)
   })
 
-  it('replaces a leader that ignores one lane', () => {
+  it('a leader that ignores one lane is replaced', () => {
     const cluster = new Cluster(4, 3)
     const changes = countChanges(cluster)
     const victim = new Set<Digest>()
@@ -151,7 +151,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(changes()).toBeGreaterThan(0)
   })
 
-  it('replaces a leader that repeats an old batch of the lane instead of naming the next one', () => {
+  it("a leader that repeats a lane's old batch instead of proposing the next one is replaced", () => {
     const cluster = new Cluster(4, 4)
     const first = cluster.submit(0)
     cluster.run(100)
@@ -206,7 +206,7 @@ describe('L4, L7: clocks', () => {
 describe('L6: one lost message costs one retransmission', () => {
   const LOST = ['propose', 'write', 'accept'] as const
   it.each(LOST.flatMap((kind) => [50, 200, 5_000].map((everyMs) => ({ kind, everyMs }))))(
-    'for a lost $kind, with a batch every $everyMs ms and one replica down',
+    'if a $kind is lost, with a batch every $everyMs ms and one replica down',
     ({ kind, everyMs }) => {
       const cluster = new Cluster(4, 8, { window: 8 })
       cluster.delayMs = () => 2

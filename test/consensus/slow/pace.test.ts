@@ -147,11 +147,14 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     return one
   }
 
-  it.each([1, 5])('is replaced within seconds, and a wait for %i batches counts once', (batches) => {
-    const ms = withhold(new OneReplica(2), { batches })
-    expect(ms).toBeGreaterThanOrEqual(lateMsMax)
-    expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
-  })
+  it.each([1, 5])(
+    'is replaced within seconds, and waiting for %i batches of one proposal counts as a single delay',
+    (batches) => {
+      const ms = withhold(new OneReplica(2), { batches })
+      expect(ms).toBeGreaterThanOrEqual(lateMsMax)
+      expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
+    },
+  )
 
   it('is also replaced if the batches come from another author', () => {
     expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()
@@ -162,7 +165,7 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     ["the author's copy was merely slow", { from: 1, tries: 3 }],
     ['a peer that was not asked overtakes its answer', { from: 0, tries: 1 }],
     ['it happens rarely', { idleMs: 600 }],
-  ])('is not replaced if %s', (_, delivery) => {
+  ])('is not replaced if the delay is excusable: %s', (_, delivery) => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })
 

@@ -66,7 +66,7 @@ describe('L5: lane standing', () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
-  it("forwarding for a lane without standing uses only part of the leader's send window, but batches that a quorum holds are proposed immediately", () => {
+  it('the leader limits forwarding for a lane without standing to part of its send window, but immediately proposes batches that a quorum holds', () => {
     const one = withoutStanding()
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
     const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })

@@ -60,7 +60,7 @@ describe('R4, R6: STOPDATA proves its last decision', () => {
     expect(chooseForRegency([claim, stopDataOf(REGENCY)], [], 1)).toContain('not proven')
   })
 
-  it('a single false base does not stop the change: the leader continues with the others', () => {
+  it('one STOPDATA with a false base does not stop the regency change: the leader continues with the other messages', () => {
     const leader = new OneReplica(2)
     leader.stops([0, 1, 3], 2)
     expect(leader.give(0, stopDataOf(2, { base: baseAt(7) }))).toEqual([])

@@ -22,8 +22,8 @@ function play(text: string): string {
 /** Titles and comments begin with `#`, commands with `>`. All other lines are the expected events. */
 const isTranscript = (line: string): boolean => line !== '' && !line.startsWith('#') && !line.startsWith('> ')
 
-describe('scenarios', () => {
-  it.each(files)('%s', (name) => {
+describe('the scripted consensus scenarios', () => {
+  it.each(files)('reproduce the expected transcript in %s', (name) => {
     const file = new URL(name, FOLDER)
     const text = readFileSync(file, 'utf8')
     const played = play(text)
@@ -40,7 +40,7 @@ describe('scenarios', () => {
     }
   })
 
-  it('fail if the transcript differs', () => {
+  it('fail if the actual transcript differs from the expected one', () => {
     const name = files[0] ?? expect.fail('a scenario')
     const text = readFileSync(new URL(name, FOLDER), 'utf8')
     const changed = text.replace('ACCEPT', 'REFUSE')

@@ -85,7 +85,7 @@ describe('analyse', () => {
     expect(dispensers.map(({ rank }) => rank)).toEqual([1, 2, 3])
   })
 
-  it('raises suspicions that an inspection confirms or clears, which starts a new epoch', async () => {
+  it('flags suspects, which an inspection then confirms or clears, and starts a new epoch for a cleared dispenser', async () => {
     const field = analysed({ d7: -83_382, d8: -83_382 })
     field.analyse()
     expect(field.inspect('d7', -80_000, false).value).toMatchObject({ outcome: 'confirmed', status: 'condemned' })
@@ -110,7 +110,7 @@ describe('analyse', () => {
     expect((await field.verdict('d8')).cusumMilli).toBeLessThan(2_000)
   })
 
-  it('ignores expired reference dispensers, so only differences are known and nobody is a suspect', async () => {
+  it('ignores reference dispensers whose inspection has expired, so no dispenser is a suspect for lack of an anchor', async () => {
     const field = analysed({ d7: -83_382 })
     field.timeMs += SETTINGS.anchorMs
     expect(field.analyse().value).toMatchObject({ anchors: 0, suspects: 0 })
@@ -126,7 +126,7 @@ describe('analyse', () => {
     expect(first).toBeGreaterThan(0)
   })
 
-  it('gives the same state on two replicas, and does not depend on earlier analyses', () => {
+  it('produces the same state on two replicas', () => {
     const [one, two] = [analysed({ d7: -51_293 }), analysed({ d7: -51_293 })]
     one.analyse()
     two.analyse()

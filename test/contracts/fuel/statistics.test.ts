@@ -243,7 +243,7 @@ describe('the sequential test', () => {
     expect(found.all).toBeGreaterThan(found.cusum + 20)
   })
 
-  it('resets the CUSUM at zero, and ignores an analysis without new information', () => {
+  it('never lets the CUSUM fall below zero, and ignores an analysis without new information', () => {
     const score: Score = { score: -1_000_000, information: 1_000_000 }
     expect(cusumMilli(0, { score: 0, information: 0 }, score, MPE)).toBe(0)
     expect(cusumMilli(700, score, { ...score, score: 5_000_000 }, MPE)).toBe(700)
@@ -257,7 +257,7 @@ describe('the sequential test', () => {
 })
 
 describe('weights of readings', () => {
-  it('limit one vehicle to three votes at a dispenser', () => {
+  it('are capped so that one vehicle counts as at most three readings at a dispenser', () => {
     const columns = {
       dispensers: 2,
       vehicles: 2,

@@ -88,7 +88,7 @@ describe('the verdict on a station', () => {
     expect(await chain.order({ timeMs: endMs })).toEqual([])
   })
 
-  it('drops only the result that a fleet withdraws or replaces', async () => {
+  it("drops only that fleet's result when a fleet withdraws or replaces it", async () => {
     const chain = accused(['bus', 'cab', 'van'])
     chain.must('withdrawResults', 'bus', { stations: ['sp/a'] })
     expect((await chain.verdict('a')).finding?.organizations).toBe(2)
@@ -163,7 +163,7 @@ describe('the ranking', () => {
     expect(await chain.order({ place: 'SP' })).toEqual(['d'])
   })
 
-  it('equals a sort of all stations at any time, while results expire', async () => {
+  it('matches a full sort of all stations at each point in time as results expire', async () => {
     const random = new Random(5)
     const chain = new SurveyChain()
     const ids = Array.from({ length: 320 }, (_, i) => `s${i}`)
@@ -273,7 +273,7 @@ describe('a survey call', () => {
   })
 })
 
-describe('the switch from 1.0.0', () => {
+describe("the fuel contract's upgrade from 1.0.0", () => {
   it('keeps voted settings and stations, and still accepts settings without survey fields', async () => {
     const chain = new SurveyChain('1.0.0')
     const values = (samplesMin: number) => JSON.stringify({ ...released.defaults, samplesMin })

@@ -228,7 +228,7 @@ describe('an upload', () => {
     expect(await has(counter())).toBe(true)
   })
 
-  it("evicts the organization's oldest file when it has five, unless that file is approved or another organization has uploaded it too", async () => {
+  it("evicts the organization's oldest file once the organization has five, unless that file is approved or another organization has uploaded it too", async () => {
     const { upload, propose, vote, has } = start()
     const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
     const [approved = '', shared = '', dropped = '', ...later] = files

@@ -132,7 +132,7 @@ describe('organizations', () => {
     )
   })
 
-  it('are changed atomically: one impossible change voids the whole proposal', async () => {
+  it('are changed atomically with the rest of a proposal: one impossible change voids the whole proposal', async () => {
     const chain = start(OLD)
     const both = [{ kind: 'parameters', contract: 'dial', values: '{"limit":5}' }, admission]
     const args = { title: 'two', changes: both, expiresMs: chain.timeMs + 1_000_000 }
@@ -291,7 +291,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it('after the first one do not contribute to the genesis state', () => {
+  it("contribute to the genesis state only if they are the contract's first version", () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))

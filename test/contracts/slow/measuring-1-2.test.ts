@@ -104,7 +104,7 @@ describe('an attested result', () => {
     expect([codeWith(needed - 1), codeWith(needed)]).toEqual(['measuring/not-attested', ''])
   })
 
-  it("is bound to the instrument's counter, and accepts only a signature over the salted hash", () => {
+  it("is bound to the instrument's counter, and needs the instrument's signature over the salted hash rather than the raw data", () => {
     const bench = new ProgramBench().withProgram()
     expect(bench.recordSigned(3, { signed: bench.signedHash(4) }).code).toBe('measuring/not-attested')
     const about = { network: bench.network, instrument: 'meter', system: 'metered', counter: 3 }

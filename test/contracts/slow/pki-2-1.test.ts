@@ -133,7 +133,7 @@ describe('the comparison of consecutive records', () => {
     expect(chain.findings('T6', session(300, '101', '102'))).toEqual([])
   })
 
-  it('does not compare an anchored record with later ones', async () => {
+  it('is skipped when an already anchored record is verified again, so later records cause no findings', async () => {
     const chain = new StationChain('2.1.0')
     chain.findings('T1', [BEGIN])
     chain.findings('T2', [END])
@@ -241,7 +241,7 @@ describe('pki 2.1.0 with meters in the field', () => {
     [5, 'undecided', ''],
     [13, 'entitled', ''],
   ])(
-    "evaluates a record without a signed time zone if its key is suspended %i hours after the record's local time",
+    'bases the verdict on all possible time zones if a record has no signed zone and its key is suspended %i hours after its local time',
     (hours, verdict, code) => {
       const chain = chainWith(weak)
       chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + hours * HOUR_MS })

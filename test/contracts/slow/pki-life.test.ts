@@ -83,7 +83,7 @@ describe('type approval', () => {
     })
   })
 
-  it('expires', () => {
+  it('cannot be used to register an instrument after it has expired', () => {
     const chain = new MeterChain()
     chain.approveType('A', { validUntilMs: chain.timeMs + 1_500 })
     chain.block()
@@ -154,8 +154,8 @@ describe('expiry', () => {
   })
 })
 
-describe('rotation', () => {
-  it('needs both keys and takes effect immediately; each key has its own counters', async () => {
+describe('a key rotation', () => {
+  it('needs signatures from both the old and the new key, takes effect immediately, and gives the new key its own counters', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { operator: 'grid' })
     chain.own('meter', one, 7)
@@ -207,7 +207,7 @@ describe('rotation', () => {
 })
 
 describe('key usages', () => {
-  it('belong to one key at a time, and only a measuring key signs records', async () => {
+  it('are each held by only one key at a time, and only a measuring key can sign records', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.addKey('meter', two, { usages: ['software', 'config', 'software'] }).value).toMatchObject({ key: 2 })
@@ -232,7 +232,7 @@ describe('key usages', () => {
 })
 
 describe('seals', () => {
-  it('that are broken for a repair stop measurements until another organization verifies the instrument', async () => {
+  it('that are broken for a repair invalidate new measurements until an authority renews them', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { seals: ['S-1'], operator: 'grid' })
     chain.addKey('meter', two, { usages: ['config'] })

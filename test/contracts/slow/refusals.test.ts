@@ -334,7 +334,7 @@ describe('the refusal suite', () => {
     for (const { code: name, text } of all) expect(text, name).toMatch(/^[A-Z].{10,}\.$/)
   })
 
-  it.each(Object.entries(CASES))('produces %s', async (name, produce) => {
+  it.each(Object.entries(CASES))('triggers the documented refusal %s', async (name, produce) => {
     const chain = new MeterChain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(await produce(chain)).toBe(name.split(' ')[1])
     expect(chain.faults).toEqual([])
@@ -344,7 +344,7 @@ describe('the refusal suite', () => {
     expect(await produce(new Chain([...BUILT_IN_CONTRACTS, faulty]))).toBe(name)
   })
 
-  it('finds no result, no events and no changes for a refused transaction', () => {
+  it('confirms that a refused transaction has no result, no events and no state changes', () => {
     const chain = new Chain()
     chain.propose('meter', one)
     const { receipt } = chain.propose('meter', two)

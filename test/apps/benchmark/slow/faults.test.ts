@@ -27,7 +27,7 @@ describe('Byzantine replicas', () => {
     expect(faultyOf(n)).toEqual(leaders)
   })
 
-  it('count against f, and need a network that tolerates a fault', () => {
+  it('count toward the f tolerated faults, so a run needs enough replicas to finish with them', () => {
     const can = (settings) => canFinish({ ...SETTINGS, byzantine: 'silent', ...settings })
     expect([can({}), can({ replicas: 7 }), can({ replicas: 7, dead: 1 }), can({ replicas: 3 })]).toEqual([
       true,

@@ -117,7 +117,7 @@ describe('etalon export --format', () => {
     expect(await run('kept')).toMatchObject(refusal('export/cannot-continue', 'has 0 of its 2 files'))
   })
 
-  it('refuses a folder with other files, an unknown format, and a ledger of release 138621a', async () => {
+  it('refuses an output folder with unrelated files, an unknown format, and a ledger written by release 138621a', async () => {
     mkdirSync(at('own'))
     writeFileSync(at('own/duckdb.sql'), 'mine')
     expect(await run('own')).toMatchObject(refusal('cli/exists', 'is not empty'))

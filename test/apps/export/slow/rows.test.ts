@@ -105,13 +105,16 @@ describe('exported files', () => {
     ...values.map((value) => ({ name: 'logbook/recorded', data: { quantities: [{ value }] } })),
   ])
 
-  it.each(['parquet', 'csv'] as const)('in %s format round-trip the rows of arbitrary events', async (format) => {
-    const folder = folderAt(format, format)
-    folder.add(block)
-    folder.close()
-    const database = await openExport(at(format))
-    expect(await database.tables().finally(database.close)).toEqual(rowsOf(block))
-  })
+  it.each(['parquet', 'csv'] as const)(
+    'in %s format return the same rows that were written, for arbitrary events',
+    async (format) => {
+      const folder = folderAt(format, format)
+      folder.add(block)
+      folder.close()
+      const database = await openExport(at(format))
+      expect(await database.tables().finally(database.close)).toEqual(rowsOf(block))
+    },
+  )
 
   it.each(['parquet', 'csv'] as const)(
     'in %s format are sufficient to rebuild every event table without the original block',

@@ -192,7 +192,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     return await task(opened).finally(opened.close)
   }
 
-  it('proves every chain and absence in each closing, as the tree grows to span several shares', () =>
+  it("proves, in each closing, every instrument's chain or its absence, even as the tree grows to span several shares", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       const closings = [await close(archive)]
       for (const [records, instruments] of [
@@ -231,7 +231,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(all.filter(({ isClosed }) => !isClosed).map(({ archived }) => archived.counter)).toEqual([2, 5_101])
     }))
 
-  it('erases a period, expires a closing except for instruments under a hold, and still proves the remaining records', () =>
+  it('still proves the remaining records after a period is erased, and after a closing expires for all instruments that are not under a hold', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(2, 1, 5), 2)
       const first = await close(archive)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps the hashes of the records after a period under a hold, because they are needed to prove late records in that period', () =>
+  it('keeps the hashes of records that follow a period under a hold, because they are needed to prove late records in that period', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)

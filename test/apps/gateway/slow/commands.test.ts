@@ -55,7 +55,7 @@ describe('etalon gateway export', () => {
 })
 
 describe('etalon gateway backup and restore', () => {
-  it('back up a gateway during ingestion, and resume the archive from the restored folder', async () => {
+  it("copy a gateway's archive during ingestion, and let a gateway resume from the restored folder", async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ data })
     await gateway.deliver(hourly(meter, 1, 5))

@@ -115,7 +115,7 @@ describe('an erasure', () => {
     expect(await gateway.metric('deleted_total{kind="erased"}')).toBe(30)
   })
 
-  it('reports how many records remain on the ledger, after the gateway has warned about personal data', async () => {
+  it('reports how many of the erased records remain on the ledger', async () => {
     const meter = await world.enrol()
     const payload = JSON.parse(hourly(meter, 1).split('|')[1] ?? '')
     const record = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {
@@ -137,7 +137,7 @@ describe('an erasure', () => {
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 
-  it('is capped at the current time, and selects records without a signed time by their arrival time', async () => {
+  it('extends no further than the current time, and selects records without a signed time by their arrival time', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const untimed = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, PG: 'F1', RD: [] })

@@ -57,7 +57,7 @@ describe('files in the input backlog', () => {
 })
 
 describe('the input folder', () => {
-  it('keeps files whose long names differ only at the start, and moves files that 0.2.0 had already read', async () => {
+  it('preserves files whose long names differ only at the start, and moves files already read by 0.2.0 to the done folder', async () => {
     const texts = upTo(20).map((it) => `text ${it + 10}`)
     const path = folderWith(texts.map((text) => [`${text} ${'Зарядная станция '.repeat(6)}.ocmf`, text]))
     mkdirSync(join(path, 'taken'))

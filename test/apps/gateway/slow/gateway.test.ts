@@ -223,7 +223,7 @@ describe("a record's instrument", () => {
     ])
   })
 
-  it('is found when the instruments span several response pages, by listing or by following blocks', async () => {
+  it('is found even if the instrument list spans several pages, whether the gateway lists instruments or follows blocks', async () => {
     const following = await world.start()
     await following.deliver('the directory is current')
     const { key } = newMeter()
@@ -403,7 +403,7 @@ describe('the HTTP server', () => {
 })
 
 describe('the data folder', () => {
-  it('belongs to one network and one process, and fails to open if files are missing', async () => {
+  it('is tied to one network, is locked by one process, and cannot be opened if files are missing', async () => {
     const folder = world.newFolder()
     const { store, id } = await openStore(folder, 'aa')
     await expect(openStore(folder, 'aa')).rejects.toThrow('another process is using')

@@ -144,7 +144,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('row counts are missing')
   })
 
-  it('does not read more blocks over time while an old snapshot retains dead row versions', async () => {
+  it('does not read a growing number of disk blocks while an old snapshot retains dead row versions', async () => {
     const { url } = await newDatabase()
     const database = connections(url)
     const store = await open(url)
@@ -268,14 +268,14 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('are not migrated by a move that is rejected', async () => {
+  it('are not migrated if a move into their database is rejected', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')
     expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])
   })
 
-  it('are copied completely, and left unchanged for the gateways that use them', async () => {
+  it('can be copied in full without being migrated, so that 0.3.0 gateways can keep using them', async () => {
     const { name, url, content, keys } = await restored()
     expect(await copied(url, keys)).toMatchObject(content)
     expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])

@@ -23,7 +23,7 @@ function session(meter: Meter, counter: number, ID: string, TX: string, RV: numb
 
 describe('a series from a gateway', () => {
   it.each(['batch', 'single'] as const)(
-    'is complete across closings, which do not affect proofs or duplicate detection: %s',
+    'is complete across closings, and closings do not affect proofs or duplicate detection (%s mode)',
     async (mode) => {
       const [meter, neighbour] = [await world.enrol(), await world.enrol()]
       const gateway = await start({ mode })
@@ -90,7 +90,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('shows a conflicting reading and a decreasing value, both of which are reported to the operator first', async () => {
+  it('shows a conflicting reading and a decreasing value, both of which the gateway already reported on delivery', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 3))

@@ -43,7 +43,7 @@ async function releasedFolder(): Promise<{ data: string; id: string }> {
 }
 
 describe('the MQTT broker session', () => {
-  it('is reported when it is lost, whether or not the gateway was running at the time', async () => {
+  it('is reported as lost if the broker drops it, whether or not the gateway was running at the time', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     expect([await visit(broker, { data }), await visit(broker, { data })]).toEqual([{}, {}])
     broker.sessions.clear()
@@ -58,7 +58,7 @@ describe('the MQTT broker session', () => {
     expect(await visit(broker, released)).toHaveProperty('session-lost')
   })
 
-  it('is reported if the broker shortens its lifetime', async () => {
+  it('causes a warning if the broker shortens its lifetime', async () => {
     const broker = await Broker.start()
     broker.properties = { sessionExpiryInterval: 60 }
     expect(await (await start(broker)).warning('session-expires')).toContain('60 s')
@@ -76,7 +76,7 @@ describe('the MQTT broker session', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('created by 0.2.0 keeps its unknown subscriptions, and the gateway warns until the operator removes them', async () => {
+  it('keeps unknown subscriptions if 0.2.0 created it, and the gateway warns until the operator removes them', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
     broker.sessions.set(id, new Set(['site/+/records']))
     const gateway = await start(broker, { data })
@@ -144,7 +144,7 @@ describe('an UNSUBSCRIBE', () => {
     expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
   })
 
-  it('covers only the filters that the gateway recorded, one at a time, even while their messages still arrive', async () => {
+  it('is sent separately for each old topic filter that the gateway recorded, even while matching messages still arrive', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
     await visit(broker, { data, topics: old })
@@ -164,7 +164,7 @@ describe('an UNSUBSCRIBE', () => {
     expect(broker.filters).toEqual([wanted])
   })
 
-  it('is not sent in an inherited session, but a shared topic causes a warning at the first start', async () => {
+  it('is not sent in a session that the gateway inherited, although a shared topic causes a warning at the first start', async () => {
     const broker = await Broker.start()
     broker.sessions.set('one', new Set(['meters/#', '+/+/+']))
     const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }

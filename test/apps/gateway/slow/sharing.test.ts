@@ -366,7 +366,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     return store
   }
 
-  it('belong to one network and organization, are migrated once, and are then refused by the earlier release', async () => {
+  it('belong to one network and organization, are migrated only once, and cannot be opened by the earlier release afterwards', async () => {
     const { schema } = newPlace()
     const [store] = await Promise.all([open(schema), open(schema), open(schema)])
     await expect(open(schema, { network: 'bb' })).rejects.toMatchObject({ code: 'gateway/other-network' })

@@ -103,7 +103,7 @@ describe("a charging station's series", () => {
     expect(await inZone(-3)).toMatchObject({ energy: { kWh: '0' }, bill: { verdict: 'undecided' } })
   })
 
-  it('without a signed time zone reports a bill as differing only if no record is near a period boundary', async () => {
+  it('leaves a mismatched bill undecided if the meter signs no time zone and a record is near a period boundary', async () => {
     const key = testKey('secp192r1', 5_106)
     const onDay = (day: number, first: number) =>
       mennekesXml(key, 1_000 * (first + 2), [first, first + 1], 1_000 * first, 0, day)

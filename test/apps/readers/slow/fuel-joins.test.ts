@@ -48,13 +48,13 @@ describe('a refuel that is missing from every statement', () => {
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('invalidates only its own interval in a statement with %s', async (_, card) => {
+  ])('invalidates only the interval that contains it, if the statement has %s', async (_, card) => {
     const paths = [file(billed(rows), card), file(rows, { ...COUNTERS, Date: shifted(-8) })]
     expect(await gaps(paths)).toEqual(trueGaps(rows))
     expect(await leads(paths)).toEqual([])
   })
 
-  it('still implicates a station when a report made by 0.5.0 is reproduced', async () => {
+  it('still causes a station to be flagged when a report made by 0.5.0 is reproduced', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 
@@ -108,7 +108,7 @@ describe('two files with volumes and stations', () => {
 
 describe('a statement with only dates', () => {
   it.each([-11, -5.5, 0, 6, 10])(
-    "is matched with the same day's levels from a clock that is %d hours ahead",
+    "is matched with the same day's tank levels, even if the telematics clock is offset by %d hours",
     async (hours) => {
       const rows = trips({ everyDays: 1, days: 40 })
       expect(await rises([file(rows, DATES_ONLY), file(rows, { ...LEVELS, Date: shifted(hours) })])).toEqual(
@@ -150,7 +150,7 @@ describe('joining a statement with telematics', () => {
     expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), UNSATURATED_LEVELS)])).toEqual([SHORT])
   })
 
-  it('does not mistake events with a counter and one level for periodic samples', async () => {
+  it('does not mistake refuel events that have a fuel counter and a single level for periodic samples', async () => {
     expect(await leads([file(ROWS, CARD), file(ROWS, { ...COUNTERS, 'Fuel level (%)': () => 90 })])).toEqual([SHORT])
   })
 })
@@ -282,7 +282,7 @@ describe('periodic samples', () => {
     expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))
   })
 
-  it('do not mistake a billed refuel during a pause for a depot refuel', async () => {
+  it('do not cause a billed refuel during a sampling pause to be mistaken for a depot refuel', async () => {
     const late = samples.map((it, i) => (i >= 25 && i < 30 ? { ...it, timeMs: it.timeMs + 20 * 3_600_000 } : it))
     const paths = [file(rows, CARD), file(late, WIDE)]
     expect(await rises(paths)).toEqual(trueRises(rows).with(2, 'NaN'))

@@ -164,7 +164,7 @@ describe('a log of tank levels', () => {
     expect(volumes(plain([...drive(20), ...times(40, 20), ...times(40, 80), ...drive(80)]))).toEqual([30_000_000])
   })
 
-  it('shows ambiguous dates as written, unless the date order is given', () => {
+  it('gives a refuel no time if its dates are ambiguous, unless the date order is specified', () => {
     const text = logOf('Data;Hora;Tanque (%)', (it, i) => `04/03/2026;10:${10 + i};${it}`)
     const timeIn = (dates?: string) => readTankLog(text, { dates }, TANK).refuels[0]?.time
     expect([timeIn(), timeIn('dmy'), timeIn('mdy')]).toEqual([null, '2026-03-04T10:16:00', '2026-04-03T10:16:00'])
@@ -247,20 +247,20 @@ describe('a tank log with additional columns', () => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
   })
 
-  it('rejects selected rows that show only a dip in the level, and names the bad lines', () => {
+  it('rejects selected rows that show only a temporary dip in the level, and reports those lines as dropped', () => {
     const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
     expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
   })
 
-  it('uses only stationary samples, and flags a side of the refuel that has none', () => {
+  it('is evaluated using only stationary samples, and a refuel is flagged if there are none before or after it', () => {
     const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
       readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
     expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])
     expect(refuelOf([40, '0,40'], [40, '30,70'])).toMatchObject([{ moving: true }])
   })
 
-  it('drops a refuel if the vehicle is already moving when the log resumes', () => {
+  it('yields no refuel if the vehicle is already moving when the log resumes after a pause', () => {
     const text = logOf('Time (min),Speed (km/h),Fuel (%)', (it, i) => (i < 6 ? `${i},0,${it}` : `${i + 13},130,${it}`))
     expect(() => committed(text)).toThrow('drives at 130 km/h next to a pause of 14 minutes')
   })
@@ -279,7 +279,7 @@ describe('a tank log with additional columns', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])(
-    'reports a refuel across a change in the column %s only if that change cannot indicate a different vehicle',
+    'yields a refuel across a change in the column %s only if that change cannot indicate a different vehicle',
     (title, before, after, count) => {
       const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
       const { refuels, dropped } = readTankLog(text, {}, TANK)

@@ -67,7 +67,7 @@ describe('a workbook', () => {
     ['0.75', 'h:mm AM/PM', '18:00:00'],
     ['1', '[h]:mm', '24:00:00'],
     ['20341231235959', 'dd.mm.yyyy', '########'],
-  ])('reads %s with the format %s as %s', async (value, format, text) => {
+  ])('has a cell with the value %s and the number format %s read as %s', async (value, format, text) => {
     expect(await tableTextOf(workbook({ a: numberRow(value) }, { format }))).toBe(`${text}\n`)
   })
 
@@ -78,11 +78,11 @@ describe('a workbook', () => {
     ['<c><f>1-1</f><v>0</v></c>', '', '0'],
     ['<c><f>1+1</f><v/></c>', '', '#NOT_CALCULATED!'],
     ['<c><f>1+1</f><v>0</v></c>', '<calcPr fullCalcOnLoad="1"/>', '#NOT_CALCULATED!'],
-  ])('reads %s with %j as %s', async (cell, settings, text) => {
+  ])('has its cell %s, with the workbook settings %j, read as %s', async (cell, settings, text) => {
     expect(await tableTextOf(workbook({ a: `<row>${cell}</row>` }, { settings }))).toBe(`${text}\n`)
   })
 
-  it('preserves row numbers and cell positions, including in meter lists', async () => {
+  it('is read with its row numbers and cell positions preserved, even when it is opened as a table file', async () => {
     const strings = '<si><r><t>a;&quot;</t></r><r><t>_x000D_\nb</t></r><rPh><t>no</t></rPh></si>'
     const a = '<row r="2"><c r="B2" t="s"><v>0</v></c></row><row r="5"><c t="inlineStr"><is><t>007</t></is></c></row>'
     const bytes = workbook({ a }, { strings })
@@ -99,7 +99,7 @@ describe('a workbook', () => {
     expect(rows).toEqual(expected)
   })
 
-  it('never guesses which of several non-empty sheets to read', async () => {
+  it('with several non-empty sheets is read only if a sheet is selected', async () => {
     const book = workbook({ a: numberRow(1), b: numberRow(2), c: '' })
     await expect(tableTextOf(book)).rejects.toThrow('it has 2 sheets: "a", "b"')
     expect(await tableTextOf(zip({ book }), { part: 'b' })).toBe('2\n')
@@ -138,14 +138,14 @@ describe('merged cells', () => {
     expect(await totalOf(sheet('A2:A25 B2:B25', header, ...rows), { from: '2026-02-17T06:00' })).toBe(9_000)
   })
 
-  it("assign each column its group's direction", async () => {
+  it('in a group heading determine whether each column is consumption or feed-in', async () => {
     const rows = hours((_, time) => `2026-02-17 ${time};W;0.5;W;2`)
     const bytes = sheet('A1:A2 B1:C1 D1:E1', 'Start;Consumption;;Feed-in;', ';Status;kWh;Status;kWh', ...rows)
     expect([await totalOf(bytes), await totalOf(bytes, { direction: 'export' })]).toEqual([12_000, 48_000])
     await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is not consumption')
   })
 
-  it('supply the type of each meter in a list, and take precedence over the default', async () => {
+  it('supply the type for every meter in a list that they span, overriding the default type', async () => {
     const rows = ['gas meter;17', ';18', ';'].map((cells, i) => `m${i};${spkiOf(testKey('p256', i + 1))};${cells}`)
     writeFileSync(at('list.xlsx'), sheet('C2:C4 D3:D4', 'instrument;public-key;type;approval', ...rows))
     const found = []

@@ -100,7 +100,7 @@ describe('a station whose customers refuel in an atypical way', () => {
         sensor: (litres) => Math.max(12, litres),
       },
     ],
-  ])('is a lead only if it under-delivers: %s', async (_, world) => {
+  ])('is flagged as a lead only if it under-delivers: %s', async (_, world) => {
     expect((await oddStation(world, world.isPool ? 2 : 1)).verdict).toBe('lead')
     const honest = await oddStation(world)
     expect([honest.verdict, Math.abs(honest.deviationPpm) < 25_000]).toEqual(['inconclusive', true])
@@ -121,7 +121,7 @@ describe('a station whose customers refuel in an atypical way', () => {
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('is not given a false shortage by the adjustment when partial fills distort the fuel counter', async () => {
+  it('is not given a false shortage by the statistical adjustment when partial fills distort the fuel counter readings', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]

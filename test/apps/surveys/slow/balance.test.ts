@@ -43,7 +43,7 @@ const drifting: Habit = (random) => (day) => ({
   tankSize: 1 + (0.2 * day) / 365,
 })
 
-describe('calculation 4', () => {
+describe('version 4 of the survey calculation', () => {
   it.each<[string, Habit, SurveyMethod[], RegExp]>([
     ['card limits elsewhere', HABITS.cardLimit, ['counter'], /the fuel balance confirms it, with -(9|10)\.\d %/],
     ['a sloping forecourt', HABITS.slope, ['level'], /no fuel balance confirms it.* excludes [56]/],
@@ -57,7 +57,7 @@ describe('calculation 4', () => {
     expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
   })
 
-  it('does not report a shortage that the credit covers, but waives the credit if a fuel balance confirms the shortage', async () => {
+  it('understates a shortage unless a fuel balance confirms it, and then reports it in full', async () => {
     const plain: Habit = (random) => () => ({ station: random.below(4) })
     const alone = oddStation(await fleet(plain, ['level'], 0.12))
     expect(alone.deviationPpm).toBeGreaterThan(-80_000)
@@ -98,7 +98,7 @@ describe('a fuel balance', () => {
     expect(breaks.flatMap(loopsWith)).toEqual([])
   })
 
-  it('stays uncertain where the fill level varies at the station itself', async () => {
+  it('has a large uncertainty for a station at which the fill level varies', async () => {
     const refuels = await fleet(HABITS.cardLimit, ['counter'])
     expect(balanceOf(loopsAt(refuels), 'counter')?.variance).toBeLessThan(0.015 ** 2)
     expect(balanceOf(loopsAt(refuels, '1002'), 'counter')?.variance).toBeGreaterThan(0.045 ** 2)

@@ -229,7 +229,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['expiry', undefined],
     ['revocation', 'tsa'],
     ...shortOrLong([], [['revocation of the CA', 'ca'] as const]),
-  ] as const)('survives the %s only if the time stamp was renewed in time', async (_, holder) => {
+  ] as const)('remains proven after a certificate %s only if the time stamp was renewed in time', async (_, holder) => {
     const first = await newAuthority({ days: holder ? 365 : 30 })
     const [timely, late] = [await folderOf(own).stamp(first, [state]), await folderOf(own).stamp(first, [state])]
     goTo(20)
@@ -306,7 +306,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it('is still proven if a certificate hold ends in retirement', async () => {
+    it("is proven again if the authority's certificate is first put on hold and then retired", async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)

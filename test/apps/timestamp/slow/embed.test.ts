@@ -63,7 +63,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(await stamp({ '/ca.cer': wrap(ca.raw), '/root.cer': wrap(root.raw) })).toMatchObject(whole())
   })
 
-  it('takes higher-level issuers from the same file', async () => {
+  it('uses higher-level issuers that come in the same downloaded file', async () => {
     expect(await stamp({ '/ca.cer': bundle(root.raw, ca.raw), '/root.cer': 404 })).toMatchObject(whole())
   })
 
@@ -91,7 +91,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(readToken(token).lists.map((it) => Buffer.from(it.der))).toEqual([rootList])
   })
 
-  it("expires with its root certificate if the signer's certificate outlives the root", async () => {
+  it("expires with the root certificate if the signer's certificate outlives the root", async () => {
     const lasting = await LocalAuthority.start({ days: 20 * 365 + 1 })
     onTestFinished(() => lasting.close())
     const embedder = new Embedder({ anchors: [], revocationLists: [] })

@@ -356,7 +356,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper).warnings).toEqual([])
   })
 
-  it('still reports an incomplete renewal after a restart, for any authority', async () => {
+  it("still reports a renewal's missing revocation data after a restart, whichever authority made the renewal", async () => {
     start([a, b])
     await pass(0, 1)
     setDay(30)

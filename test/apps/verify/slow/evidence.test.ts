@@ -88,7 +88,7 @@ describe('an evidence file from a network', () => {
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('accepts a newer proof only for an anchored record', async () => {
+  it('may be verified with an additional, newer proof only if it is an anchored record', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -204,7 +204,7 @@ describe('a calibration certificate', () => {
       expect((await command(files.xml, {}, flag, at('large'))).stderr).toContain('it has 1073741824 bytes')
   })
 
-  it('may come from a pipe', () => {
+  it('can be read from a pipe', () => {
     writeFileSync(at('piped'), files.xml)
     const line = 'cat "$0" | "$1" "$2" verify /dev/stdin'
     expect(spawnSync('sh', ['-c', line, at('piped'), process.execPath, BUILT]).status).toBe(0)

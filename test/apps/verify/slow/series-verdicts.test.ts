@@ -22,7 +22,7 @@ const { genesis, files }: SeriesVectors = JSON.parse(readFileSync(PATH, 'utf8'))
 const honest = files[0]?.text ?? ''
 
 describe('the series test vectors', () => {
-  it.each(files)('have the stated verdict: $name', async ({ text, questions }) => {
+  it.each(files)('get the stated verdict: $name', async ({ text, questions }) => {
     const found = []
     for (const { options } of questions) found.push({ options, verdict: await verdictOn(text, options) })
     expect(found).toMatchObject(questions)
@@ -70,14 +70,14 @@ describe('a series at its size limits', () => {
     return { timeMs, key: 1, record: { format: 'ocmf', message: `OCMF|{"PG":"F${page}","RD":[${first}]}|{"SD":"00"}` } }
   }
 
-  it('may have a finding for each entry', async () => {
+  it('is still verified if every entry has a finding', async () => {
     const count = shortOrLong(4_096, SERIES_ENTRIES_MAX)
     const records = Array.from({ length: count }, (_, at) => record(2 * at, START_MS + at, `,"RV":${-at}`))
     const { findings, segments } = await judge(records, START_MS + count - 1)
     expect([findings.length, segments.length]).toEqual([2 * (count - 1), count])
   })
 
-  it('may have more registers than a function call can take as arguments', async () => {
+  it('may contain a very large number of registers', async () => {
     const count = shortOrLong(8, 512)
     const values = (page: number) =>
       Array.from(

@@ -121,7 +121,7 @@ describe('a modulus', () => {
     ).toBe(false)
   })
 
-  it('is checked with a small-factor bound that matches the required soundness', () => {
+  it('is checked with a small-factor bound and a number of roots that together give 80 bits of soundness', () => {
     expect(2 ** (Math.log2(SMALL_FACTOR_MAX) * MODULUS_ROOTS)).toBe(2 ** 80)
   })
 })

@@ -114,7 +114,7 @@ function highest(reports: readonly StopData[], height: number) {
 }
 
 describe('the choice of values in a regency change', () => {
-  it('R4: uses well-formed statements with proofs', () => {
+  it('R4: is tested with generated STOPDATA messages that are all well-formed and proven', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         for (const report of reports) {
@@ -319,7 +319,7 @@ describe('a vote table', () => {
     )
   })
 
-  it('keeps the latest regencies of each replica', () => {
+  it("keeps only each replica's votes from its latest regencies", () => {
     const table = new VoteTable<Write>()
     for (let regency = 1; regency <= 50; regency++) table.add(signed({ sender: 0, regency, value: 0 }))
     const kept = Array.from({ length: 50 }, (_, i) => i + 1).filter((regency) => table.of(regency).length > 0)

@@ -161,7 +161,7 @@ describe('organizations that collude', () => {
         row.dispenser === 12 && row.organization === 0 ? { ...row, logRatioPpm: row.logRatioPpm + by } : row,
       )
 
-  it('are down-weighted the more they deviate from all others, even below their cap', () => {
+  it("barely move a dispenser's result, however far their readings deviate from all others", () => {
     const truth = judged(rows).findings[12]?.errorPpm ?? 0
     const moved = (by: number) => Math.abs((judged(lies(by)).findings[12]?.errorPpm ?? 0) - truth)
     expect(moved(-80_000)).toBeLessThan(8_000)

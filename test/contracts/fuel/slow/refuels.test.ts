@@ -12,7 +12,7 @@ function ready(): Forecourt {
 
 const open = { vehicle: 'car', dispenser: 'd1' }
 
-describe('a refuel: commit, declare, reveal', () => {
+describe('a refuel that is committed, declared and revealed', () => {
   it('is settled as a log ratio of the volumes, and leaves no pending record', async () => {
     const field = ready()
     const result = field.refuel({ ...open, declared: 20 * LITRE, reading: { volumeMicrolitre: 19 * LITRE } })
@@ -63,7 +63,7 @@ describe('a refuel: commit, declare, reveal', () => {
     expect(field.must('reveal', 'rival', reveal).value).toMatchObject({ counting: 'own-dispenser' })
   })
 
-  it('counts once per vehicle, dispenser and window', () => {
+  it('is counted only once per vehicle, dispenser and time window', () => {
     const field = ready()
     expect(field.refuel(open).value).toMatchObject({ counting: 'counted' })
     expect(field.refuel(open).value).toMatchObject({ counting: 'voted' })

@@ -11,8 +11,8 @@ import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.js'
  */
 const SMALL: World = { ...WORLDS.baseline, dispensers: 30, vehicles: 150 }
 
-describe('simulated worlds for the fuel contract', () => {
-  it('detect all fraud in a small city, with almost no false positives', () => {
+describe("the fuel contract's simulation", () => {
+  it('detects at least 80 % of the fraud in a small city, with almost no false positives', () => {
     const outcomes = [1, 2].map((seed) => runWorld('small', SMALL, seed))
     const report = reportOf('baseline', outcomes)
     expect(report.sensitivity).toBeGreaterThanOrEqual(0.8)
@@ -20,39 +20,39 @@ describe('simulated worlds for the fuel contract', () => {
     expect(report.unfounded).toBe(0)
   })
 
-  it("detect fraud despite one organization's fake readings", () => {
+  it("detects fraud despite one organization's fake readings", () => {
     const outcomes = [4].map((seed) => runWorld('small', { ...SMALL, fakeShare: 0.1 }, seed))
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
 
-  it('are inconclusive without anchors if all dispensers are shifted', () => {
+  it('gives no unfounded verdict if all dispensers are shifted and there is no anchor', () => {
     const world = { ...WORLDS.shifted, dispensers: 20, vehicles: 100 }
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
 
-  it('give verdicts only near a reference dispenser if each vehicle uses a single station', () => {
+  it('gives verdicts only near a reference dispenser if each vehicle uses a single station', () => {
     const outcome = runWorld('small', { ...SMALL, singleStation: true, inspectedShare: 0.05 }, 7)
     expect(outcome.unfounded).toBe(0)
     expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
   })
 
-  it('are identical for the same seed, and differ for different seeds', () => {
+  it('generates the same city for the same seed, and a different city for a different seed', () => {
     expect(makeCity('small', SMALL, 8)).toEqual(makeCity('small', SMALL, 8))
     expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('small', SMALL, 9).refuels)
     expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('other', SMALL, 8).refuels)
   })
 
-  it('are analysed frequently at first, and once more at the end', () => {
+  it('schedules analyses at regular intervals after an initial phase, including one at the end', () => {
     expect(looksOf(1_000, 100)).toEqual([300, 400, 500, 600, 700, 800, 900, 1_000])
   })
 
-  it('report a missed target', () => {
+  it('reports a missed sensitivity target if there are too few vehicles', () => {
     const outcome = runWorld('small', { ...SMALL, vehicles: 40 }, 10)
     expect(reportOf('baseline', [outcome]).missed.join()).toContain('sensitivity')
   })
 })
 
-describe('simulated worlds for surveys', () => {
+describe('the survey simulation', () => {
   const small = (name: string): SurveyWorld => ({
     ...(SURVEY_WORLDS[name] as SurveyWorld),
     stations: 40,
@@ -60,14 +60,14 @@ describe('simulated worlds for surveys', () => {
     vehicles: 50,
   })
 
-  it('find the stations that deliver short measure, and one lying fleet can make an honest station a lead at most', async () => {
+  it('finds the stations that deliver short measure, and a single lying fleet can make an honest station a lead but not a suspect', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])
     expect(Math.min(counts.coveredShort, counts.honestLeads)).toBeGreaterThan(0)
   })
 
-  it('miss their target if two fleets lie', async () => {
+  it('misses its target for the false discovery rate if two fleets lie', async () => {
     const world = { ...small('one-liar'), liars: 2 }
     expect(surveyReport(world, [await runSurveyWorld(world, 1, false)]).missed.join()).toContain('falseDiscoveryRate')
   })

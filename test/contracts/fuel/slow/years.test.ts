@@ -34,7 +34,7 @@ const stored = (chain: SurveyChain, id: string): StationEvidence =>
   JSON.parse(new TextDecoder().decode(chain.state.get(`fuel/station-evidence/sp/${id}`)))
 
 describe('an inspection', () => {
-  it('has its own date, and only the part of a report after that date counts', async () => {
+  it('splits reports at its date, so that only results for later periods count', async () => {
     const chain = accused([])
     inspect(chain, { dateMs: at('2026-03-31') })
     for (const fleet of ['bus', 'cab']) {
@@ -186,7 +186,7 @@ describe('when a station changes owner', () => {
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
   ])(
-    'the sale is inferred only from a real change: after the listing %j, the station is %s',
+    "the sale is inferred only from a real change: after a listing with %j, the station's verdict is %s",
     async (changes, verdict) => {
       const chain = accused()
       chain.list(['a'], changes)
@@ -204,18 +204,21 @@ describe("a fleet's additional result", () => {
     ['counts', { uncertaintyPpm: 20_000 }, { replace: true }],
     ['counts', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
     ['expired', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
-  ])('has the standing "%s" if it has %j and its report has %j', async (standing, changes, head) => {
-    const chain = accused(['bus'])
-    chain.timeMs = at('2026-08-02')
-    expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
-    expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
-  })
+  ])(
+    'gets the standing "%s" if the result has the fields %j and its report has the fields %j',
+    async (standing, changes, head) => {
+      const chain = accused(['bus'])
+      chain.timeMs = at('2026-08-02')
+      expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
+      expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
+    },
+  )
 
   it.each([
     [10_000, 'counts'],
     [10_001, 'thinner'],
   ])(
-    'counts only if its smallest detectable shortage is at most a quarter larger (uncertainty: %i ppm)',
+    'counts only if its smallest detectable shortage is at most 25 % larger than that of the earlier result (uncertainty: %i ppm)',
     (uncertaintyPpm, standing) => {
       const chain = accused([])
       // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
@@ -250,7 +253,7 @@ it.each([
   [-60_000, 0],
   [-30_000, -35_000],
 ])(
-  'the odds for the whole period (%i ppm) are weighted by three quarters, and those for the last months (%i) by one quarter',
+  'the evidence weights the odds for the whole period (%i ppm) by three quarters, and those for recent months (%i ppm) by one quarter',
   (...ppm) => {
     const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
     const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)

@@ -70,7 +70,7 @@ describe('a file with all built-in replacements', () => {
     expect(members.length).toBeGreaterThan(700)
   })
 
-  it('agrees with Node on operators, dates, streams, collation, ties and clones, and does not throw too often', () => {
+  it('agrees with Node on operators, dates, streams, collation, ties and clones, or else throws, but only in a limited share of cases', () => {
     const count = (name: string): number => CALLS_PER_MEMBER * (OPERATORS.includes(name) ? 6 : 20)
     const named = Object.entries(FOCUSED).flatMap(([name, generate]) =>
       Array.from({ length: count(name) }, () => [name, generate(pick)] as const),
