@@ -62,7 +62,7 @@ export interface ClusterLayout {
   readonly places: readonly Place[]
   /** API addresses of the founding replicas. */
   readonly voterUrls: readonly string[]
-  /** Indexed as `relays[dialler][target]`. */
+  /** The relays between replicas, indexed as `relays[dialler][target]`. */
   readonly relays: readonly (readonly LinkRelay[])[]
   readonly lease: Lease
 }
@@ -173,7 +173,7 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
 }
 
 async function choosePorts({ apiPort }: ClusterOptions, count: number, observers: number) {
-  // Claim all ports in one call, because a released port may be assigned again.
+  // Claim all ports in one call, so that the same port cannot be chosen twice.
   const ports = await freePorts(2 * count + observers)
   const api =
     apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)

@@ -229,7 +229,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         ),
         sandboxProblem: noSandbox,
         start,
-        // Random, so that two processes with one key never share the number.
+        // Identifies this process. It is random, so that two processes with the same key get different numbers.
         instance: randomInt(1, 2 ** 47),
         probeSecret: randomUUID(),
         timings: { ...DEFAULT_TIMINGS, ...options.timings },
@@ -316,7 +316,7 @@ function createDataFolder(path: string): void {
   try {
     if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, 0o700)
   } catch {
-    // A mounted folder may belong to another user, who controls its mode.
+    // Ignore the failure. A mounted folder may belong to another user, and only its owner can change its mode.
   }
 }
 

@@ -113,7 +113,10 @@ export class VoterForwarder implements Forwarder {
     if (this.#needed < this.targets.length && !this.#closing.signal.aborted) await this.#requests.views.refresh()
   }
 
-  /** Stops waiting for a slow voter, without withdrawing the transaction. */
+  /**
+   * Returns a voter's response, or a failed attempt if it takes longer than `FORWARD_WAIT_MS_MAX`. The transaction is
+   * not withdrawn.
+   */
   #orSilence(url: string, answer: Promise<Attempt>): Promise<Attempt> {
     return new Promise((resolve) => {
       const cancel = this.#modules.clock.after(FORWARD_WAIT_MS_MAX, () => resolve(silence(url)))
@@ -131,7 +134,8 @@ export class VoterForwarder implements Forwarder {
 
   #refuse(last: readonly FailedAttempt[], earlier: readonly FailedAttempt[], needed: number): Refusal {
     const refusal = refusalOf({ last, earlier, needed, witnesses: this.#witnesses, problem: this.problem })
-    // Voters can send any code, so their refusals share one counter.
+    // Count all refusals from voters under one name, because a voter could otherwise create any number of counters by
+    // inventing codes.
     const isPassedOn = refusal.code === confirmedRefusal(last, needed)?.code
     this.#modules.counters.add(`forwarding-failed.${isPassedOn ? 'refused' : refusal.code}`)
     return { kind: 'refused', ...refusal }

@@ -5,7 +5,7 @@ export interface LinkRelay {
   readonly port: number
   /** Holds back all data, including on new connections, like an unplugged cable. */
   cut(): void
-  /** Delivers everything that was held back, and continues. */
+  /** Ends a `cut`: delivers the data that was held back, and resumes relaying. */
   mend(): void
   /** Closes all connections, as a firewall does when it restarts. */
   reset(): void

@@ -92,7 +92,7 @@ export class LocalCluster {
     return Promise.all(this.observers.map(({ id }) => this.startReplica(id)))
   }
 
-  /** Returns a height at which all observers are admitted. @internal */
+  /** Admits the observers by vote if necessary, and returns a height at which all are admitted. @internal */
   async admitObservers(): Promise<Height> {
     const { genesis, observers } = this
     if (observers.length === 0) return 0

@@ -23,7 +23,7 @@ interface Waiting {
 
 /** The queries of one contract. */
 interface Queue {
-  /** Oldest first. A query stays here until it has ended. */
+  /** The pending queries, oldest first. A query stays here until it has ended. */
   readonly queries: Waiting[]
   /** Total run time charged to the contract, in ms. */
   usedMs: number
@@ -35,7 +35,7 @@ interface Queue {
  */
 export class QueryTurns {
   readonly #counters: Counters
-  /** Empty while no query waits or runs. */
+  /** The queues by contract name. The map is empty while no query is waiting or running. */
   readonly #queues = new Map<string, Queue>()
   /**
    * The `usedMs` of the contract whose query started last. Other contracts are raised to this value, so that an idle

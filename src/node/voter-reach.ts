@@ -21,7 +21,7 @@ const CHECK_TIMEOUT_MS = 5_000
  */
 const CHECK_BYTES_MAX = MIB
 
-/** Checks an address the way forwarding uses it, without submitting anything. Never rejects. */
+/** Checks that a URL leads to a voter that accepts submissions, without submitting a transaction. Never rejects. */
 export async function checkVoter(url: string, network: string, signal?: AbortSignal): Promise<ForwardingTarget> {
   const ask = async (path: string, method: string): Promise<Record<string, unknown>> => {
     const { status, text } = await fetchText(

@@ -9,7 +9,7 @@ export interface AttestationRequest {
   readonly counter: number | undefined
   readonly inputHash: Digest
   readonly rawData: Uint8Array
-  /** Aborts when the client has hung up. */
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal
 }
 

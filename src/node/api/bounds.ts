@@ -53,7 +53,7 @@ export function boundConnections(server: Server, connectionsMax: number, proxies
 
 /**
  * Limits the concurrent requests of each client behind a proxy. Every request occupies one of the proxy's connections,
- * so a client gets the same share as if it connected directly.
+ * so each client is limited to the share that it would get if it connected directly.
  */
 export function boundForwarded(app: FastifyInstance, connectionsMax: number): void {
   const quota = new AddressQuota(connectionsMax)

@@ -57,7 +57,8 @@ function versionAt(runtime: Runtime, governance: StateView, contract: string, he
 const initialByRuntime = new WeakMap<Runtime, Runtime['versions']>()
 
 /**
- * Returns the contract versions at height 0. Cached, because asking for them evicts the runtime's current contract set.
+ * Returns the contract versions at height 0. Cached, because calling `inForce` for height 0 evicts the runtime's
+ * current contract set.
  */
 function initialVersions(runtime: Runtime): Runtime['versions'] {
   const versions = initialByRuntime.get(runtime) ?? runtime.inForce(0, EMPTY_STATE).versions

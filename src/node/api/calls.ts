@@ -38,7 +38,7 @@ interface CallRequest {
 }
 
 /**
- * Serializes call arguments. A body that parsed successfully can still be nested too deeply for that.
+ * Serializes call arguments as JSON. This can fail even though the body was parsed, if it is nested too deeply.
  * @throws ProblemError `api/invalid-request`
  */
 function textOf(args: unknown): string {

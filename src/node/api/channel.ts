@@ -41,7 +41,9 @@ export const MISSED_PINGS_MAX = 2
 const RESUME_CHECK_MS = 20
 const RETRY_AFTER_MS = 250
 
-/** The streaming channel: many transactions in flight on one connection, with answers grouped by block. */
+/**
+ * Serves the WebSocket channel, on which a client keeps many transactions in flight. Responses are grouped by block.
+ */
 export function channelServer(server: Server, modules: ApiModules, proxies: TrustedProxies): { close(): void } {
   const quota = new AddressQuota(2 * CHANNELS_MAX)
   const sockets = new WebSocketServer({
@@ -133,7 +135,7 @@ class ServerChannel {
   }
 
   #onMessage(data: Buffer | undefined): void {
-    // A reload may have revoked the token.
+    // Check the token on every message, because a config reload may have revoked it.
     if (clientNamed(this.#modules, this.#authorization) !== this.#submitter.client) {
       this.#socket.close(1008, 'the bearer token is no longer known here')
       return
@@ -211,7 +213,7 @@ class ServerChannel {
     return { views }
   }
 
-  /** Stops reading until the client has read its answers. */
+  /** Pauses reading from the socket until the client's unread responses have dropped to half of the limit. */
   #holdBack(): void {
     if (this.#socket.isPaused) return
     this.#socket.pause()

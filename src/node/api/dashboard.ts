@@ -20,7 +20,7 @@ const OWN_FILES = ['assets', 'verify.html']
 const ENGINE_FILE = 'engine-1.wasm'
 const ENGINE_FOLDER = fileURLToPath(compiledFile('sandbox'))
 
-/** The pages load nothing from other origins and cannot be embedded. */
+/** Content security policy for the dashboard. Its pages load nothing from other origins and cannot be framed. */
 const POLICY = [
   "default-src 'none'",
   // The sandbox needs WebAssembly. This setting does not allow `eval` of JavaScript.

@@ -25,7 +25,7 @@ export interface Answer<Tag extends string = string> {
   readonly accepted?: Schema
   /** Set if an observer forwards this request to the voters. */
   readonly forwarded?: true
-  /** Other statuses with the same schema. */
+  /** Other HTTP statuses whose body has the same schema as the 200 response, each with its description. */
   readonly also?: Readonly<Record<number, string>>
 }
 
@@ -48,7 +48,7 @@ const PROBLEM_CONTENT = { 'application/problem+json': { schema: { $ref: '#/compo
 
 type Info = Json & { readonly title: string; readonly version: string }
 
-/** Returns the fields of a document besides its paths and tags. */
+/** Returns the top-level `openapi`, `info` and `servers` fields of an OpenAPI document. */
 export const headOf = (
   title: string,
   description: string,

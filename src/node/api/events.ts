@@ -204,7 +204,7 @@ function follow(
 ): { readonly stop: () => void; readonly isPaused: () => boolean; readonly position: () => Height } {
   const { ledger, replica } = modules
   if (notice !== undefined) raw.write(notice)
-  /** Height of the newest final block, which may be written slightly later. */
+  /** Height of the newest final block. That block may not have been written to the ledger yet. */
   let newest = replica.status().finalized
   // The genesis has no events.
   let next = Math.max(1, from ?? newest + 1)

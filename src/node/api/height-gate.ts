@@ -56,7 +56,7 @@ export class HeightGate {
 
   /**
    * Resolves when the height is final.
-   * @param code of the error on timeout
+   * @param code the error code to throw on timeout
    * @throws ProblemError with that code, or `replica/busy`
    */
   async reached(height: Height, code: 'state/not-final' | 'read/behind'): Promise<void> {

@@ -11,10 +11,11 @@ const REPORTS = [...PROBES, '/v1/status']
 const OPEN_ROUTES = [
   ...REPORTS,
   ...['/metrics', '/v1/snapshots'],
-  // A client needs these to verify a receipt that it has.
+  // A client needs the genesis and the view links to verify its receipts.
   ...['/v1/genesis', '/v1/views'],
   ...['/v1/contracts', '/openapi.json'],
-  // A submission identifies its sender, and returns only the receipts of the bytes that were sent.
+  // Submissions need no read permission. A transaction identifies its own sender, and the response contains only the
+  // receipts of the submitted transactions.
   ...['/v1/transactions', '/v1/transactions/batch', '/v1/calls/:contract/:method'],
   // Preflight requests of browsers never have credentials.
   '*',

@@ -44,7 +44,7 @@ export interface ApiModules {
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */
   readonly authenticate: (token: string) => string | undefined
-  /** Returns the requests per second of a client, if it has a quota of its own. */
+  /** Returns a client's rate limit in requests per second, or `undefined` to use the default. */
   readonly quotaOf?: (client: string) => number | undefined
   /** Returns the bytes that each organization has added to the ledger. */
   readonly added?: () => AddedBytes
@@ -58,7 +58,7 @@ export type Whereabouts = Required<Pick<ViewLinks, 'addresses' | 'peerPorts'>>
 
 /** When a block reached each phase on this replica, in ms on a monotonic clock. */
 export interface BlockTimes {
-  /** Absent, like `executed`, for a block that came from a peer. */
+  /** When execution started. Like `executed`, it is absent for a block that was downloaded from a peer. */
   readonly executing?: number
   readonly executed?: number
   readonly final?: number
@@ -148,7 +148,7 @@ export function clientOf(modules: ApiModules, authorization: string | undefined)
 export const observerMark = ({ replica }: ApiModules): { readonly observer?: true } =>
   replica.isObserver() ? { observer: true } : {}
 
-/** Marks the requests of an observer that forwards transactions. */
+/** Header that an observer sets on the requests in which it forwards transactions. */
 export const FORWARDED_HEADER = 'etalon-forwarded'
 
 export const submitterOf = (modules: ApiModules, headers: IncomingHttpHeaders, address: string): Submitter => ({

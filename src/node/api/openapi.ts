@@ -6,7 +6,7 @@ import { SCHEMAS } from './generated/schemas.js'
  * newer replica can add fields.
  */
 
-/** The parts of an OpenAPI document that are changed here. */
+/** The parts of an OpenAPI document that `completed` modifies. */
 export interface Document extends Json {
   readonly paths?: Readonly<Record<string, Readonly<Record<string, Operation>>>>
   readonly components?: Json

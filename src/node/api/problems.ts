@@ -45,11 +45,11 @@ export class ProblemError extends Error {
   override readonly name = 'ProblemError'
   readonly code: string
   readonly retryAfterMs: number | undefined
-  /** Replaces the remedy of the code. */
+  /** Replaces the error code's default remedy. */
   readonly remedy: string | undefined = undefined
   readonly forwarded: boolean | undefined = undefined
   readonly transaction: string | undefined = undefined
-  /** Added to the remedy. */
+  /** A warning that is appended to the remedy. */
   readonly caution: string | undefined = undefined
 
   constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
@@ -58,7 +58,7 @@ export class ProblemError extends Error {
     this.retryAfterMs = retryAfterMs
   }
 
-  /** A refusal that the replica or a contract reported. */
+  /** Creates the error for a refusal that the replica or a contract reported. */
   static reported(
     refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem & { forwarded: boolean; caution: string }>,
   ): ProblemError {

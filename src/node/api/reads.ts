@@ -26,7 +26,7 @@ const KEY_LENGTH_MAX = 512
 
 const RETRY_AFTER_MS = 1_000
 
-/** Blocks, state with proof, queries, and descriptions of the network. */
+/** Registers the read routes: blocks, state with proofs, queries, and descriptions of the network. */
 export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, ledger, replica, runtime } = modules
   blockRoute(app, modules)

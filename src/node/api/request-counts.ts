@@ -10,7 +10,7 @@ interface Window {
  * back would lock clients out until the clock caught up.
  */
 export class RequestCounts implements FastifyRateLimitStore {
-  /** The open windows, oldest first. */
+  /** Each client's current rate-limit window, oldest first. */
   readonly #windows = new Map<string, Window>()
 
   incr(client: string, done: (error: null, state: { current: number; ttl: number }) => void, windowMs: number): void {

@@ -2,7 +2,7 @@ import { Gauge, type Registry } from 'prom-client'
 import type { UplinkStatus } from '../../replica/status/status-types.js'
 import type { ApiModules } from './modules.js'
 
-/** Metrics of the lane's flow control. */
+/** Registers the gauges for the uplink, whose flow control paces this replica's batches. */
 export function uplinkGauges(registry: Registry, { replica }: ApiModules): void {
   const gauge = (name: string, help: string, read: (uplink: UplinkStatus) => number): void => {
     new Gauge({

@@ -16,7 +16,7 @@ export function debugAlgorithm(
   if (request === undefined || !('failed' in outcome || text.includes('console'))) return {}
   const code: Code = { hash: key, text: () => text }
   const loadLogs = loadLogsOf(code)
-  // The console's wrapper takes some fuel of its own.
+  // Allow extra fuel, because the wrapper that provides the console consumes some.
   const fuel = PROGRAM_FUEL + LOAD_FUEL_MAX
   const { logs, frames } = debugRun(code, { host: () => () => '', drive: (machine) => machine.send(request) }, fuel)
   const backtrace = stackText(frames, parseSourceMap(input.sourceMap ?? ''))

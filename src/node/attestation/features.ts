@@ -16,7 +16,7 @@ const END = 0x0b
 const [RETURN_CALL, RETURN_CALL_INDIRECT] = [0x12, 0x13]
 /** Unassigned SIMD opcodes. */
 const SIMD_GAPS = [154, 162, 165, 166, 175, 176, 178, 179, 180, 187, 194, 197, 198, 207, 208, 210, 211, 212, 226, 238]
-/** The `const` instructions, `ref.null` and `ref.func`. */
+/** Opcodes allowed in constant expressions: the `const` instructions, `ref.null` and `ref.func`. */
 const CONSTANTS = [0x41, 0x42, 0x43, 0x44, SIMD + 12, 0xd0, 0xd2]
 
 export const isBetween = (value: number, low: number, high: number): boolean => value >= low && value <= high
@@ -25,7 +25,7 @@ function refuse(feature: string): never {
   throw new Error(`it uses ${feature}, which profile 1 does not allow`)
 }
 
-/** Accepts numbers, vectors, `funcref` and `externref`. */
+/** Reads a value type, and rejects any but numbers, vectors, `funcref` and `externref`. */
 function readType(reader: Reader): void {
   const type = reader.byte()
   if (!isBetween(type, 0x7b, 0x7f) && type !== 0x70 && type !== 0x6f)
@@ -90,7 +90,8 @@ export function readInstruction(reader: Reader): number {
     if (isBetween(reader.bytes[reader.at] ?? 0, 0x41, 0x7f)) readType(reader)
     else reader.number()
   } else if (op === 0x0e || op === 0x11) {
-    // `br_table` has its labels and a default, and `call_indirect` a type and a table.
+    // Skip the operands: the labels and a default label for `br_table`, or a type index and a table index for
+    // `call_indirect`.
     if (op === 0x0e) reader.each(() => reader.number())
     else reader.number()
     reader.number()
@@ -113,7 +114,7 @@ export function readSignature(reader: Reader): number {
   return parameters
 }
 
-/** Reads a group of locals, and returns its size. */
+/** Reads a group of locals with the same type, and returns how many it declares. */
 export function readLocals(reader: Reader): number {
   const count = reader.number()
   readType(reader)
@@ -145,7 +146,7 @@ function skipTailCall(reader: Reader): boolean {
 }
 
 export interface FeatureOptions {
-  /** Checks everything but tail calls. Such a module still cannot run under the profile. */
+  /** Skips tail calls instead of rejecting them. A module that uses them still cannot run under the profile. */
   readonly ignoreTailCalls?: boolean
 }
 

@@ -74,8 +74,8 @@ function sized(parts: readonly ArrayLike<number>[]): readonly [Bytes, Uint8Array
 }
 
 /**
- * Inserts the guards into every function. The module must already be valid, or it could refer to the added locals. No
- * index changes, so its name section stays correct.
+ * Inserts the guards into every function. The module must already be valid, or it could refer to the added locals. All
+ * existing indices are preserved, so the name section stays correct.
  */
 function rewrite(file: Uint8Array, guard: Guard): Uint8Array {
   const parts: ArrayLike<number>[] = [file.subarray(0, HEADER_BYTES)]
@@ -100,7 +100,8 @@ function rewrite(file: Uint8Array, guard: Guard): Uint8Array {
  */
 function resultsIn(code: Reader): ReadonlyMap<number, Shape> {
   const results = new Map<number, Shape>()
-  // The top of the operand stack, as far as it is known: the position after the instruction that pushed each value.
+  // Models the top of the operand stack, as far as it is known. Each entry is the code offset just after the
+  // instruction that pushed the value.
   const operands: number[] = []
   while (!code.isDone) {
     const op = readInstruction(code)

@@ -44,7 +44,7 @@ export function stackWarning(file: Uint8Array): string | undefined {
       })
     })
   } catch {
-    // The layout is not that of LLVM's linker.
+    // The module's layout is not what LLVM's linker produces, so its stack cannot be located.
     return undefined
   }
   if (dataEnd === 0 || stackTop <= dataEnd || stackTop % STACK_ALIGNMENT_BYTES !== 0) return undefined

@@ -14,7 +14,7 @@ import type { ProgramInput, ProgramOutcome } from './program.js'
 const MAIN = fileURLToPath(compiledFile('bundle/cli/program-host.js'))
 /** Maximum number of compiled programs that one process caches. */
 const LOADED_MAX = 8
-/** What the child writes to standard error before it kills itself. */
+/** Message that the child writes to standard error before it kills itself for using too much memory. */
 const OUT_OF_MEMORY = 'etalon: out of memory'
 
 export interface ProgramLimits {
@@ -32,7 +32,7 @@ export interface Program {
   file(): Uint8Array
 }
 
-/** The messages between the two processes. */
+/** Options that the parent passes to the child process on its command line. */
 export interface HostOptions extends ProgramLimits {
   readonly outOfMemory: string
 }
@@ -53,7 +53,7 @@ export interface HostAnswer {
 /** A run's outcome, with the time and memory that it used. */
 export type ProgramRun = ProgramOutcome & {
   readonly timeMs: number
-  /** Absent if the process was killed. */
+  /** Memory usage of the child process. Absent if the process was killed. */
   readonly memoryBytes?: number
 }
 
@@ -139,7 +139,7 @@ class Child {
     })
     this.#process = child
     makeExpendable(child)
-    // A crash report could contain raw data, so nothing else is read from this stream.
+    // Only look for the out-of-memory message. Other output, such as a crash report, could contain raw data.
     child.stderr?.on('data', (chunk: Buffer) => {
       if (chunk.includes(OUT_OF_MEMORY))
         this.#causeOfDeath ??= `it used more than ${Math.round(limits.memoryBytesMax / MIB)} MiB of memory`

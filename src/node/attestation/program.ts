@@ -28,12 +28,12 @@ export const PROGRAM_FUEL = 2_000_000_000
  * @limit characters: The rest is truncated.
  */
 const REASON_LENGTH_MAX = 400
-/** Only the start of a backtrace or of malformed output is shown. */
+/** Maximum number of characters shown of a backtrace or of malformed output. */
 const DIAGNOSTIC_LENGTH_MAX = 4_096
 
 export interface ProgramInput {
   readonly rawData: Uint8Array
-  /** Canonical JSON. */
+  /** The program's parameters, as canonical JSON. */
   readonly parameters: string
   readonly surroundings: keyof typeof SURROUNDINGS
   /** Collects debugging information, which may take a second run. Only local tools set it. */
@@ -42,7 +42,10 @@ export interface ProgramInput {
   readonly sourceMap?: string | undefined
 }
 
-/** `rejected` is the program's own verdict on the input. `failed` depends on the machine, so it proves nothing. */
+/**
+ * How a run ended. `rejected` means that the program itself refused the input. `failed` can depend on the machine, so
+ * it proves nothing about the input.
+ */
 export type ProgramOutcome = (
   | { readonly result: Computed }
   | { readonly rejected: string }

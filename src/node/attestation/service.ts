@@ -95,7 +95,7 @@ export class AttestationService implements Attester {
     const { system, version, counter, inputHash } = request
     const { record, parameters } = this.#versionFor(request)
     const result = await this.#compute(request, record, parameters)
-    // The view may have changed during the run.
+    // Look up the view and the signing key now, because the view may have changed during the run.
     const { view, signer } = this.#voter()
     const about = { view, codeHash: record.codeHash, parametersHash: parametersHash(nativeSuite, parameters), result }
     const network = toHex(this.#context.networkId)

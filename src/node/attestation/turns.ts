@@ -42,7 +42,7 @@ type Waiter = (slot: Slot | undefined) => void
  * another operator's raw data.
  */
 export class Turns {
-  /** Least recently used first. */
+  /** One slot per child process, least recently used first. */
   readonly #slots: Slot[]
   /** Waiting requests by organization. An organization moves to the end when its run finishes. */
   readonly #queues = new Map<string, Waiter[]>()

@@ -11,12 +11,12 @@ import { KIB } from '../../base/units.js'
  * @limit bytes: `measure/program-failed`
  */
 const STDOUT_BYTES_MAX = 48 * KIB
-/** Only the start of standard error is kept. */
+/** Number of bytes that are kept from the start of standard error. */
 const STDERR_BYTES_MAX = 4 * KIB
 
 /**
- * Short reads cycle through all sizes up to this one. It is prime, so that reads end at varying offsets within a
- * record.
+ * Maximum size of a simulated short read. Reads cycle through all sizes from 1 to this one. It is prime, so that reads
+ * end at varying offsets within a record.
  */
 const SHORT_READ_BYTES_MAX = 251
 /**
@@ -234,7 +234,10 @@ class Host {
     }
   }
 
-  /** Growing the memory replaces its buffer, so views are never kept. @throws RangeError outside the memory */
+  /**
+   * Returns a view of the module's memory. Views must not be cached, because growing the memory replaces its buffer.
+   * @throws RangeError if the range is outside the memory
+   */
   #bytes(at: number, length: number): Uint8Array {
     if (this.memory === undefined) throw new RangeError('it called WASI before its start')
     return new Uint8Array(this.memory.buffer, at >>> 0, length >>> 0)
@@ -276,7 +279,7 @@ class Host {
     return ERRNO.success
   }
 
-  /** Reads or writes each buffer of a list, and stores the total. */
+  /** Calls `move` for each buffer in a WASI iovec list, and stores the total number of bytes moved at `doneAt`. */
   #transfer(listAt: number, count: number, doneAt: number, move: (buffer: Uint8Array) => number): number {
     let total = 0
     for (let i = 0; i < count >>> 0; i++) {
@@ -342,7 +345,7 @@ class Host {
     return this.#put32(doneAt, ready.length)
   }
 
-  /** Without a profile, a poll waits for every subscription in turn. */
+  /** The `poll` used for programs without a profile. It waits for every subscription in turn, and reports them all. */
   #pollAll(listAt: number, eventsAt: number, count: number, doneAt: number): number {
     for (let i = 0; i < count; i++) {
       const subscription = this.#subscription(listAt, i)

@@ -13,7 +13,7 @@ export const SECTION = {
   tag: 13,
 } as const
 
-/** The magic number and the version. */
+/** Size of a module's header, which holds the magic number and the version. */
 export const HEADER_BYTES = 8
 
 export class Reader {

@@ -69,7 +69,7 @@ export async function checkStart(config: NodeConfig, freeBytesMin: number): Prom
   const { forwardTo = [] } = config.observer ?? {}
   const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
   const peers = [...(await checkPeers(config, views)), ...forwardingFindings(voters)]
-  // The process that holds the ledger also holds the ports.
+  // Skip the port check if the ledger is locked, because the process that locked it is also using the ports.
   return [...machine, finding, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
 }
 
@@ -90,8 +90,8 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
   const what = 'ledger'
   const unread = (text: string): LedgerCheck => ({ finding: { what, isGood: true, text }, views, isLocked: false })
   if (!existsSync(join(folder, 'CURRENT'))) return unread('not created yet')
-  // LevelDB creates files whenever it opens a database. If they belonged to another user, the replica could no longer
-  // start.
+  // Do not open another user's ledger. LevelDB creates files whenever it opens a database, and files owned by the
+  // current user would keep the replica from starting.
   if (!isOwnFile(folder)) {
     return unread('not checked, because it belongs to another user; the peers below are taken from the genesis file')
   }

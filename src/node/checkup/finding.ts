@@ -5,6 +5,6 @@ export interface Finding {
   /** Set if the finding deserves attention, but may be intentional. */
   readonly isWarning?: boolean
   readonly text: string
-  /** What to do, if something is missing. */
+  /** How to fix the problem, if there is one. */
   readonly remedy?: string
 }

@@ -29,7 +29,7 @@ export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promi
   return [await countPeers(config, views, working), ...findings]
 }
 
-/** @param working the WebSocket addresses that work */
+/** Checks the voters' reachability and network. @param working the WebSocket addresses that `checkLinks` reached */
 async function countPeers(config: NodeConfig, views: ViewSchedule, working: readonly string[]): Promise<Finding> {
   const { replicas } = views.current.view
   const others = replicas
@@ -88,7 +88,7 @@ async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[])
       logger: SILENT,
     })
   } catch (error) {
-    // Another finding reports a key file that cannot be read.
+    // Ignore an unreadable key file, because the `keys` check already reports it.
     if (error instanceof EtalonError) return []
     throw error
   }

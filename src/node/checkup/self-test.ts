@@ -4,7 +4,10 @@ import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { contractAnswers } from '../../contracts/known-answers.js'
 
-/** Node 22.7.0 writes Latin-1 instead of UTF-8, but only in optimized code, so no quick test shows it (nodejs/node#54543). */
+/**
+ * A check that rejects Node 22.7.0, which writes Latin-1 instead of UTF-8 (nodejs/node#54543). It compares the version,
+ * because the bug only appears in optimized code, which a quick test does not reach.
+ */
 const UTF8: KnownAnswer = ['texts in UTF-8, which Node 22.8 corrects', () => process.versions.node !== '22.7.0']
 
 let hasPassed = false

@@ -105,7 +105,7 @@ export interface NodeConfigFile {
   readonly verifyWorkers?: number
   /** The service that runs measuring programs in child processes, and signs their results. */
   readonly attestation?: {
-    /** Default: `true`. */
+    /** Whether the replica runs measuring programs. Default: `true`. */
     readonly enabled?: boolean
     /** Maximum number of programs running at once, each for a different organization. Default: 2. */
     readonly processes?: number

@@ -110,7 +110,7 @@ function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[
 function optionsOf(config: NodeConfig): Readonly<Record<string, unknown>> {
   const { api, ...rest } = withDefaults(config)
   const ofApi = Object.entries({ ...api, tls: api.tls !== null }).map(([name, value]) => [`api.${name}`, value])
-  // `observer.forwardTo` changes without a restart.
+  // Compare only `allowSnapshots`, because `observer.forwardTo` can change without a restart.
   const observer = config.observer?.allowSnapshots === true
   return { ...rest, ...Object.fromEntries(ofApi), observer, genesis: config.genesisDocument }
 }

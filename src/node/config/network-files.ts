@@ -25,7 +25,7 @@ export interface MemberKeyFile {
   readonly organization: string
   readonly name: string
   readonly keyType: 'ed25519'
-  /** 32 bytes, hexadecimal. */
+  /** The secret Ed25519 seed: 32 bytes in hexadecimal. */
   readonly seed: string
   readonly publicKey: string
 }

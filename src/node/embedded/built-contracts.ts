@@ -9,7 +9,7 @@ import type { Genesis, Height } from '../../protocol/types/index.js'
 import { type Admin, deployByVotes } from '../deploy-by-votes.js'
 import type { Node } from '../interface.js'
 
-/** Deploys the built files that a program passes to `startNetwork`. */
+/** Deploys the code files from `etalon code build` that a program passes to `startNetwork`. */
 
 /** @throws EtalonError `code/invalid` unless the text is a contract from `etalon code build` */
 export function contractFileOf(text: string): ContractFile {

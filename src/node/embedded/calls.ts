@@ -58,7 +58,7 @@ class PendingCall {
   readonly #modules: CallModules
   readonly #call: OrderedCall
   readonly #isKeyed: boolean
-  /** The program gave a deadline that had already passed. */
+  /** Whether the caller's `validUntil` had already passed when the call was made. */
   readonly #isLate: boolean
   /** The encoded transaction, or a promise of it while an asynchronous signer is working. */
   #transaction: EncodedTransaction | Promise<EncodedTransaction>

@@ -43,7 +43,7 @@ class PendingQuery {
   readonly #call: Call
   /** The current wait, if any. `end` cancels it, and `late` builds the error for a timeout. */
   #wait: { readonly end: () => void; readonly late: (why: Abandonment) => EtalonError } | undefined
-  /** The error that the program got when it stopped waiting. */
+  /** The error that the query was rejected with, if it was cancelled or timed out. */
   #abandoned: EtalonError | undefined
 
   constructor(modules: CallModules, call: Call) {

@@ -105,7 +105,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   let prepared: LocalCluster | undefined
   const stop = async (): Promise<void> => {
     const results = await Promise.allSettled([...observers, ...nodes].flatMap((node) => node?.stop() ?? []))
-    // The cluster has no processes to stop, but it holds the port claims.
+    // The replicas run in this process, so stopping the cluster only lets its claimed ports be released.
     await prepared?.stop()
     if (options.folder === undefined) rmSync(folder, { recursive: true, force: true })
     throwFirst(results)

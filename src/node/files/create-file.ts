@@ -8,7 +8,10 @@ import { writeNewSynced } from '../../platform/private-files.js'
  */
 const CANNOT_SYNC = ['EACCES', 'EPERM', 'EINVAL', 'ENOTSUP']
 
-/** Writes a new file, and syncs it and its folder. After a failure it removes the file, which would block a retry. */
+/**
+ * Writes a new file, and syncs it and its folder. After a failure it removes the file, because a leftover file would
+ * block a retry.
+ */
 export function createFile(path: string, content: string | Uint8Array, mode = 0o666): void {
   writeNewSynced(path, content, mode)
   try {

@@ -7,8 +7,8 @@ import type { NodeConfig } from '../config/config.js'
 import { type Hint, readHints, writeHints } from './hint-file.js'
 
 /**
- * Addresses remembered for each pair of transport key and source. A lying source can therefore only evict its own
- * hints.
+ * Maximum number of addresses remembered per transport key and source. The limit is per source, so that a lying source
+ * can only evict its own hints.
  */
 const FOUND_PER_KEY_MAX = 2
 /**
@@ -30,8 +30,8 @@ const RECENT_MS = 300_000
  */
 export class AddressBook {
   /**
-   * A wrapper to give to the replica. The replica only knows the addresses in the views, so this adds the configured
-   * and discovered ones.
+   * The transport to give to the replica. The replica only knows the addresses in the views, so this wrapper adds the
+   * configured and discovered ones.
    */
   readonly transport: Transport
   readonly #inner: Libp2pTransport
@@ -39,7 +39,7 @@ export class AddressBook {
   readonly #path: string
   #configured: NodeConfig['peers']
   #admitted: readonly ReplicaInfo[] = []
-  /** Newest first. */
+  /** The discovered addresses, newest first. */
   #found: readonly Hint[]
 
   constructor(

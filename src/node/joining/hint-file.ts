@@ -38,6 +38,6 @@ export function writeHints(path: string, hints: readonly Hint[]): void {
     // Do not sync the file. That would block the event loop, and losing this cache only means searching again.
     writeFileSync(path, lines.join(''), { mode: OWNER_ONLY })
   } catch {
-    // The disk may be full. The next start then searches again.
+    // Ignore the failure, which may be due to a full disk. The replica just repeats the search after its next start.
   }
 }

@@ -73,8 +73,8 @@ export class LinkReader {
   }
 
   /**
-   * Verifies links, and tells the replica about any newer view. Only invalid links are charged, because valid ones are
-   * never requested again. @throws BadAnswer
+   * Verifies links, and tells the replica about any newer view. The CPU time is charged to the source only if a link is
+   * invalid, because valid links are never requested again. @throws BadAnswer
    */
   #verify(links: readonly ViewLink[], account: TimeAccount, answer: Uint8Array): void {
     const { logger, replica } = this.#modules

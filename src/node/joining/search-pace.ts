@@ -16,7 +16,10 @@ const CUT_OFF_PAUSE_MS_MAX = 4_000
 export const PEER_CHANGES_MAX = 8
 const PEER_CHANGES_PER_SECOND = 1 / 600
 
-/** Something that another party can change at will: its connection, or the view that it claims. */
+/**
+ * An input to the search that a peer can change at will: the state of that peer's connection, or the newest view that
+ * peers claim.
+ */
 export type Subject = ReplicaId | 'claimed-view'
 
 export interface Situation {

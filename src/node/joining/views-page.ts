@@ -19,7 +19,7 @@ export const HINTS_MAX = 200
 export const PEER_PORTS_MAX = 8
 
 export interface ViewsPage {
-  /** Not verified yet. */
+  /** The source's view links, which have not been verified yet. */
   readonly links: readonly ViewLink[]
   /** Addresses at which the source claims that it or a voter listens. */
   readonly hints: readonly string[]

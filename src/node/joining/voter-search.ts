@@ -26,7 +26,10 @@ export interface VoterSearchModules
   readonly transport: Libp2pTransport
 }
 
-/** The parts that need the replica, which is created after the search. */
+/**
+ * The search's components that depend on the replica. They are set up in `start`, because the replica is created after
+ * the search.
+ */
 interface Parts {
   readonly replica: Pick<Replica, 'claimedView' | 'learnView' | 'peerTime'>
   readonly accounts: SourceAccounts

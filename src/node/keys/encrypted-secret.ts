@@ -36,7 +36,10 @@ function keyOf(passphrase: string, salt: Buffer): Buffer {
   return key
 }
 
-/** @param salt salt of the earlier file, if there is one */
+/**
+ * Encrypts a secret with a passphrase. @param salt the salt of the file being replaced, if any, so that its cached key
+ * can be reused
+ */
 export function encryptSecret(text: string, passphrase: string, salt = toHex(randomBytes(16))): EncryptedSecret {
   const nonce = randomBytes(12)
   const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, Buffer.from(salt, 'hex')), nonce)

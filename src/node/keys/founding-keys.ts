@@ -28,7 +28,7 @@ interface Founder {
   readonly folder: string
   /** The original admin key, from the config. Unlike the key file, it does not change when the key is rotated. */
   readonly foundingAdminKey?: string | undefined
-  /** Verdict if the genesis differs from `public.json`, and the config names no key. */
+  /** The verdict to use if the genesis differs from `public.json` and the config has no `foundingAdminKey`. */
   readonly otherwise: 'doubtful' | 'wrong'
 }
 
@@ -131,7 +131,10 @@ function compare(genesis: Genesis, founder: Founder): KeyComparison | undefined 
   return result('same', `the genesis holds the admin key that ${organization} created`)
 }
 
-/** Returns `undefined` for a file that is missing, unreadable or encrypted: a replica needs none of these files. */
+/**
+ * Reads a JSON file that matches a schema. Returns `undefined` if it is missing, unreadable, invalid or encrypted,
+ * because a replica can run without these files.
+ */
 function readIfValid<T extends TSchema>(schema: T, path: string): Static<T> | undefined {
   try {
     const document: unknown = JSON.parse(fileText(readBounded(path, SETUP_FILE_BYTES_MAX)))

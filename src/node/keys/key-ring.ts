@@ -37,7 +37,8 @@ export class FileKeyRing implements KeyRing {
   }
 
   next(isSpent: (publicKey: string) => boolean = () => false): string {
-    // A key created for a recovery or an urgent rotation may not be used in any other view.
+    // Skip the unused keys. They are reserved for a recovery or an urgent rotation, and must not be used in any other
+    // view.
     const last = this.#keys.findLast(({ publicKey }) => !this.#unused.includes(publicKey))
     if (last !== undefined && !this.#named.has(last.publicKey) && !isSpent(last.publicKey)) return last.publicKey
     const made = held(randomBytes(32))
@@ -46,8 +47,8 @@ export class FileKeyRing implements KeyRing {
   }
 
   /**
-   * Erases the keys that are older than the oldest listed key in this ring. Newer keys are kept even if unlisted,
-   * because a replica that lost its ledger does not yet know the views that use them.
+   * Erases the keys that are older than the oldest one that `publicKeys` lists. Newer keys are kept even if they are
+   * not listed, because a replica that lost its ledger does not yet know the views that use them.
    */
   retain(publicKeys: readonly string[]): void {
     this.#named = new Set(publicKeys)

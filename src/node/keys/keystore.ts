@@ -65,7 +65,8 @@ export function writeReplicaKeys(path: string, keys: ReplicaKeys): void {
 export function replaceReplicaKeys(path: string, keys: ReplicaKeys): void {
   const before = existsSync(path) ? parseSecret(path) : undefined
   const document = keyDocument(keys)
-  // If the passphrase was changed, writing with the old one would lock out whoever knows only the new one.
+  // Check that the passphrase still decrypts the file. If it was changed in the meantime, writing with the old one
+  // would lock out whoever knows only the new one.
   if (isEncrypted(before)) decryptSecret(before, readPassphrase())
   const salt = isEncrypted(before) ? before.salt : undefined
   replaceSecretFile(

@@ -27,7 +27,8 @@ export function readPassphrase(): string {
 export const asksForPassphrase = (): boolean => process.stdin.isTTY && configuredFile() === undefined
 
 /**
- * Returns a passphrase to encrypt with. A typed one is asked twice, because a typo would destroy the key.
+ * Returns a passphrase to encrypt with. At a terminal it must be typed twice, because a typo would make the key
+ * unrecoverable.
  * @throws EtalonError `keys/no-passphrase`, `keys/wrong-passphrase`
  */
 export function readNewPassphrase(file = configuredFile()): string {

@@ -54,7 +54,7 @@ export function usableCores(root = '/', cores = availableParallelism()): number 
 export function cgroupMemoryBytes(root = '/'): number {
   const limits = foldersOf('memory', root).flatMap((folder) => [
     ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) => read(folder, name)),
-    // In v1, this includes the parents that a container cannot see.
+    // In cgroups v1, this value includes the limits of parent groups that a container cannot see.
     /^hierarchical_memory_limit (\d+)$/m.exec(read(folder, 'memory.stat'))?.[1],
   ])
   return least(limits.map(Number))

@@ -41,7 +41,7 @@ export function divideOpenFiles(limit = openFilesLimit()): OpenFiles {
   return { ledger, api: Math.min(API_MAX, free - ledger) }
 }
 
-/** Returns the soft limit, which Node raises to the hard one at its start. */
+/** Returns the soft limit on open files. Node raises it to the hard limit at startup. */
 function openFilesLimit(): number {
   const { userLimits } = process.report.getReport() as {
     readonly userLimits?: { readonly open_files?: { soft?: unknown } }

@@ -5,8 +5,8 @@ interface V8Flag {
 }
 
 const FLAGS: readonly V8Flag[] = [
-  // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
-  // A lower value can save memory, but costs CPU time.
+  // By default, the heap grows to four times the size of its live objects before a full collection, and dead objects
+  // hold on to their buffers until then. A lower value can save memory, but costs CPU time.
   { flag: '--heap-growing-percent=100' },
   // Under load, V8 mistakes waiting transactions for long-lived objects, and allocates them in the old generation.
   { flag: '--no-allocation-site-pretenuring' },

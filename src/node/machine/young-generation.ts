@@ -14,7 +14,8 @@ export function limitYoungGeneration(): void {
   const check = (): void => {
     const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')
     if (space === undefined) return
-    // The usable size is slightly below the nominal one, and growing doubles it.
+    // Compare with 75 % of the maximum. The usable size is slightly below the nominal one, and each growth step doubles
+    // it, so this threshold separates the maximum from the step before it.
     const isSmall = space.space_used_size + space.space_available_size < 0.75 * SEMI_SPACE_BYTES
     if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`)
     mayGrow = isSmall

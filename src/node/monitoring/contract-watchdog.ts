@@ -55,7 +55,7 @@ export class ContractWatchdog {
     this.#replica = replica
   }
 
-  /** Returns the watcher of a new call. */
+  /** Returns a callback through which a new call reports whether it is running. */
   watch(contract: string, method: string): Watcher {
     const place = this.#numberOf(contract, method)
     this.#calls = (this.#calls % 2 ** 30) + 1

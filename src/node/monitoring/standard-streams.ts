@@ -53,7 +53,7 @@ function withoutWaiting(name: StreamName): WriteSome {
     try {
       return writeSync(DESCRIPTORS[name], bytes)
     } finally {
-      // A program that embeds a replica expects its terminal to block.
+      // Make a terminal blocking again, because a program that embeds a replica expects that.
       if (stream.isTTY) handle?.setBlocking?.(true)
     }
   }

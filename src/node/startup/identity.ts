@@ -17,7 +17,8 @@ export function loadViews(views: ViewSchedule, ledger: Ledger): void {
 export function checkIdentity({ replica, organization }: NodeConfig, views: ViewSchedule, peerId: string): void {
   const known = views.peers()
   const named = known.find(({ id }) => id === replica)
-  // The ledger may be older than the view that adds this replica, or that gives it a new key.
+  // Accept an unknown replica or key, because the ledger may be older than the view that adds this replica or gives it
+  // a new key.
   const owner = named?.peerId === peerId ? named : named && known.find((other) => other.peerId === peerId)
   if (owner === undefined) return
   if (owner.id === replica && (organization ?? owner.organization) === owner.organization) return

@@ -20,8 +20,8 @@ export function replicaInfo(
       `the genesis names no replica ${id}, and the config names no organization for one that joins later`,
     )
   }
-  // Only compare the original key with the genesis. It may have been erased, or the file may be a replacement that
-  // holds a recovery key.
+  // Compare with the genesis only if the file still starts with the original consensus key. That key may have been
+  // erased, or the file may be a replacement that holds a recovery key.
   const isFirst = keys.erased === 0 && (keys.unused ?? []).length === 0
   if (isFirst && info.consensusKey !== toHex(ed25519PublicKey(keys.consensusSeeds[0] as Uint8Array))) {
     throw new EtalonError('config/wrong-key', `the key file does not belong to replica ${id}`)

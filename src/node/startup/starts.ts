@@ -103,7 +103,7 @@ export function lastDataFolder(keys: string): string | undefined {
   return resolve(dirname(keys), /^data: (.*)$/m.exec(readFileSync(marker, 'utf8'))?.[1] ?? 'data')
 }
 
-/** Returns 0 if there is no file. An unreadable marker counts as one start. */
+/** Reads the count from a counter or marker file. Returns 0 if there is no file, and 1 if its content is invalid. */
 function countIn(path: string): number {
   if (!existsSync(path)) return 0
   const count = Number.parseInt(readFileSync(path, 'utf8'), 10)

@@ -5,7 +5,7 @@ import type { KeyType, ProvenRecord, RecoverySignature } from '../../protocol/ty
 /** An administrator who may sign a recovery, with state proofs against the ledger's latest header (rule T3). */
 export type Administrator = Omit<RecoverySignature, 'signature'> & { readonly name: string }
 
-/** Rows read at once. */
+/** Number of state entries read at once. */
 const PAGE_SIZE = 100
 
 /** Returns the administrators in the written state, ordered by organization and name. */

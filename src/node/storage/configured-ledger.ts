@@ -43,7 +43,8 @@ export async function openConfiguredLedger(config: LedgerConfig, starting: Start
   const ledger = await openAt(path, config, runtime, options)
   try {
     if (hasContractsOf(ledger, runtime)) return ledger
-    // Embedding programs rely on getting `ledger/other-genesis` in this case.
+    // If the caller's runtime differs from block 0's contracts, report `ledger/other-genesis`, because embedding
+    // programs rely on that code.
     const isOtherStart =
       starting.runtime !== undefined && ledger.header(0)?.header.contracts !== runtime.contractSetHash
     const message = await missingContractsText(data, ledger, runtime)

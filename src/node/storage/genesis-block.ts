@@ -9,7 +9,7 @@ import { genesisHeader } from '../../protocol/codec/genesis.js'
 import type { Digest, Genesis } from '../../protocol/types/index.js'
 import { format2GenesisHash } from './format-2-genesis.js'
 
-/** Block 0 with its state, as every replica computes them. */
+/** Returns block 0 and the initial state, which every replica derives from the genesis. */
 export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis {
   const changes = runtime.genesisState()
   const { sha256 } = nativeSuite
@@ -18,8 +18,9 @@ export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis 
 }
 
 /**
- * Returns the hash of the header of height 0. A light client needs it to verify the state of a network that has no block yet.
- * @param contracts those that the replicas of the network execute
+ * Returns the hash of the header of height 0. A light client needs it to verify the state of a network that has no
+ * block yet.
+ * @param contracts the contracts that the network's replicas execute
  */
 export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] = BUILT_IN_CONTRACTS): Digest {
   if (isFormat2(genesis)) return format2GenesisHash(genesis)

@@ -45,7 +45,7 @@ function noted(data: string): readonly Named[] {
   }
 }
 
-/** Returns whether a runtime has the contracts of the first and of the newest block of a ledger. */
+/** Returns whether a runtime has the contract sets that a ledger's block 0 and newest block were executed with. */
 export function hasContractsOf(ledger: Ledger, runtime: Runtime): boolean {
   const { height, contracts } = ledger.tip().header
   if (ledger.header(0)?.header.contracts !== runtime.contractSetHash) return false
@@ -57,7 +57,10 @@ export function hasContractsOf(ledger: Ledger, runtime: Runtime): boolean {
   }
 }
 
-/** Says which contracts of a ledger a runtime lacks. Call it when their contract sets differ. */
+/**
+ * Returns a message that names the contracts that a ledger needs and a runtime lacks. Call it when their contract sets
+ * differ.
+ */
 export async function missingContractsText(data: string, ledger: Ledger, runtime: Runtime): Promise<string> {
   const has = ({ name, version }: Named): boolean =>
     runtime.versions.some((it) => it.name === name && it.version === version)
@@ -75,7 +78,7 @@ export async function missingContractsText(data: string, ledger: Ledger, runtime
     : `the ledger was made with other contracts than ${added.join(', ')}: one is missing, changed, in another order, or new and not marked byVotes`
 }
 
-/** Returns the approved versions that have executed a block. */
+/** Returns the approved contract versions that have taken effect by the ledger's newest block. */
 async function approvedVersions(ledger: Ledger): Promise<readonly Named[]> {
   const prefix = `governance/${contractVersions.key('')}`
   const { height } = ledger.tip().header

@@ -5,6 +5,7 @@ import type { SignatureJob } from '../../protocol/ports.js'
  * Each job is its key type (1 byte), the lengths of its key, message and signature (2 bytes each), and then those three
  * fields.
  */
+
 const HEAD_BYTES = 7
 const KEY_TYPES = ['ed25519', 'p256'] as const
 

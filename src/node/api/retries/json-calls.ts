@@ -61,8 +61,8 @@ export class JsonCalls {
   #order({ client, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {
     return new Promise((resolve) => {
       this.#modules.replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address }, resolve)
-      // The call was submitted without a client address, so it was not queued. The replica has already accepted or
-      // refused it.
+      // With `wait=accepted`, the call is submitted without a client address, so it bypasses the queue. The replica has
+      // therefore already accepted or refused it.
       if (wait === 'accepted') resolve(undefined)
     })
   }

@@ -27,7 +27,7 @@ export interface EncodedCall {
 interface Attempt {
   readonly id: Digest
   readonly validUntilMs: TimeMs
-  /** Dropped once the call is in the ledger. */
+  /** The encoded transaction. It is dropped to save memory once the call is in the ledger. */
   bytes: Uint8Array | undefined
 }
 
@@ -42,8 +42,9 @@ const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/bus
  * Recognizes a retried HTTP call even if its JSON keys are in a different order, which gives it a different transaction
  * id.
  *
- * Invariant: at most one encoding of a call can execute. This process submits only the first that it receives. Before
- * that, it waits until no batch of an earlier process can execute any more, and searches the ledger.
+ * Invariant: at most one encoding of a call can execute. This process submits only the first encoding that it receives.
+ * Before doing so, it waits until no batch from before the last restart can still execute, and searches the ledger for
+ * the call.
  */
 export class KeyedCalls {
   readonly #modules: ApiModules
@@ -51,7 +52,7 @@ export class KeyedCalls {
   readonly #attempts = new Map<string, Attempt>()
   #bytes = 0
   #sweptMs = Number.NEGATIVE_INFINITY
-  /** Executed calls that an earlier process may have submitted, by fingerprint. */
+  /** Transaction ids of executed calls that this replica may have submitted before its last restart, by fingerprint. */
   readonly #inherited = new Map<string, Digest>()
   #inheritedUntilMs = Number.POSITIVE_INFINITY
   #loading: Promise<void> | undefined
@@ -88,7 +89,7 @@ export class KeyedCalls {
     return findReceipt(this.#modules, inherited ?? attempt.id) ?? busy('the block with its receipt cannot be read')
   }
 
-  /** Determines the outcome of an expired call, in whichever key order it was first sent. */
+  /** Determines the outcome of an expired call, even if it was first sent with its JSON keys in a different order. */
   settle(fields: TransactionFields, id: Digest): Promise<Outcome> {
     const { context, ledger } = this.#modules
     const { validUntilMs, nonce } = fields

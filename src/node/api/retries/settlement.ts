@@ -74,7 +74,8 @@ export async function settleExpired(
       return outcomeUnknown(`${expiry}, and this replica has no later block yet`)
     const receipt = findReceipt(modules, id)
     if (receipt !== undefined) return receipt
-    // Blocks can be pruned or backfilled during the search, so they must be held both before and after it.
+    // Blocks can be pruned or backfilled during the search, so check both before and after the search that the ledger
+    // covers the whole validity period.
     const wasCovered = coveringRange(modules, validUntilMs) !== undefined
     const equivalent = await findEquivalent?.()
     if (!replica.isRunning()) return outcomeUnknown(`${expiry}, and this replica has stopped`)
