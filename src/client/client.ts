@@ -378,7 +378,7 @@ export class EtalonClient {
     return cancellable(options, work, (why) => abandonedRead(options, why))
   }
 
-  /** Returns the lowest height that may answer a read. */
+  /** Returns the minimum height of the state from which a read may be answered. */
   async #least({ minHeight = 0, fresh }: ReadOptions): Promise<Height> {
     const certified = fresh ? await this.#quorum.height() : 0
     return Math.max(minHeight, certified, this.#options.readYourWrites === true ? this.#ownHeight : 0)

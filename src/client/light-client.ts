@@ -39,7 +39,8 @@ import { format2CertificateProblem } from './format-2.js'
 import { linksIn } from './views/file-links.js'
 
 /**
- * Number of cached header hashes with a verified certificate. Clients often ask for the same block many times in a row.
+ * Maximum number of verified certificates to cache, keyed by header hash. Clients often ask for the same block many
+ * times in a row.
  */
 const CHECKED_MAX = 1_024
 
@@ -58,13 +59,13 @@ export interface ProvenRecovery {
 interface KnownView {
   readonly view: View
   readonly hash: Digest
-  /** Hash of the header below `from`; unknown for the genesis view. */
+  /** Hash of the header just below height `from`. Absent for the genesis view. */
   readonly below?: Digest
-  /** Absent for the genesis view. */
+  /** The link that proves this view. Absent for the genesis view. */
   readonly link?: ViewLink
   /** Present if the view began by a recovery. */
   readonly recovery?: RecoveryLink
-  /** First height that it orders. */
+  /** The first height that this view orders. */
   readonly from: Height
   readonly members: Members
 }
@@ -196,7 +197,7 @@ export class LightClient {
     return signatureProblem(link, signature, this.view, this.#checksFor(this.#views.length))
   }
 
-  /** @param id the id of the view that the recovery starts */
+  /** Returns the checks for verifying a recovery. @param id the id of the view that the recovery starts */
   #checksFor(id: ViewId): RecoveryChecks {
     return {
       networkId: this.networkId,
@@ -207,7 +208,10 @@ export class LightClient {
     }
   }
 
-  /** Returns the view that certifies a height, as far as this client knows. */
+  /**
+   * Returns the view that a certificate names, or `undefined` if that view is unknown or does not order the
+   * certificate's height.
+   */
   #viewOf({ view: id, cid: height }: FinalityCertificate): KnownView | undefined {
     const view = this.#views[id]
     const next = this.#views[id + 1]

@@ -92,15 +92,15 @@ const FORMAT = 'etalon-log-export-1'
 export const EXPORT_ENTRIES_MAX = 100_000
 
 /**
- * A file that proves the complete list of a chain's entries within a period to anyone with the genesis document. It
- * also contains the neighbours of the period: the next newer entry, or the end of the chain in the state, and the next
- * older entry, if they exist.
+ * A file that proves the complete list of a chain's entries within a period to anyone with the genesis document. To
+ * prove completeness, it also contains the entries just before and just after the period, if they exist. If there is no
+ * later entry, it contains a state proof of the end of the chain instead.
  */
 interface ExportDocument {
   readonly format: typeof FORMAT
   readonly chain: LogChain
   readonly filter: LogFilter
-  /** Newest first, including the neighbours. */
+  /** The entries' receipts, newest first, including the entries just before and after the period. */
   readonly receipts: readonly unknown[]
   /** State file of the end of the chain; absent if the export contains a newer entry. */
   readonly end?: StateFile

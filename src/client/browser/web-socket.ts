@@ -1,5 +1,5 @@
 /**
- * Replaces `ws` in browsers, which have a WebSocket of their own (`imports` in package.json). It cannot send headers,
+ * Replaces the `ws` package in browsers, through `imports` in package.json. A browser's WebSocket cannot send headers,
  * so a channel in a browser has no token.
  */
 export default class BrowserWebSocket extends WebSocket {

@@ -16,7 +16,10 @@ export interface Search {
   readonly transaction: EncodedTransaction
   /** The start of the transaction's validity period. No earlier block can contain it. */
   readonly validFromMs: TimeMs
-  /** A verified block after its expiry. Block time never decreases, so no block from this one on contains it. */
+  /**
+   * A verified block whose time is after the transaction's expiry. Block time never decreases, so neither this block
+   * nor any later one contains the transaction.
+   */
   readonly later: ProvenBlockDocument
   readonly requests: Requests
   readonly blocks: Blocks

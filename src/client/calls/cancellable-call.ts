@@ -7,7 +7,7 @@ import type { EncodedTransaction } from './transaction.js'
 /**
  * Returns the error for a call that the program has cancelled. A keyed call's outcome is unknown even if nothing was
  * sent, because an earlier attempt may have executed.
- * @param transaction required if it was sent, and for a keyed call once it is signed
+ * @param transaction required if the call was sent, or if it has an idempotency key and is already signed
  */
 export function abandonedCall(why: Abandonment, isKeyed: boolean, transaction?: EncodedTransaction): EtalonError {
   const reason = `the call was abandoned${isKeyed ? '' : ' after it was sent'}: ${why.text}`

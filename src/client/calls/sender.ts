@@ -22,7 +22,7 @@ const NO_PROGRESS_MS_MAX = 15_000
 const PAUSES = { pauseMsMin: 250, pauseMsMax: 5_000 }
 
 export type Delivery =
-  /** The code is empty if the call was accepted. */
+  /** The call is final. `code` is empty if the contract accepted it. */
   | { readonly kind: 'final'; readonly code: string; readonly detail: string; readonly height: Height }
   /** The replica did not order the call. */
   | { readonly kind: 'rejected'; readonly code: string; readonly detail: string }
@@ -36,7 +36,10 @@ export interface SenderModules {
   encode(args: object): Promise<EncodedTransaction>
   /** One function per replica that opens a channel to it, in order of preference. */
   readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'>>)[]
-  /** Submits a transaction that one replica has rejected to the others, like `EtalonClient.submitEncoded`. */
+  /**
+   * Asks the other replicas about a transaction that one has rejected, by submitting it like
+   * `EtalonClient.submitEncoded`.
+   */
   confirm(transaction: EncodedTransaction): Promise<{ readonly proven: ProvenReceipt }>
   readonly clock?: ClientClock
   /** Aborted to stop sending new calls. */

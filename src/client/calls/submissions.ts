@@ -15,7 +15,7 @@ import { isInvalid, OutcomeUnknownError } from './outcome-unknown.js'
 import type { EncodedTransaction } from './transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
 
-/** How long a silent replica can delay the search for an existing receipt, in ms. */
+/** Maximum time to wait for each replica when looking up an existing receipt, in ms. */
 const LOOKUP_MS = 2_000
 const EXPIRED = 'transaction/expired'
 /** Refusals that can be caused by a wrong client clock. */
@@ -53,7 +53,7 @@ export class Submissions {
   }
 
   /**
-   * @param wasSent whether a replica may have taken the transaction before
+   * @param wasSent whether a replica may have accepted the transaction in an earlier attempt
    * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
    */
   async submit(transaction: EncodedTransaction, wasSent: boolean, signal?: AbortSignal): Promise<VerifiedReceipt> {
@@ -118,7 +118,7 @@ export class Submissions {
     try {
       return await this.submit(transaction, true, signal)
     } catch (error) {
-      // Any replica can serve the receipt, even one that must not accept the transaction.
+      // Look the receipt up, because even a replica that refuses to accept the transaction can serve its receipt.
       const receipt = error instanceof OutcomeUnknownError && (await this.lookUp(transaction.id))
       if (!receipt) throw error
       return receipt
@@ -157,8 +157,8 @@ export class Submissions {
     try {
       let later = await this.#blocks.newest(isLater)
       if (!isLater(later)) {
-        // An idle network produces no blocks. `settle=true` makes it order the expired transaction, which yields a
-        // later block without executing it.
+        // An idle network produces no blocks. `settle=true` makes the replica order the expired transaction. That
+        // produces a later block, but does not execute the transaction.
         const answer = await this.#send(transaction, null, '?settle=true')
         if ('value' in answer) return answer.value
         later = await this.#blocks.newest(isLater)
@@ -197,7 +197,7 @@ export class Submissions {
   }
 }
 
-/** Causes of an unknown outcome that waiting does not remove. */
+/** Explanations, by error code, for an unknown outcome that waiting will not resolve. */
 const REASONS: Readonly<Record<string, string | undefined>> = {
   'block/pruned': 'these replicas have pruned the blocks of its time; ask one that keeps all blocks',
   'api/unauthorized': 'these replicas restrict reads to members; pass a key or a token',

@@ -7,18 +7,18 @@ const TIMER_MS_MAX = 2 ** 31 - 1
 /** Why a program stopped waiting. */
 export interface Abandonment {
   readonly isTimeout: boolean
-  /** A clause such as `its signal aborted`. */
+  /** The reason as a clause for error messages, such as `its signal aborted`. */
   readonly text: string
   readonly cause?: unknown
 }
 
 /**
- * Calls with the same signal share one listener. Node warns about more than ten, and adding a listener takes linear
- * time.
+ * Calls with the same signal share one listener. Node warns if a signal has more than ten listeners, and adding a
+ * listener takes linear time.
  */
 const waitingOn = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>()
 
-/** Returns why work must not even begin, or `undefined` if it may. */
+/** Returns the reason not to start at all (an aborted signal or a zero timeout), or `undefined` if there is none. */
 export function alreadyAbandoned({ signal, timeoutMs }: WaitOptions): Abandonment | undefined {
   if (signal?.aborted === true) return aborted(signal)
   return timeoutMs === 0 ? timedOut(0) : undefined

@@ -37,7 +37,9 @@ export interface EncodedTransaction {
 
 const NO_SIGNATURE = new Uint8Array(0)
 
-/** A call for random bytes costs far more than the bytes themselves, so nonces are taken from a buffer. */
+/**
+ * A buffer of random bytes for nonces. Each `getRandomValues` call has a high fixed cost, so one call fills 256 nonces.
+ */
 const supply = new Uint8Array(NONCE_BYTES * 256)
 let used = supply.length
 

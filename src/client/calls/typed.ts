@@ -1,6 +1,8 @@
 import type { BuiltInCalls } from '../../contracts/generated/calls.js'
 
-/** Types of calls. Those of built-in contracts are known; calls of other contracts accept anything. */
+/**
+ * Argument and result types of contract calls. Built-in contracts are fully typed, and other contracts accept anything.
+ */
 
 /**
  * The type for an unlisted method name: `unknown` for a plain `string`, which could be any method, and `never` for a

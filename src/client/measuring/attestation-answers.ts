@@ -9,7 +9,7 @@ export interface ReplicaAttestation {
   readonly codeHash: Digest
   readonly parametersHash: Digest
   readonly result: object
-  /** Base64. */
+  /** The voter's signature, in base64. */
   readonly signature: string
 }
 

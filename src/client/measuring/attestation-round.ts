@@ -19,7 +19,7 @@ const BUSY_PAUSE_MS_MAX = 2_000
 export interface Voter {
   readonly url: string
   readonly replica: ReplicaId
-  /** How long it may take to answer. */
+  /** How long this voter may take to answer, in ms. */
   readonly timeoutMs: number
 }
 
@@ -28,13 +28,13 @@ export interface Needs {
   readonly signatures: number
   /** The voters that belong to neither the operator nor the manufacturer. */
   readonly independent: readonly ReplicaId[]
-  /** Whether the contract refuses a result that none of them signed. */
+  /** Whether the contract refuses a result that no independent voter signed. */
   readonly demandsIndependent: boolean
 }
 
 export interface RoundModules {
   readonly clock: ClientClock
-  /** f + 1. */
+  /** The number of matching refusals that ends the round: f + 1, so that at least one comes from a correct voter. */
   readonly witnesses: number
   /** How long to wait for one voter before also asking another. Infinite if the caller has set its own timeout. */
   readonly patienceMs: number
@@ -61,7 +61,7 @@ export class AttestationRound {
   #unasked: readonly string[]
   /** Voters that were busy and have not been asked again, by address. */
   readonly #busy = new Map<string, Voter>()
-  /** The longest time that a signature took. */
+  /** The longest time that a voter has taken to return its signature in this round, in ms. */
   #slowestMs = 0
 
   constructor(urls: readonly string[], needs: Needs, modules: RoundModules) {
@@ -114,7 +114,7 @@ export class AttestationRound {
       return open.some(isIndependent) && this.#waitForAnswer(open, [])
 
     chosen.push(...(await this.#nextVoters(lacking - chosen.length, [...awaited, ...chosen])))
-    // An overdue voter may have answered while the others reported their status.
+    // Start over if an overdue voter answered while the next voters were being chosen.
     if (this.#answers.agreeing.length > agreeing.length) return true
     if (chosen.length > 0 && open.length + chosen.length >= missing) {
       for (const voter of chosen) this.#ask(voter)
@@ -155,7 +155,8 @@ export class AttestationRound {
         const error = new EtalonError('measure/not-attesting', `replica ${answer.value.replica} has already signed`)
         this.#drop({ url, error, elsewhere: true })
       }
-      // If two URLs claim the same id, either may be lying, so the second is kept for later.
+      // If two URLs claim the same replica id, either may be lying. The second is not asked now, but stays in the
+      // queue.
       else if (isWanted(answer.value) && ![...taken, ...found].some(({ replica }) => replica === answer.value.replica))
         found.push(answer.value)
     }

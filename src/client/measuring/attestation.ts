@@ -89,7 +89,7 @@ export class Attesters {
 
   /**
    * Returns a system's operator and manufacturer, which never change.
-   * @param read returns none for an unknown system
+   * @param read looks them up, and returns an empty list for an unknown system
    */
   async parties(system: string, read: () => Promise<readonly string[]>): Promise<readonly string[]> {
     const pending = this.#parties.get(system)
@@ -103,7 +103,7 @@ export class Attesters {
 
   /**
    * Collects attestations for one measurement.
-   * @param isUseless returns true to stop early. A view change also stops the collection.
+   * @param isUseless returns true if collecting should stop early. A view change also stops the collection.
    */
   async collect(
     question: AttestationQuestion,

@@ -35,7 +35,10 @@ export interface ProgramMeasurement {
 
 /** Options for {@link EtalonClient.measure}. */
 export interface MeasureOptions {
-  /** Replicas wait for this block, such as the one that approved the version. */
+  /**
+   * The height that replicas must reach before they run the program, such as that of the block that approved the
+   * version.
+   */
   readonly minHeight?: Height
   /**
    * How long to wait for each replica's attestation, in ms. By default, the client waits as long as the replica's time

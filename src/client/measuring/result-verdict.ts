@@ -18,9 +18,10 @@ export interface ResultVerdicts {
 
 /**
  * Judges the instrument behind a measuring result. The CLI, the dashboard and the verification page all use this.
- * @param state the instrument's state at or above the receipt's height. Without it, the verdicts are those of the block
+ * @param state the instrument's state at or above the receipt's height. Without it, the verdicts are as of the
+ * receipt's block
  * @returns `undefined` if no instrument signed the raw data, or if there is no state and the result predates
- *   `measuring` 1.4.0, which records the findings
+ * `measuring` 1.4.0, which records the findings
  * @throws EtalonError as `judgeAnchored`
  */
 export function judgeResult(receipt: AnchoringReceipt, state?: ProvenState): ResultVerdicts | undefined {
@@ -35,7 +36,7 @@ export function judgeResult(receipt: AnchoringReceipt, state?: ProvenState): Res
     const legal = { ...active, timeMs, knownAtHeight: height }
     return quality && { ...signature, legal, knownAtHeight: height, quality }
   }
-  // This call checks that the state has the instrument and its key.
+  // `judgeAnchored` throws unless the state has the instrument and its key, so the casts below are safe.
   const legal = judgeAnchored(state, receipt) as LegalVerdict
   const instrument = state.value as InstrumentRecord
   const findings = resultFindings(instrument, keyOf(instrument, signer.key) as InstrumentKey, timeMs)

@@ -70,7 +70,7 @@ export interface Disclosure {
 
 const ENVELOPE = 'etalon-envelope-1'
 const DISCLOSURE = 'etalon-disclosure-1'
-/** Each key encrypts only once, so its nonce may be constant. */
+/** The nonce for sealing a content key. It can be constant, because each sealing key is used only once. */
 const NONCE_ONCE = new Uint8Array(24)
 
 const random = (length: number): Uint8Array => crypto.getRandomValues(new Uint8Array(length))

@@ -56,7 +56,9 @@ export function openProduct(
   return { sum: m.toString(), randomness: toDigits(r, MODULUS_DIGITS) }
 }
 
-/** Uniform in Z*_N. Draws 128 bits more than N has, so that the bias is negligible. */
+/**
+ * Returns a uniformly random element of Z*_N. It draws 128 bits more than N has, so that the modulo bias is negligible.
+ */
 function randomUnit(n: bigint): bigint {
   for (;;) {
     let value = 0n

@@ -42,7 +42,7 @@ const AHEAD_MAX = 64
 export const LIMITED_MS_MAX = 30_000
 /** The delay between attempts, in ms. */
 export const RETRY_MS = 1_000
-/** How often the iterator checks whether it has fallen behind and can prefetch, in blocks. */
+/** Number of blocks between checks of the network's height. The height tells the iterator how far it can prefetch. */
 const LOOK_EVERY = 64
 
 // Whether a failure may be temporary. That includes a proxy's 502 while its replica is down.
@@ -158,7 +158,8 @@ export class BlockStream {
       const isQuiet = isIdle && isFuture && (wait || to === undefined)
       if (isQuiet) this.#report(undefined)
       else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
-      // If enough replicas said `read/behind`, a correct one has already long-polled, so no pause is needed.
+      // If enough replicas returned `read/behind`, a correct one has already waited a few seconds for the block, so no
+      // further pause is needed.
       if (behind < confirmations) await waitToRetry(RETRY_MS, { clock, signal })
     }
     return undefined

@@ -17,7 +17,7 @@ import { unproven } from './state-answer.js'
 /** A result, or what went wrong at each replica. */
 export type BlockAnswer<T = ProvenBlockDocument> = Round<T>
 
-/** The newest block that the replicas prove. */
+/** The newest block that any replica has proven. */
 export interface Tip {
   /** Absent before the first block. */
   readonly block: ProvenBlockDocument | undefined

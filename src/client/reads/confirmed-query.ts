@@ -100,7 +100,8 @@ function noAgreement({ witnesses, urls }: Requests, attempts: readonly FailedAtt
 
 /**
  * Asks the preferred replica, and then all others for at least its height, so that the result is as fresh as that of a
- * plain query. If they disagree, because it lies or the state has changed meanwhile, the next replica takes its place.
+ * plain query. If they disagree, because the first replica lied or the state has changed meanwhile, it tries again with
+ * the next replica first.
  */
 async function confirmOnce(
   requests: Requests,

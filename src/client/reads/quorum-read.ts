@@ -36,8 +36,8 @@ export const HEIGHT_KEY = 'etalon/height'
  * - Writes in later views: there are none. Otherwise the answers would include this view's last header, which names its
  *   successor.
  *
- * The client also asks for newer views explicitly, because an old view may have more than f faulty members by now, or
- * one liar may pose as its only member.
+ * The client also asks for newer views explicitly, because an old view may have more than f faulty members by now, or a
+ * single liar may pose as the only member of an old one-replica view.
  */
 export class QuorumReads {
   readonly #requests: Requests
@@ -102,7 +102,10 @@ export class QuorumReads {
   }
 }
 
-/** Returns the newest answer of a view's members, and who they are. Two addresses of one replica count once. */
+/**
+ * Returns the newest answer from a view's members, and the ids of the members that answered. A replica with two
+ * addresses counts once.
+ */
 export function newestOf(view: View, answers: readonly Answer<StateAnswer>[]): QuorumState {
   const isMember = ({ replica }: StateAnswer): boolean => view.replicas.some(({ id }) => id === replica)
   const given = answers.flatMap((answer) => ('value' in answer ? answer.value : [])).filter(isMember)

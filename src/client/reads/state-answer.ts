@@ -32,7 +32,7 @@ interface StateDocument extends Omit<FinalityDocument, 'certificate'> {
   readonly replica: number
   readonly header: string
   readonly value: string | null
-  /** `null` at the genesis. */
+  /** The finality certificate, or `null` for the genesis state. */
   readonly certificate: FinalityDocument['certificate'] | null
   readonly proof: {
     readonly siblings: readonly (string | null)[]
@@ -48,7 +48,7 @@ export class UnknownView extends Error {
 /** The verified parts of an answer. */
 interface ProvenAnswer {
   readonly sealed: SealedHeader
-  /** Absent at the genesis. */
+  /** The proof that the header is final. Absent for the genesis state. */
   readonly finality: Finality | undefined
   readonly value: Uint8Array | undefined
   readonly proof: StateProof
@@ -83,7 +83,7 @@ export function readFiledAnswer(
   answer: Record<string, unknown>,
 ): VerifiedState {
   const proven = proveAnswer(light, sha256, key, answer as unknown as StateDocument)
-  // The format-2 release also wrote the number of the replica that answered.
+  // Files from the format-2 release also contain the id of the replica that answered, so allow that field in them.
   const { replica, ...covered } = answer
   const filed = isFormat2(light.genesis) && Number.isSafeInteger(replica) ? covered : answer
   if (!isSameJson(filedAnswer(key, proven), filed))

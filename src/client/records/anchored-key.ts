@@ -111,7 +111,7 @@ export async function* judgedRecords(
 ): AsyncGenerator<JudgedRecord> {
   let state: ProvenState | undefined
   for await (const record of anchoredRecords(client, instrument, filter)) {
-    // The newest record comes first, so this state is new enough for all.
+    // The newest record comes first, so a state that is new enough for it also covers all the older records.
     state ??= await stateOf(client, instrument, record.receipt.height)
     yield { ...record, legal: judgeAnchored(state, record.receipt), knownAtHeight: state.height }
   }

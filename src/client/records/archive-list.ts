@@ -49,6 +49,6 @@ export async function listArchives(query: Query, nowMs: TimeMs): Promise<readonl
   return all
 }
 
-/** Returns whether a replica with these versions of contracts runs pki 2.2.0 or later. */
+/** Returns whether a replica's list of contract versions has pki 2.2.0 or later in force. */
 export const runsPki22 = (versions: readonly { name: string; version: string; inForce: boolean }[] = []): boolean =>
   versions.some(({ name, version, inForce }) => inForce && name === 'pki' && !['2.0.0', '2.1.0'].includes(version))

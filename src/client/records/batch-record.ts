@@ -137,7 +137,10 @@ export interface ProvenKeys {
   readonly height: Height
 }
 
-/** Verifies state files of an instrument and returns the newest one, so nobody can hide an event with an older one. */
+/**
+ * Verifies state files of an instrument and returns the newest one, so that nobody can hide a later event by supplying
+ * an older file.
+ */
 export function newestState(
   light: LightClient,
   suite: CryptoSuite,

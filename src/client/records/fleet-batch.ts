@@ -5,7 +5,10 @@ import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** The tree of a fleet batch, which `pki.anchorRecords` anchors: records of any instruments under one root. */
+/**
+ * The Merkle tree of a fleet batch, which holds records from any number of instruments. `pki.anchorRecords` anchors its
+ * root.
+ */
 
 /** A record in a fleet batch, with the key that signed it. */
 export interface FleetEntry {

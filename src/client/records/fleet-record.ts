@@ -33,7 +33,10 @@ export interface FleetRecordFile extends FleetEntry {
 export interface FleetRecordVerdict extends BatchRecordVerdict {
   /** Organization that anchored the batch. */
   readonly organization: string
-  /** The network saw only the root, so it could not compare the counter with earlier ones. */
+  /**
+   * States that the record's counter was not checked. The network saw only the root, so it could not compare the
+   * counter with earlier ones.
+   */
   readonly counter: { readonly checked: false; readonly note: string }
 }
 
@@ -91,8 +94,8 @@ export function readFleetRecord(
   }
   const facts = { record, instrument, key, index, count, anchored }
   const verdicts = judgeByStates(light, suite, facts, [file.state, otherState], ({ counterSigned }, keys) => {
-    // The same rule as in `pki.anchor`. Without it, any organization could attach a counter of its choice to an old
-    // record.
+    // As in `pki.anchor`, an unsigned counter is accepted only from the organization that registered or operates the
+    // instrument. Otherwise, any organization could attach a counter of its choice to an old record.
     if (counterSigned || organization === keys.organization) return undefined
     if (operatesSince(keys, organization, anchored.height)) return undefined
     return `the counter is not signed, and ${organization} neither registered nor operates ${instrument}`

@@ -39,7 +39,7 @@ export async function* anchoredRecords(
 ): AsyncGenerator<ChainedEvent> {
   for await (const record of eventsOfChain(client, recordChain(instrument))) {
     const { timeMs } = record.receipt
-    // Block times never go back.
+    // Block times never decrease, so all remaining records are before the period too.
     if (timeMs < fromMs) return
     if (timeMs <= toMs && (register === undefined || isOfRegister(record, register))) yield record
   }

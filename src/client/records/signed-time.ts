@@ -41,7 +41,7 @@ export function signedTimeOfRecord(of: {
   readonly instrument: string
   readonly record: BareRecord
 }): SignedTime | null {
-  // Any curve will do here, because a record's contents do not depend on it.
+  // Any curve will do here, because the curve does not affect how a record's contents are parsed.
   const read = readCorrectedRecord('p256', { ...of.record, instrument: of.instrument })
   return isProblem(read) ? null : signedTime(read.timeMs, read.readings.at(-1)?.localMs, read.clock)
 }

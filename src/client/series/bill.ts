@@ -45,7 +45,7 @@ export interface Billed extends Decimal {
   readonly asThousands?: Decimal
 }
 
-/** A supplier either truncates or rounds all the readings on a bill. */
+/** The ways in which a supplier may shorten meter readings. A bill uses the same one for all its readings. */
 const READING_ROUNDINGS = ['down', 'half-up'] as const
 type ReadingRounding = (typeof READING_ROUNDINGS)[number]
 

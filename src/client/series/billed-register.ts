@@ -8,7 +8,7 @@ import type { BillLine } from './sources.js'
 /** Determines which register a bill refers to. */
 
 const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
-/** The four totals of imported energy that OCMF reserves for charging. */
+/** Matches the four OBIS codes that OCMF reserves for total imported charging energy. */
 const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
 
 /** Returns the quantity that a register measures. All import totals count as one, as they differ only by cable loss. */

@@ -18,7 +18,7 @@ const LINK_TAG = utf8('etalon/chain-link/1\0')
 /** Returns the time stored in a record's chain entry: its signed time, or 0 if it has no usable one. */
 export const chainTimeOf = (signed: SignedRecord): TimeMs => Math.max(0, judgedTime(signed) ?? 0)
 
-/** @param leaf the result of `fleetLeaf` */
+/** Returns the hash of a chain entry. @param leaf the record's leaf hash, from `fleetLeaf` */
 export const entryHash = (sha256: Sha256, timeMs: TimeMs, leaf: Uint8Array): Uint8Array =>
   hashParts(sha256, ENTRY_TAG, u64(timeMs), leaf)
 

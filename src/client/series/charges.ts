@@ -7,7 +7,7 @@ import { exactText } from './values.js'
 export interface Charge {
   user: string | undefined
   outlet: string | undefined
-  /** Its first and last disclosed values, which are not necessarily its start and end. */
+  /** The charge's first and last disclosed values, which are not necessarily its start and end. */
   readonly first: Value
   last: Value
   /** Its end values. There can be several, because a charge that a power failure interrupts ends again later. */
@@ -17,13 +17,14 @@ export interface Charge {
   /** Whether the signatures prove that its last end value and its start value belong to the same charge. */
   isConnected: boolean
   /**
-   * The values that are certain to enclose it: its own start and end, or values of adjacent charges at the same outlet.
+   * The readings that are certain to enclose the charge: its own start and end, or else readings of the adjacent
+   * charges at the same outlet.
    */
   low?: Value | undefined
   high?: Value | undefined
   /** An upper bound on its energy. */
   most?: Decimal
-  /** The value at which its range of the register overlaps with another charge's. */
+  /** The reading at which this charge's range of register values overlaps with another charge's. */
   overlap?: Value
 }
 

@@ -77,8 +77,8 @@ export function rangeFindings(
   if (startMs !== undefined && startMs + HOUR_MS >= earliestMs) {
     findings.push({ code: 'closings-missing', timeMs: startMs })
   }
-  // An organization's first archive also counts for the time before it was opened, because no other can have those
-  // records.
+  // An organization's first archive also covers the time before it was opened, because the organization has no earlier
+  // archive that could hold those records.
   const isLater = last.archive > 1 && last.openedMs > fromMs
   if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
     findings.push({ code: 'other-archive', timeMs: null })

@@ -17,7 +17,7 @@ export interface Counted extends Shown {
   readonly uncertaintyMs?: number
   /** How far the record's times were shifted by applying the time zone that the user specified, in ms. */
   readonly shiftMs?: number
-  /** The times in the record are implausible, so all its values count at `timeMs`. */
+  /** Set if the times in the record are implausible. All its values are then treated as measured at `timeMs`. */
   readonly isUndated?: boolean
 }
 
@@ -78,9 +78,9 @@ export function lastUntil(items: readonly { readonly timeMs: TimeMs }[], timeMs:
 }
 
 /**
- * Returns the indexes of the two items that enclose a period. The first precedes the first item after the period's
- * start, and the second follows the last item before its end. If one does not exist, its index is just outside the
- * list.
+ * Returns the indexes of the two items that enclose a period. The first index is just before the first item that is
+ * later than the period's start. The second is just after the last item that is earlier than the period's end. If one
+ * does not exist, its index is just outside the list.
  */
 export function enclosing(
   items: readonly { readonly timeMs: TimeMs }[],

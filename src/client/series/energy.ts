@@ -30,7 +30,7 @@ export interface SeriesCharge {
   readonly endMs: TimeMs | null
   /** Whether the signatures cover its start and end, and prove that they belong together. */
   readonly whole: boolean
-  /** Its contribution to the signed energy, and to the lower and upper bounds. */
+  /** This charge's contribution to the signed energy, and to the lower and upper bounds on that energy. */
   readonly kWh: string | null
   readonly leastKWh: string
   readonly mostKWh: string | null
@@ -44,7 +44,7 @@ export interface SeriesEnergy {
    * `transactions` sums the transactions that end in the period. `register` takes the increase in the register's value.
    */
   readonly basis: 'register' | 'transactions'
-  /** `null` if the series does not determine it. */
+  /** The signed energy, or `null` if the series does not determine it. */
   readonly kWh: string | null
   /** The finding that leaves the energy undecided. */
   readonly undecided: SeriesFindingCode | null
@@ -84,7 +84,7 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
  * a hidden transaction can only lower a sum.
  */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
-/** Findings on a register that still allow its values to bound the energy. */
+/** Findings on a register that do not prevent computing lower and upper bounds from its values. */
 const KEEP_RANGE: readonly SeriesFindingCode[] = ['boundary-apart', 'begin-missing', 'end-missing']
 /** Findings that mean that transactions may be missing. */
 const GAPS: readonly SeriesFindingCode[] = [
@@ -102,7 +102,7 @@ export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
 /** The result for one register's values, before the findings on the whole series are applied. */
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'charges'> {
   readonly steps: readonly Step[]
-  /** The last value of each of its charges. */
+  /** The final end value of each of the register's charges that has ended. */
   readonly ends: readonly Value[]
   /** The reason why no value was found for one of the period's boundaries. */
   readonly lack?: SeriesFindingCode
@@ -118,7 +118,8 @@ type Found = Omit<Register, 'register' | 'findings'> & {
 /** Returns the registers in the order of their names. */
 export function registersOf(streams: readonly Stream[], asked: EnergyQuestion): readonly Register[] {
   const { serial, inPlace, session } = asked
-  // If no record has the serial number, do not filter by it. It names either the whole instrument or a different one.
+  // If no record has the serial number, do not filter by it. The number then names either the instrument as a whole, or
+  // a different instrument.
   const question = serial !== undefined && namesSerial(streams, serial) ? asked : { ...asked, serial: undefined }
   return [...sourcesOf(streams, inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -228,7 +229,7 @@ export function recordsUsed(streams: readonly Stream[], registers: readonly Regi
 }
 
 /**
- * Returns whether a finding `not-signed` concerns only records whose time is uncertain, and whose energy still counts.
+ * Returns whether a `not-signed` finding concerns only records whose time is uncertain, and whose energy still counts.
  */
 export const concernsOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
 

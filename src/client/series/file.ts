@@ -36,7 +36,7 @@ export type SeriesEntry =
   | readonly [timeMs: TimeMs, leaf: Digest]
   | Digest
 
-/** A closing, with what it added to the chain of the instrument. */
+/** A closing of the archive, with the entries that it added to the instrument's chain. */
 export interface SeriesClosing {
   readonly root: Digest
   /** Time of its block. */
@@ -59,8 +59,8 @@ export interface SeriesFile {
   /** The contents of the state files for the instrument and for the last closing. */
   readonly states: { readonly instrument: string; readonly closing: string }
   /**
-   * The digest before the first closing, and the link in that closing. Absent if the series begins with the empty
-   * archive.
+   * The archive's digest before the first listed closing, and the instrument's chain link in that closing. Absent if
+   * the series begins with the empty archive.
    */
   readonly start?: { readonly digest: Digest; readonly link: Digest } | undefined
   readonly closings: readonly SeriesClosing[]
@@ -105,7 +105,10 @@ const series = record<SeriesFile>({
   closings: list(closing, 1, SERIES_CLOSINGS_MAX),
 })
 
-/** @param excess such as `has more than 8192 closings` */
+/**
+ * Creates the error for an oversized series. @param excess the limit that it exceeds, such as `has more than 8192
+ * closings`
+ */
 export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/too-large', `the series ${excess}`)
 
 /**

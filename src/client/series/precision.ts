@@ -3,11 +3,14 @@ import { withoutNoise } from './bill.js'
 import { exactDecimal, exactText } from './values.js'
 
 /**
- * Spreadsheets and JSON drop trailing zeros, so an amount in a list matches only at the finest precision of that list.
- * But a list may also mix precisions, so an amount differs only if it is wrong as written.
+ * Handles the precision of billed amounts in a list. Spreadsheets and JSON drop trailing zeros, so an amount counts as
+ * matching only if it matches at the finest precision used in the list. A list may also mix precisions, so an amount
+ * counts as differing only if it is wrong at its own precision.
  */
 
-/** No bill deliberately states an amount more precisely than a tenth of a watt hour. */
+/**
+ * Maximum number of decimal places in an amount in kWh. No bill deliberately states less than a tenth of a watt hour.
+ */
 const STATED_PLACES_MAX = 4
 /** Relative error of a single-precision float, with room for the rounding of its last printed digit. */
 const FLOAT_ERROR = 2 ** -22
@@ -20,6 +23,6 @@ export function cleanAmount(amount: Decimal): Decimal {
   return error > 0 && error < FLOAT_ERROR ? exactDecimal(rounded) : withoutNoise(amount)
 }
 
-/** Pads an amount with zeros. */
+/** Pads an amount with trailing zeros to at least `places` decimal places. */
 export const withPlaces = (amount: Decimal, places: number): Decimal =>
   places <= amount.places ? amount : { unscaled: amount.unscaled * 10n ** BigInt(places - amount.places), places }

@@ -14,11 +14,11 @@ import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './
 
 /** A record that a series discloses. */
 export interface Shown {
-  /** Time of its entry. */
+  /** The time stored in the record's chain entry. */
   readonly timeMs: TimeMs
   readonly key: number
   readonly record: BareRecord
-  /** Time of its closing. */
+  /** The time of the closing that added the record. */
   readonly closedMs: TimeMs
 }
 

@@ -36,7 +36,8 @@ export function readShown({ keys, shown }: ProvenChain): readonly (SignatureChec
     const key = keyOf(keys, number)
     const signed = key && readCorrectedRecord(key.curve, { ...record, instrument: keys.instrument })
     if (key === undefined || signed === undefined || isProblem(signed)) return undefined
-    // A later release may read a time that the gateway could not, so an entry without a time fits any record.
+    // An entry without a time matches any record, because a later release may be able to parse a time that the gateway
+    // could not.
     if (timeMs === 0 || timeMs === chainTimeOf(signed)) return { key, signed }
     throw notProven('a record has another time than its entry in the chain')
   })

@@ -31,7 +31,7 @@ export interface BillLine {
 
 export interface EnergyQuestion extends BillLine {
   readonly asked: Period
-  /** The part of that period in which the instrument was in place. */
+  /** The part of the `asked` period in which the instrument was installed. */
   readonly inPlace: Period
   /**
    * The kind of evidence. A `series` covers a whole period, and a `file` covers only the charges in it. A charge
@@ -45,13 +45,13 @@ type Errors = (readonly [at: number, record: Counted])[]
 
 export interface Value extends EnergyValue {
   readonly counted: Counted
-  /** Position of its record in its stream. */
+  /** The index of this value's record in its stream. */
   readonly place: number
   /** The time in the record. `timeMs` differs from it if the clock or its zone is uncertain. */
   readonly statedMs: TimeMs
   /**
-   * Whether it is only assumed to start or end its session. It is the session's first or last disclosed value, but the
-   * adjacent record is missing and could belong to the same session.
+   * Whether this value is only assumed to start or end its session. It is the session's first or last disclosed value,
+   * but the adjacent record is missing and could belong to the same session.
    */
   readonly isAssumed?: boolean
   /** The number of counter breaks before it. If two values have the same number, no record is missing between them. */
@@ -103,7 +103,7 @@ export const isWithin = (timeMs: TimeMs, { fromMs, toMs }: Period): boolean => t
 export interface Source {
   readonly values: readonly Value[]
   readonly hasTransactions: boolean
-  /** Its values outside transactions, from the first stream that has such a value in the period. */
+  /** The register's values outside transactions, from the first stream that has such a value in the period. */
   readonly plain: readonly Value[] | undefined
 }
 
@@ -174,7 +174,8 @@ function markByPlace(stream: Stream, place: number): Partial<Value> {
   const isLast = after?.session !== it.session
   const isSureFirst = before !== undefined && follows(before, it)
   const isSureLast = after !== undefined && follows(it, after)
-  // The record before a period is often the only disclosed record of its session.
+  // A session's only disclosed record counts as its end if a record may be missing before it, but not after it. That is
+  // typical of the last record before a period.
   if (isLast && (!isFirst || (isSureLast && !isSureFirst)))
     return { isPlain: false, marks: 'end', isAssumed: !isSureLast }
   return isFirst ? { isPlain: false, marks: 'begin', isAssumed: !isSureFirst } : { isPlain: false }

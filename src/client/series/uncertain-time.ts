@@ -14,7 +14,7 @@ import { energyValuesOf } from './values.js'
 /** Returns the UTC offset at an instant, in ms. */
 export type OffsetAt = (timeMs: TimeMs) => number
 
-/** Clocks that were never set count from 1970 or from 2000. */
+/** The earliest plausible signing time. Clocks that were never set count from 1970 or from 2000. */
 const PLAUSIBLE_MS_MIN = Date.UTC(2010, 0, 1)
 
 /** Returns whether `timeMs` is a plausible signing time for a record that is known to have existed at `knownMs`. */
@@ -70,6 +70,6 @@ export function beforeSuccessors(counted: readonly Counted[]): readonly Counted[
   return counted.map((it) => moved.get(it) ?? it)
 }
 
-/** Returns whether a record may truly lie on the other side of a boundary of a period. */
+/** Returns whether a record's time is so uncertain that it may really lie on the other side of a period boundary. */
 export const mayCrossBoundary = ({ timeMs, uncertaintyMs }: Counted, { fromMs, toMs }: Period): boolean =>
   uncertaintyMs !== undefined && Math.min(Math.abs(timeMs - fromMs), Math.abs(timeMs - toMs)) <= uncertaintyMs

@@ -7,13 +7,13 @@ export interface FailedAttempt {
   readonly error: EtalonError
   /** Whether another replica may succeed. */
   readonly elsewhere: boolean
-  /** An observer's refusal is never counted. */
+  /** Set if the response came from an observer, whose refusals never count towards f + 1. */
   readonly observer?: boolean
   /** Why the replica may be missing final blocks, if it reported that it is stale. */
   readonly stale?: string | undefined
   /** The delay after which a busy replica may accept the same request, in ms. */
   readonly retryAfterMs?: number
-  /** Whether the response was not read because of its size. */
+  /** Whether the response was rejected for being too large. */
   readonly isTooLong?: boolean
 }
 
@@ -72,8 +72,8 @@ export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !==
 
 /**
  * Returns the replicas whose oversized responses are worth downloading after all. Returns none if they are outnumbered
- * by replicas that suggest no such data exists. Otherwise a faulty replica could send hundreds of megabytes for any
- * missing block.
+ * by replicas that suggest no such data exists. Without this check, a faulty replica could send hundreds of megabytes
+ * for any missing block.
  */
 export function plausiblyLong(attempts: readonly FailedAttempt[]): readonly string[] {
   const long = attempts.filter(({ isTooLong }) => isTooLong)
@@ -90,7 +90,10 @@ const NO_OPINION: ReadonlySet<string> = new Set([
   'transaction/not-held',
 ])
 
-/** Combines the errors of all attempts. The answer of a replica is more useful than a failed connection. */
+/**
+ * Picks the error to report for failed attempts. It prefers a replica's response to a failed connection, because that
+ * says more.
+ */
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
   const answered = attempts.findLast(wasAnswered)
   if (answered !== undefined) return answered.error

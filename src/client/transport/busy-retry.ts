@@ -14,7 +14,7 @@ export interface RetryLimits {
   /** Deadline on the monotonic clock, after which no retry starts. None by default. */
   readonly endMs?: number
   readonly pauseMsMin?: number
-  /** Keeps a faulty replica from delaying a caller that has no deadline. */
+  /** The longest pause, in ms. It keeps a faulty replica from stalling a caller that has no deadline. */
   readonly pauseMsMax?: number
   /** Ends a pause at once. */
   readonly signal?: AbortSignal | undefined

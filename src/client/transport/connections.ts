@@ -11,7 +11,10 @@ interface Dispatcher {
   readonly constructor: new (options?: object) => Dispatcher
 }
 
-/** For each global dispatcher of `fetch`, the one to use instead. */
+/**
+ * Caches the replacement for each global `fetch` dispatcher, or `undefined` if that dispatcher is customized and must
+ * be kept.
+ */
 const replacements = new WeakMap<Dispatcher, Dispatcher | undefined>()
 
 export const socketOptions = (): object => names.socketOptions()
@@ -66,7 +69,7 @@ function isDefault(agent: Dispatcher): boolean {
 const withoutTimeout = (inner: Dispatcher | undefined): Pick<Dispatcher, 'dispatch'> | undefined =>
   inner && { dispatch: (options, handler) => inner.dispatch({ ...options, headersTimeout: 0 }, handler) }
 
-/** The global `fetch`, for the address of a replica. */
+/** Calls the global `fetch` for a replica's URL, with etalon's own DNS resolver where possible. */
 export function fetchReplica(url: string, init: RequestInit): Promise<Response> {
   const own = nameOf(url) === undefined ? undefined : dispatcher()
   const chosen = url.includes('/v1/attestations/') ? withoutTimeout(own ?? globalDispatcher()) : own

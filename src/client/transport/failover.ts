@@ -19,7 +19,7 @@ export function dialersOf(
   light: LightClient,
   known?: Requests,
 ): readonly (() => Promise<Channel>)[] {
-  // The channel of the format-2 release encoded certificates differently.
+  // Refuse format-2 networks, because their channel encoded certificates differently.
   refuseFormat2(light.genesis)
   const { sha256 } = options.suite ?? nobleSuite
   const requests = known ?? new Requests(options, light, sha256)
@@ -61,7 +61,7 @@ async function socketOf(
   headers: Readonly<Record<string, string>>,
 ): Promise<WebSocketLike> {
   if (options.webSocket !== undefined) return options.webSocket(url, headers)
-  // `ws` in Node. package.json replaces it for browsers.
+  // This import resolves to the `ws` package in Node. package.json maps it to a replacement in browsers.
   const { default: WebSocket } = await import('#web-socket')
   // Masking only exists to protect proxies from browser scripts. A zero mask saves both sides a pass over the bytes.
   const generateMask = (mask: Uint8Array): unknown => mask.fill(0)

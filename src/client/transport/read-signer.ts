@@ -10,7 +10,7 @@ const REUSED_MS = 30_000
 
 const isRecent = (sinceMs: TimeMs, nowMs: TimeMs): boolean => Math.abs(nowMs - sinceMs) < REUSED_MS
 
-/** Signs the reads of one client, and asks the signer as rarely as it can. */
+/** Signs one client's read requests, and calls the signer as rarely as possible. */
 export class ReadSigner {
   readonly #networkId: Uint8Array
   #allBlocks: { readonly header: Promise<string>; readonly sinceMs: TimeMs } | undefined

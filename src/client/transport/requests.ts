@@ -63,7 +63,7 @@ export class Requests {
   readonly #light: LightClient
   /** Monotonic time until which an address is tried last. */
   readonly #avoided = new Map<string, number>()
-  /** Addresses that serve members only. */
+  /** URLs of replicas that restrict reads to members. */
   readonly #restricted = new Set<string>()
   /**
    * URLs that need a separate signature for each block, as releases up to 0.5.0 do. Each entry expires at the given
@@ -103,7 +103,10 @@ export class Requests {
     return this.#tokenUrls ?? this.#urls
   }
 
-  /** f + 1, the number of replicas that must include a correct one. Await `views.refresh()` before relying on it. */
+  /**
+   * f + 1, the smallest number of replicas that is sure to include a correct one. Await `views.refresh()` before
+   * relying on it.
+   */
   get witnesses(): number {
     return quorumOf(this.#light.view.replicas.length).join
   }
@@ -271,7 +274,10 @@ export class Requests {
     }
   }
 
-  /** If an answer belongs to a newer view, fetches the links to it first. */
+  /**
+   * Parses an answer with `read`. If the answer belongs to an unknown view, fetches the links to that view and parses
+   * it again.
+   */
   async #readFollowing<T>(
     base: string,
     text: string,
@@ -301,7 +307,10 @@ function failedFetch(url: string, cause: unknown): FailedAttempt {
   return { url, error, elsewhere: true }
 }
 
-/** Errors after which another replica may succeed: this one failed, is slow or busy, or has pruned the block. */
+/**
+ * Returns whether an HTTP status means that another replica may succeed, because this one failed, is slow or busy, or
+ * has pruned the block.
+ */
 export const isElsewhere = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status)
 
 /** Refusals that any number of correct replicas may give while another one has the answer. */

@@ -7,10 +7,13 @@ import { MIB } from '../../base/units.js'
  * @limit bytes: It tries the next replica, and reads up to 500 MiB only if the others suggest that the answer is that long.
  */
 export const RESPONSE_BYTES_MAX = 8 * MIB
-/** Just below the longest string that V8 supports. */
+/** Size limit for responses that are allowed to be long. It is just below the longest string that V8 supports. */
 export const LONG_RESPONSE_BYTES_MAX = 500 * MIB
 
-/** Any query result fits into this many characters, however many values it has. */
+/**
+ * Length in characters up to which a response's JSON values are not counted. Any query result fits, however many values
+ * it has.
+ */
 const SHORT_LENGTH_MAX = 1_100_000
 /**
  * JSON values in such a response, if it has more than 1.1 million characters.
@@ -32,7 +35,10 @@ export async function responseText(response: Response, bytesMax: number): Promis
   return text
 }
 
-/** Counts the characters that can precede a value, even inside strings. */
+/**
+ * Returns whether a text may have more than `VALUES_MAX` JSON values. It overestimates by counting every character that
+ * can precede a value, even inside strings.
+ */
 function hasTooManyValues(text: string): boolean {
   const separator = /[,[{]/g
   let count = 0

@@ -1,7 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import type { FailedAttempt } from './attempts.js'
 
-/** Replicas report when they are behind or cut off, and clients pass that on. A faulty replica can conceal it. */
+/**
+ * Replicas report when they are behind or cut off, and clients pass that warning on. A faulty replica can conceal that
+ * it is stale.
+ */
 
 /** The lag at which an observer running release 0.6.0 counts as unhealthy, in ms. */
 const OLD_LAG_MS_MAX = 5_000

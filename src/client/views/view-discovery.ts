@@ -38,8 +38,8 @@ export interface DiscoveryOptions extends Environment {
 
 /**
  * Brings a light client up to the network's current view. This must be done before counting replicas' answers: if the
- * network has grown, a single liar may be f + 1 in an old view. View links are self-verifying, so one correct response
- * is enough.
+ * network has grown, a single liar may be enough to make up f + 1 in an old, smaller view. View links are
+ * self-verifying, so one correct response is enough.
  */
 export class ViewDiscovery {
   readonly #options: DiscoveryOptions

@@ -26,7 +26,7 @@ export interface PageRequest {
   readonly signal: AbortSignal | null
 }
 
-/** Rejects if the replica does not respond with a JSON object. */
+/** Fetches one page of view links. Rejects if the replica does not respond with a JSON object. */
 export async function fetchViewsPage(
   environment: Environment,
   sha256: Sha256,
