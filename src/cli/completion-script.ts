@@ -30,7 +30,10 @@ export function completionScript(program: CommandUnknownOpts, shell: Shell): str
   return `${prelude}${bashScript(places)}`
 }
 
-/** The script finds the current command as the longest sequence of known command names before the cursor. */
+/**
+ * Returns the completion script for bash. The script finds the current command as the longest sequence of known command
+ * names before the cursor.
+ */
 function bashScript(places: readonly Place[]): string {
   const known = places.flatMap(({ path }) => (path.length === 0 ? [] : [`'${path.join(' ')}'`]))
   const cases = places.map(

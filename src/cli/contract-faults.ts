@@ -14,7 +14,7 @@ interface LoggedFault {
   readonly replica: number
   readonly contract: string
   readonly method: string
-  /** Absent for a query. */
+  /** The id of the transaction. Absent for a query. */
   readonly transaction?: Digest
   readonly problem: string
 }
@@ -54,7 +54,8 @@ export function reportFaults(folder: string): () => Promise<void> {
   const report = async (): Promise<void> => {
     for await (const fault of faultsIn(chunksOf(log, () => follows, statSync(log).size))) {
       const text = `${fault.contract} ${fault.method} ${VERBS.get(fault.msg)}: ${fault.problem}`
-      // Avoid duplicates: every replica logs a transaction's fault and its warnings, but only one answers a query.
+      // Avoid duplicates. Every replica logs a transaction's fault, so print only replica 0's entry, and print each
+      // warning once. A query runs on a single replica, so its fault is printed from any.
       const isRepeated = warnings.has(text) || (fault.transaction !== undefined && fault.replica !== 0)
       if (!isRepeated) say(text)
       if (fault.msg !== 'a contract failed') warnings.add(text)

@@ -185,12 +185,13 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
 
 export const COMMANDS: Readonly<Record<string, Entry>> = Object.assign({}, ...Object.values(GROUPS))
 
-/** @param names top-level commands to load; the others have only a name and a description */
+/** Builds the command tree. @param names top-level commands to load; the others have only a name and a description */
 export async function createProgram(names = Object.keys(COMMANDS)): Promise<CommandUnknownOpts> {
   const program = new Command('etalon')
     .description('BFT consensus node for legal metrology')
     .version(RELEASE)
-    // `etalon init` and its subcommands have options with the same names.
+    // Tie each option to the command that it follows, because `etalon init` and its subcommands have options with the
+    // same names.
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all commands)')
     .addHelpText('after', AFTER_HELP)

@@ -74,7 +74,7 @@ async function ownContracts(modules: readonly string[]): Promise<readonly Contra
 
 async function versionsInForce(config: NodeConfig): Promise<readonly ContractVersion[]> {
   const runtime = await configuredRuntime(config)
-  // Only a replica may create its ledger.
+  // Do not open a ledger that does not exist yet. Opening would create it, and only its replica may do that.
   if (!existsSync(join(config.data, 'ledger'))) return runtime.inForce(1, new Map()).versions
   const ledger = await openConfiguredLedger(config, { runtime })
   try {

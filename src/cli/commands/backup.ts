@@ -7,7 +7,10 @@ import { command } from '../command.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'
 
-/** Copies only what is safe to restore: the key file, its marker and the ledger, but never the write-ahead log. */
+/**
+ * Backs up a replica. It copies only what is safe to restore: the key file, its marker and the ledger, but never the
+ * write-ahead log.
+ */
 export const backup = command('backup')
   .requiredOption('--config <file>', "the replica's config file")
   .requiredOption('--out <folder>', 'folder to create')

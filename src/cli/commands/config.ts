@@ -7,7 +7,7 @@ import { columns } from '../table.js'
 
 /** A setting as the replica uses it. */
 interface Setting {
-  /** Such as `api.port`. */
+  /** The setting's dotted name, such as `api.port`. */
   readonly name: string
   readonly value: unknown
   readonly origin: 'file' | 'default' | 'environment'
@@ -46,7 +46,10 @@ function settingsOf(config: NodeConfig): readonly Setting[] {
   ]
 }
 
-/** @param given the settings that are present in the config file */
+/**
+ * Lists settings by name, and marks each as coming from the file or from a default. @param given the settings that are
+ * present in the config file
+ */
 const settingsIn = (values: object, given: object, prefix = ''): readonly Setting[] =>
   Object.entries(values)
     .map(([name, value]): Setting => ({ name: `${prefix}${name}`, value, origin: name in given ? 'file' : 'default' }))

@@ -16,9 +16,10 @@ async function checkRunning(
   status: NodeStatus | 'busy',
 ): Promise<readonly Finding[]> {
   const machine = await checkMachine(config, freeBytesMin)
-  // Prefer the replica's own sandbox test, because its process may be bundled or have different limits than this one.
+  // Prefer the sandbox test that the running replica reports, because its process may be bundled or have different
+  // limits than this command's.
   const hasOwnTest = status !== 'busy' && status.withoutSandbox !== undefined
-  // Include the replica's own address, which tests its reverse proxy.
+  // Check the replica's own address too, because that tests its reverse proxy.
   const links = await checkLinks(config, await ownVoters(config))
   return [
     ...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'),

@@ -33,7 +33,8 @@ export const encrypt = command('encrypt')
   })
 
 /**
- * Refuses to continue if the replica is running, because it could not rewrite its key file without the new passphrase.
+ * Refuses to continue if the replica is running, because the replica does not know the new passphrase, and so could no
+ * longer rewrite its key file.
  */
 async function refuseRunning(path: string): Promise<void> {
   const data = lastDataFolder(path)

@@ -218,7 +218,10 @@ const HEADINGS = [
 /** Maximum number of candidate members that an unresponsive replica's row lists. More would make the table too wide. */
 const ALTERNATIVES_SHOWN = 3
 
-/** @param unanswered the members to which the unresponsive addresses may belong, if known */
+/**
+ * Returns the table cells for one replica. @param unanswered the members to which the unresponsive addresses may
+ * belong, if known
+ */
 function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly string[] {
   if ('error' in row) {
     const named = unanswered.length > ALTERNATIVES_SHOWN ? [] : unanswered

@@ -25,7 +25,7 @@ import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.j
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
-/** The demo needs organizations with every role, even if only some of them run a replica. */
+/** Minimum number of organizations. The demo needs one with every role, even if only some of them run a replica. */
 const ORGANIZATIONS_MIN = 4
 /** Highest TCP port. */
 const PORT_MAX = 65_535
@@ -162,7 +162,7 @@ const everyReplica = (cluster: LocalCluster): readonly ClusterReplica[] => [
   ...cluster.runningObservers(),
 ]
 
-/** Replaces the file atomically, because it may be read at any time. */
+/** Saves the demo's latest receipt. The file is replaced atomically, because it may be read at any time. */
 function writeReceipt(path: string, demo: DemoWorld | undefined): void {
   if (demo?.lastReceipt === undefined) return
   replaceFile(path, demo.lastReceipt.file, 0o666)

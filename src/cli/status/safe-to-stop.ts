@@ -6,7 +6,10 @@ import { failUnless, printResult, WaitText } from '../output.js'
 
 const POLL_MS = 500
 
-/** Runs `status --safe-to-stop`. It retries for `waitMs`, and always finishes a check that has found no problem so far. */
+/**
+ * Runs `status --safe-to-stop`. It retries for `waitMs`, but runs longer to finish a check that has found no problem so
+ * far.
+ */
 export async function checkSafeToStop(
   urls: readonly string[],
   waitMs: number,

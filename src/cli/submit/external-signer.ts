@@ -17,8 +17,8 @@ const lastSignatures = new Map<string, Promise<unknown>>()
 let reportFailure: (error: EtalonError) => void
 
 /**
- * Resolves when the signer fails. A service must keep running in that case, because its supervisor would otherwise
- * restart it and retry the signer.
+ * Resolves when the signer fails. A long-running service must not exit in that case, because its supervisor would
+ * restart it, and repeated wrong PINs could lock the signing device.
  */
 export const signerFailed = new Promise<EtalonError>((resolve) => {
   reportFailure = resolve

@@ -45,7 +45,9 @@ function names(): readonly string[] {
 interface Progress {
   /** The process that is waiting for its outcome. */
   readonly pid?: number
-  /** Set if it was refused, but by too few replicas to rule out that a faulty one still gets it executed. */
+  /**
+   * Set if the transaction was refused, but by too few replicas to rule out that a faulty one still gets it executed.
+   */
   readonly refused?: boolean
 }
 

@@ -102,8 +102,8 @@ const hasOptions = ({ key, organization, client, tokenFile, url, up, genesis }: 
   [key, organization, client, tokenFile, url, up, genesis].some((option) => option !== undefined)
 
 /**
- * Uses OpenSSL for Ed25519. It signs a hundred times faster than JavaScript, which would take a fifth of a command's
- * run time.
+ * Creates a signer that uses native code for Ed25519. That is a hundred times faster than signing in JavaScript, which
+ * would take a fifth of a command's run time.
  */
 const nativeSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
   keyType === 'ed25519'

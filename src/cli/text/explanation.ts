@@ -46,8 +46,9 @@ export function explain(rows: readonly Row[]): Explanation {
   const problems = states.flatMap(({ organization, health, problem }) =>
     problem === undefined ? [] : [`${organization} ${health === 'halted' ? 'halted' : 'has a problem'}: ${problem}`],
   )
-  // A replica that is only following, or that its peers cannot reach, has more information about itself than they do.
-  // Skip duplicate processes with the same key: they receive few messages, so their reports are misleading.
+  // Include each replica's own advice, because one that is only following, or that its peers cannot reach, knows more
+  // about its state than they do. Skip duplicate processes with the same key: they receive few messages, so their
+  // reports are misleading.
   const reports = states.flatMap((state) =>
     state.advice === undefined ||
     newIn(state.advice, best).length === 0 ||

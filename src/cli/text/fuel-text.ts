@@ -1,7 +1,7 @@
 import type { FuelReport, Row } from '../../apps/verify/fuel/report.js'
 import { columns, indent, wrap } from '../table.js'
 
-/** Breaks long texts into several rows. Only the first one has the label. */
+/** Wraps each long text over several rows. Only the first of those rows has the label. */
 const wrapped = (rows: readonly Row[]): readonly Row[] =>
   rows.flatMap(([label, text]) =>
     wrap(text, 80)

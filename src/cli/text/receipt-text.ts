@@ -40,7 +40,10 @@ export function deviceValuesRows(calibration?: (Pick<Calibration, 'values'> & Pa
   return [['device values', `${fieldsText(values)}${revision === undefined ? '' : ` (revision ${revision}${start})`}`]]
 }
 
-/** Describes who computed a measurement. For an attested result, the finality certificate does not vouch for that. */
+/**
+ * Describes who computed a measurement. An attested result was computed only by its attesters, so the finality
+ * certificate does not vouch for the computation.
+ */
 function computedByRows({ attestation }: Pick<Measured, 'attestation'>): readonly Row[] {
   if (attestation === undefined || attestation === null) return [['computed by', 'all replicas']]
   const { attesters, independent } = attestation

@@ -10,7 +10,7 @@ interface Verdicts {
   /** The key's number in the instrument's record, or else a description of the key. */
   readonly key: number | string
   readonly cryptographic: { readonly verdict: string; readonly problem?: string | undefined }
-  /** `null`: nothing is known about the key. */
+  /** The verdict on the key's legal status, or `null` if nothing is known about the key. */
   readonly legal: BatchLegalVerdict | null
   /** Height at which the key's status was read. */
   readonly knownAtHeight: number | null
@@ -75,7 +75,7 @@ function timesText({ timeMs, possibleMs }: BatchLegalVerdict): string {
 const TOO_OLD =
   'NOT DECIDED: its status is only known up to a height before the record was anchored; pass a newer proof with --proof'
 
-/** Descriptions of the findings that do not claim that the signature is good. */
+/** Descriptions of the findings, worded so that none claims that the signature is good. */
 const UNPROVEN_FINDINGS = {
   ...RECORD_FINDINGS,
   'signature-not-der': 'The signature is not in the DER encoding that the format requires.',

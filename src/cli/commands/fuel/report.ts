@@ -99,7 +99,7 @@ const reportJson = (
   to,
   calculation,
   results: published.map(({ result }) => result),
-  /** Stations that the fleet matched by hand, so the match cannot be verified. */
+  /** Stations that the fleet operator matched by hand. These matches cannot be verified. */
   corrected: [...new Set(published.filter(({ isCorrected }) => isCorrected).map(({ result }) => result.station))],
   unmatched: unmatched.map(resultJson),
 })

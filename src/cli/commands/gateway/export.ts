@@ -27,7 +27,7 @@ archive, for which the temporary folder (TMPDIR) needs room.`,
     const { fromMs = 0, toMs = SERIES_TIME_MS_MAX } = readPeriod(options)
     warnOfDamagedBackup(options.data)
     const work = mkdtempSync(join(tmpdir(), 'etalon-gateway-export-'))
-    // The copy contains personal data, so it must not outlive the command.
+    // The temporary copy of the archive contains personal data, so delete it even if the command is interrupted.
     const remove = (): void => rmSync(work, { recursive: true, force: true })
     const unlisten = onceStopped(() => {
       remove()

@@ -135,7 +135,7 @@ export const verifyExport = checking('verify-export')
     printLogExport(options.json, verifyLogExport(light, readTextFile(path)))
   })
 
-/** @param more extra fields for the JSON result */
+/** Prints a verified log export. @param more extra fields for the JSON result */
 export function printLogExport(json: boolean | undefined, log: LogExport, more: object = {}): void {
   const { chain, filter, entries, height } = log
   printEntries(json, chain, entries, { period: periodOf(filter), height, ...more })

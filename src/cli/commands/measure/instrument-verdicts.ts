@@ -10,7 +10,7 @@ interface Sources {
   readonly light: LightClient
   /** The path of a file from `etalon meter proof`. */
   readonly proof: string | undefined
-  /** `undefined` if no replica is known. */
+  /** A client for reading the instrument's state, or `undefined` if no replica is known. */
   readonly client: EtalonClient | undefined
 }
 

@@ -26,9 +26,12 @@ import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
 interface Measurement {
   readonly system: string
   readonly version: string
-  /** Absent if the software has no such version. */
+  /** The record of the requested version. Absent if the software has no such version. */
   readonly used: SoftwareRecord | undefined
-  /** The height at which `used` was read. Replicas that are behind must not report the version as missing. */
+  /**
+   * The height at which `used` was read. Replicas wait for it, so that one that is behind does not report the version
+   * as missing.
+   */
   readonly minHeight: Height
   readonly rawData: Uint8Array
   /** Returns the instrument's counter and signature. */

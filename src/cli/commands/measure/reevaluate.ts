@@ -28,7 +28,10 @@ import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 import { type Recomputed, recomputeProgram } from './recompute-program.js'
 import { measuredText } from './systems.js'
 
-/** How long each replica gets to report a withdrawal or a revocation. The command also works without a response. */
+/**
+ * How long each replica gets to report a withdrawn version or a revoked key, in ms. The command also works without a
+ * response.
+ */
 const REPLICA_TIMEOUT_MS = 10_000
 
 /**

@@ -143,7 +143,10 @@ export function measuredText(measured: Measured, { isLocal = false, verdicts }: 
   return card(`${software} ${version}: ${verdict}${reservation(findings, verdicts)}`, rows)
 }
 
-/** The algorithm's verdict covers only the calculation, so the headline also names a problem with the instrument. */
+/**
+ * Returns a caveat for the headline if there is a problem with the instrument. The algorithm's own verdict covers only
+ * the calculation.
+ */
 function reservation(findings: readonly string[], verdicts: ResultVerdicts | undefined): string {
   if (verdicts?.legal.verdict === 'not-entitled') return ", but the instrument's key was not entitled to sign"
   return findings.includes('verification-expired') ? ", but the instrument's verification had expired" : ''

@@ -116,7 +116,10 @@ function documentOf(record: JudgedRecord) {
   }
 }
 
-/** A local time gets a separate field, so that no program mistakes it for UTC. */
+/**
+ * Returns the JSON fields for a signed time. A local time gets a separate field, so that no program mistakes it for
+ * UTC.
+ */
 const timeFields = (time: SignedTime | null) => ({
   signedTime: time === null || time.isLocal ? null : timeText(time.timeMs),
   signedLocalTime: time?.isLocal === true ? localTimeText(time.timeMs) : null,

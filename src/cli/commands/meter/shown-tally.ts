@@ -30,7 +30,7 @@ export class ShownTally extends Tally {
     return `${counts}, ${seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`} left`
   }
 
-  /** @param stopped why the run ended early */
+  /** Returns the final result as JSON and as text. @param stopped why the run ended early */
   result(path: string, report: string | undefined, stopped: unknown): { readonly json: object; readonly text: string } {
     const { rows, done, already, refused, unknown } = this
     const unsent = rows - this.settled

@@ -23,7 +23,7 @@ function statementRows({ document, old, signatures, needed, digest }: Statement)
   ] as const
 }
 
-/** @param more extra fields for the JSON result */
+/** Prints a recovery statement. @param more extra fields for the JSON result */
 export function printStatement(
   json: boolean | undefined,
   statement: Statement,

@@ -52,7 +52,7 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
 }
 
 /**
- * Checks that the flags apply to this kind of file, and returns whether they ask for its age.
+ * Checks that the flags apply to this kind of file, and returns whether they request a check of its time stamps.
  * @throws EtalonError `verify/bad-option`
  */
 function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, ...flags }: VerifyOptions): boolean {
