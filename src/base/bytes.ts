@@ -3,7 +3,8 @@ import { NodeBuffer } from './node-buffer.js'
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 /**
- * V8 keeps arrays of up to 64 bytes on its heap. Passing one to native code moves it out, which costs more than a copy.
+ * A reusable buffer for small inputs. V8 keeps arrays of up to 64 bytes on its heap, and passing one to native code
+ * moves it off the heap, which costs more than copying it here.
  */
 const smallCopy = new Uint8Array(64)
 
@@ -32,7 +33,7 @@ export const hexDigitAt = (text: string, at: number): number => DIGITS[text.char
 export function fromHex(text: string, length: number = text.length / 2): Uint8Array | undefined {
   if (text.length !== length * 2) return undefined
   const bytes = new Uint8Array(length)
-  // Turns negative, and stays so, if any character is not a hex digit.
+  // The bitwise OR of all digit values. It is negative if any character is not a hex digit.
   let all = 0
   for (let i = 0; i < length; i++) {
     const high = hexDigitAt(text, 2 * i)

@@ -1,6 +1,6 @@
 /**
- * `import.meta.url` may be undefined in a CommonJS bundle. With this fallback, the module still loads, although no
- * files are found.
+ * This module's URL. `import.meta.url` may be undefined in a CommonJS bundle. With the fallback, the module still loads
+ * there, although no files are found.
  */
 const HERE: string = import.meta.url ?? 'file:///'
 

@@ -14,5 +14,8 @@ export function unlessDamaged<T>(read: () => T): T | undefined {
   }
 }
 
-/** Describes damage to a remote reader. LevelDB's I/O errors contain paths, which stay in the log. */
+/**
+ * Returns a damage error's message for a remote client. It strips the file paths in LevelDB's I/O errors, which belong
+ * only in the log.
+ */
 export const damageText = ({ message }: EtalonError): string => message.replace(/IO error: .*: /s, '')

@@ -1,6 +1,6 @@
 /**
- * Every error of the program: what happened and what the reader can do. The types of `EtalonError`, the HTTP problems
- * of a replica and docs/reference/errors.md are made from this catalogue. Codes are never renamed or reused. Contracts
+ * The catalogue of all errors, each with what happened and what the user can do. The error code types, a replica's HTTP
+ * problem documents and docs/reference/errors.md are derived from it. Codes are never renamed or reused. Contracts
  * describe their refusals themselves.
  */
 
@@ -15,7 +15,7 @@ export interface ErrorEntry {
 
 interface ErrorGroup {
   readonly title: string
-  /** Markdown for the reference page. */
+  /** The group's introduction on the reference page, in Markdown. */
   readonly intro?: string
   readonly errors: Readonly<Record<string, ErrorEntry>>
 }

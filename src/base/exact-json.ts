@@ -3,7 +3,7 @@
  * members with the same name. `parseExactJson` rejects such documents instead.
  */
 
-/** Strings, numbers, and the characters that structure a document. Call it only on valid JSON. */
+/** Matches JSON strings, numbers and structural characters. Use it only on text that is known to be valid JSON. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],:]/g
 
 /** @throws SyntaxError if the text is not JSON, repeats a name in an object, or contains a number that would change */

@@ -51,7 +51,7 @@ const FORMAT_NAME = /^etalon-([a-z-]{1,32})-([1-9][0-9]{0,8})$/
 /**
  * Returns the error for data that a newer release wrote.
  * @param what the file or folder, as the subject of a sentence
- * @param code the ledger and the write-ahead log have codes of their own
+ * @param code overrides the error code, for the ledger and the write-ahead log
  */
 export function newerRelease(
   what: string,
@@ -86,7 +86,10 @@ export function refuseNewer(error: EtalonError | undefined): void {
   if (error !== undefined) throw error
 }
 
-/** Returns the options of an error about a document. If it has an unknown field, the remedy suggests an upgrade. */
+/**
+ * Returns the error options for an invalid document. If the problem is an unknown field, the remedy suggests an
+ * upgrade.
+ */
 export function unknownFieldOptions(code: ErrorCode, problem: string): ErrorOptions {
   if (!problem.includes('unknown field ')) return {}
   return { remedy: `${ERRORS[code].remedy} A newer release may have written this field; if so, upgrade etalon.` }

@@ -30,7 +30,10 @@ export function runForeign<T>(code: () => T, watcher: Watcher = UNWATCHED): T {
   }
 }
 
-/** The hooks slow down all promises of the process, so they are on only while foreign code runs or waits. */
+/**
+ * Installs the promise hooks. They slow down every promise in the process, so they stay installed only while a
+ * contract's code is running or awaiting.
+ */
 function startHooks(): void {
   if (stopHooks !== undefined) return
   stopHooks = nodeProcess?.getBuiltinModule('node:v8').promiseHooks.createHook({

@@ -1,5 +1,6 @@
 /**
- * Returns a function that computes each result once. It never forgets, so the program must determine the set of keys.
+ * Returns a function that computes each result once. Results are never evicted, so the keys must come from a bounded
+ * set.
  *
  * @example
  * const counterOf = memoize((kind: string) => `frames.${kind}`)

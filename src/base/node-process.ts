@@ -10,7 +10,7 @@ export interface ChildProcess {
   unref(): void
 }
 
-/** Lines and columns count from 0. */
+/** The original position that a source map lookup returns. Lines and columns count from 0. */
 interface SourceMapEntry {
   readonly originalSource?: string | null
   readonly originalLine?: number

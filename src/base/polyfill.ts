@@ -2,6 +2,7 @@
  * libp2p calls `Promise.withResolvers`, which Node 20 lacks. Every entry point, worker and test set-up imports this
  * file first.
  */
+
 type WithResolvers = typeof Promise & { withResolvers?: unknown }
 
 if ((Promise as WithResolvers).withResolvers === undefined) {

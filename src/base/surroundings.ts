@@ -13,17 +13,23 @@ type Callable = (this: unknown, ...args: unknown[]) => unknown
 
 /** A source of nondeterminism. */
 export interface Source {
-  /** Completes "the outcome depends on …". */
+  /** The source's name, to complete the sentence "the outcome depends on …". */
   readonly text: string
   /** Whether its values vary between runs even on the same machine. */
   readonly isUnsteady: boolean
-  /** Replaces the functions that read it. @param onRead called at every use */
+  /**
+   * Replaces the functions that read this source, and returns the functions that undo that. @param onRead called on
+   * every read
+   */
   change(shift: Shift, onRead: () => void): readonly Restore[]
 }
 
-/** About fifty years. It is deliberately not a whole number of seconds, minutes, hours or days. */
+/**
+ * How far the clock is shifted: about fifty years. It is deliberately not a whole number of seconds, minutes, hours or
+ * days.
+ */
 const CLOCK_SHIFT_MS = 1_600_045_678_901
-/** 13 h 15 min, so that a shift in at least one direction changes the date. */
+/** How far the time zone is shifted: 13 h 15 min, so that a shift in at least one direction changes the date. */
 const ZONE_SHIFT_MS = 47_700_000
 const LOCAL_TIME = /^(get(FullYear|Month|Date|Day|Hours|Minutes)|to(Locale)?(Date|Time)?String)$/
 const LOCAL_SETTERS = ['setFullYear', 'setMonth', 'setDate', 'setHours'] as const
@@ -139,12 +145,12 @@ function runChanged<T>(restores: readonly Restore[], code: () => T): T {
   try {
     return code()
   } finally {
-    // Two sources replace `Date`, so the last change is undone first.
+    // Undo the changes in reverse order, because the clock and the time zone both replace `Date`.
     for (const restore of [...restores].reverse()) restore()
   }
 }
 
-/** Runs code with the true values of all sources, and returns those that it read. */
+/** Runs code without shifting any source, and returns its result together with the sources that it read. */
 export function runObserved<T>(code: () => T): { readonly result: T; readonly read: ReadonlySet<Source> } {
   const read = new Set<Source>()
   const restores = [clock, random, zone, environment].flatMap((source) => source.change(0, () => read.add(source)))

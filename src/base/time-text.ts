@@ -20,7 +20,7 @@ export function parseTime(text: string): number | undefined {
   const date = ISO_TIME.exec(text)?.[1]
   const timeMs = Date.parse(text)
   if (date === undefined || Number.isNaN(timeMs)) return undefined
-  // Date.parse reads 30 February as 2 March.
+  // Check that the date exists, because `Date.parse` reads 30 February as 2 March.
   return new Date(`${date}T00:00:00Z`).toISOString().startsWith(date) ? timeMs : undefined
 }
 
@@ -31,8 +31,8 @@ export function parseTime(text: string): number | undefined {
 const STATED_TIME = /(?<= (?:at|after|time is|block time|block \d+ of) )\d{13}(?=$|[,;. ])/g
 
 /**
- * Returns the reason of a refusal with readable times. Contracts write times in milliseconds, and their text is part of
- * the receipt, so only what people see can change.
+ * Rewrites the timestamps in a refusal message as ISO 8601, for display. Contracts write times in milliseconds, and
+ * cannot change that, because their messages are part of the receipts.
  * @example refusalText('key 1 of m-1 expired at 1772362800000') // 'key 1 of m-1 expired at 2026-03-01T11:00:00.000Z'
  */
 export const refusalText = (detail: string): string => detail.replaceAll(STATED_TIME, (ms) => timeText(Number(ms)))

@@ -13,7 +13,7 @@ interface Curve {
   readonly bytes: number
   /** Order of the group, big-endian. */
   readonly order: Uint8Array
-  /** DER of a SubjectPublicKeyInfo (RFC 5480) up to the point, uncompressed and compressed. */
+  /** The DER bytes that precede the point in a SubjectPublicKeyInfo (RFC 5480), for each point encoding. */
   readonly spki: { readonly uncompressed: Uint8Array; readonly compressed: Uint8Array }
   readonly noble: () => NobleCurve
 }

@@ -13,7 +13,10 @@ function yKey(encoded: Uint8Array): string {
   return String.fromCharCode(...encoded.subarray(0, 31), (encoded[31] as number) & 0x7f)
 }
 
-/** y < p = 2^255 - 19, and not x = 0 with the sign bit set (those two points have small order anyway). */
+/**
+ * Returns whether a point's y coordinate is below p = 2^255 - 19. The other non-canonical form, x = 0 with the sign bit
+ * set, needs no check here, because both points with x = 0 have small order.
+ */
 function isCanonical(encoded: Uint8Array): boolean {
   if (((encoded[31] as number) & 0x7f) !== 0x7f) return true
   for (let i = 30; i > 0; i--) if (encoded[i] !== 0xff) return true

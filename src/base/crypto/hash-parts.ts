@@ -20,7 +20,7 @@ export const PAIR_LENGTH = 2 * HASH_LENGTH
 /** The size of the shared buffer, enough for a transaction or a receipt. Longer input gets its own allocation. */
 const SHARED_LENGTH = 68 * 1024
 
-/** Shared by all calls, because an allocation outside the heap costs more than the hash of a small input. */
+/** An input buffer shared by all calls, because allocating off the heap costs more than hashing a small input. */
 const shared = new Uint8Array(SHARED_LENGTH)
 /**
  * Cached prefixes of `shared`, indexed by length. For short inputs, creating a subarray is a noticeable part of the

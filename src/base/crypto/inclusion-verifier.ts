@@ -9,7 +9,7 @@ export interface Inclusion {
   readonly path: readonly Uint8Array[]
 }
 
-/** A claim on its way up the tree. */
+/** The state of one inclusion claim as verification moves up the tree, level by level. */
 interface Climber {
   readonly path: readonly Uint8Array[]
   /** Position in the current level. */
@@ -48,7 +48,7 @@ export function verifyInclusions(
   let climbers = claims.map(({ index, path }, i): Climber => ({ path, index, step: 0, at: i * HASH_LENGTH }))
   for (let width = size; width > 1; width = widthAbove(width)) {
     const hashed: Climber[] = []
-    /** The last node of an odd level moves up unchanged. */
+    /** Claims whose node is the last one of an odd-sized level. Such a node has no sibling, and moves up unchanged. */
     const lifted: Climber[] = []
     for (const climber of climbers) {
       const { index } = climber

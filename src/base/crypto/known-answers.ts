@@ -65,7 +65,7 @@ const ECDSA: Readonly<Record<EcdsaCurve, { hash: EcdsaScheme['hash']; key: strin
 
 const ED25519_KEY = '6kpsY+KcUgq+9VB7Ey7F+ZVHdq6+vnuSQh7qaRRG0iw='
 const ED25519_SIGNATURE = 'HXcnArS/aSdlAkRGZ6IJWLFfYRFQPKApxsD0wmnTYo8Zr7GrLS8AeLKk5ad/8lOU/ZG/bGWAjQHLpnpXJ3I9BA=='
-/** The same signature with S + L in place of S. Lax verifiers accept it. */
+/** The same signature with its scalar S replaced by S + L, where L is the group order. Only lax verifiers accept it. */
 const ED25519_UNREDUCED = 'HXcnArS/aSdlAkRGZ6IJWLFfYRFQPKApxsD0wmnTYo8Gg6cISJIS0IhB3Upe7DKp/ZG/bGWAjQHLpnpXJ3I9FA=='
 
 const bytes = (base64: string): Uint8Array => fromBase64(base64) as Uint8Array
@@ -95,7 +95,10 @@ function withHighS({ scheme, signature }: GoodSignature): Uint8Array {
   return concatBytes(signature.subarray(0, length), fromHex(s.toString(16).padStart(2 * length, '0')) as Uint8Array)
 }
 
-/** One leaf of each length from 0 to 130 bytes, with neighbours that need different numbers of blocks. */
+/**
+ * Returns one leaf of each length from 0 to 130 bytes, shuffled so that neighbours often need different numbers of
+ * SHA-256 blocks.
+ */
 const mixedLeaves = (): Uint8Array[] =>
   Array.from({ length: 131 }, (_, leaf) => Uint8Array.from({ length: (leaf * 47) % 131 }, (_, i) => leaf + i))
 const MIXED_ROOT = '185e0fac04fd044858492710b44526e3d869a180f61dcddc2a289ba7848b227c'

@@ -3,7 +3,7 @@ import { HASH_LENGTH, hashEach, hashPairs, hashParts, PAIR_LENGTH, type Sha256 }
 const EMPTY = new Uint8Array(0)
 export const LEAF: Uint8Array = Uint8Array.of(0)
 export const NODE_TAG = 1
-/** Positions are shifted as 32-bit integers, which bounds the size. */
+/** Maximum number of leaves. Positions must fit in a signed 32-bit integer, because they are bit-shifted. */
 const LEAVES_MAX = 0x7fff_ffff
 
 /** RFC 6962 section 2.1: leaf hash, SHA-256(0x00 || data). */

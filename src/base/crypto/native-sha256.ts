@@ -29,8 +29,8 @@ export function usesShaInstructions(): boolean {
 }
 
 /**
- * A WebAssembly memory reserves up to 10 GiB. Under `ulimit -v`, that must be left to the sandbox, which has no
- * fallback.
+ * Returns whether the process has an address space limit (`ulimit -v`). A WebAssembly memory reserves up to 10 GiB, so
+ * a limited address space must be left to the sandbox, which has no fallback.
  */
 function isAddressSpaceLimited(): boolean {
   const limits = '/proc/self/limits'

@@ -36,8 +36,8 @@ function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Ar
   const bytes = Buffer.from(point.buffer, point.byteOffset, point.length)
   return keys.get(`${curve} ${bytes.toString('latin1')}`, () => {
     try {
-      // OpenSSL 3.0 is slow to find its DER decoder. A JWK avoids that, but is validated with a point multiplication,
-      // which is only fast on P-256.
+      // Import uncompressed P-256 keys as JWK, because OpenSSL 3.0 is slow to find its DER decoder. Other keys use DER,
+      // since a JWK is validated with a point multiplication, which is only fast on P-256.
       if (curve !== 'p256' || point.length !== 65)
         return createPublicKey({ key: Buffer.concat([prefix, bytes]), format: 'der', type: 'spki' })
       const [x, y] = [bytes.toString('base64url', 1, 33), bytes.toString('base64url', 33)]

@@ -8,7 +8,7 @@ import type { CryptoSuite } from './suite.js'
 
 /** The exact length of N, in bits. */
 export const PAILLIER_BITS = 2_048
-/** Hexadecimal digits of N, and of a number modulo N². */
+/** Number of hexadecimal digits in N and, below, in a ciphertext, which is a number modulo N². */
 export const MODULUS_DIGITS = PAILLIER_BITS / 4
 export const CIPHERTEXT_DIGITS = PAILLIER_BITS / 2
 /** No prime below this may divide N. Each root of the proof then contributes 16 bits of soundness. */
@@ -85,8 +85,8 @@ export function smallFactorOf(n: bigint): bigint | undefined {
 }
 
 /**
- * Derives a number below N that nobody can choose: SHA-256 over N and a counter, 256 bits longer than N before the
- * reduction.
+ * Derives a challenge below N that the prover cannot choose. It concatenates SHA-256 hashes of N and a counter to 256
+ * bits more than N has, and reduces the result modulo N.
  */
 function challenge(sha256: CryptoSuite['sha256'], n: bigint, index: number): bigint {
   let value = 0n
@@ -109,7 +109,7 @@ export function verifyModulus(sha256: CryptoSuite['sha256'], n: bigint, roots: r
   return roots.every((root, i) => root > 0n && root < n && modPow(root, n, n) === challenge(sha256, n, i))
 }
 
-/** Encrypts. @param m 0 to n - 1 @param r 1 to n - 1, random and coprime to n */
+/** Encrypts m. @param m the plaintext, from 0 to n - 1 @param r a random number from 1 to n - 1 that is coprime to n */
 export function paillierEncrypt(n: bigint, m: bigint, r: bigint): bigint {
   const squared = n * n
   return ((1n + m * n) * modPow(r, n, squared)) % squared
@@ -135,7 +135,7 @@ export interface PaillierSecret {
 
 const lambdaOf = ({ p, q }: PaillierSecret): bigint => ((p - 1n) * (q - 1n)) / greatestCommonDivisor(p - 1n, q - 1n)
 
-/** The plaintext of a ciphertext, and the randomness with which anyone can verify it. */
+/** Decrypts a ciphertext. Returns the plaintext m, and the randomness r with which anyone can verify it. */
 export function paillierOpen(secret: PaillierSecret, c: bigint): { readonly m: bigint; readonly r: bigint } {
   const n = secret.p * secret.q
   const lambda = lambdaOf(secret)

@@ -11,7 +11,7 @@ export interface KernelExports
 
 /** Messages per call of the kernel. */
 const CALL_MESSAGES = 128
-/** Room after each message, which the kernel overwrites with padding. */
+/** Number of bytes left free after each message, which the kernel overwrites with SHA-256 padding. */
 const PADDING_BYTES = 80
 /** No more messages are added to a call once it has this many bytes, so that its input stays in the CPU cache. */
 const CALL_BYTES = 16 * 1024
@@ -38,7 +38,7 @@ export class Sha256Kernel implements BatchHasher {
     this.#digests = new Uint8Array(buffer, kernel.digests.value, CALL_MESSAGES * HASH_LENGTH)
     this.#pairs = new Uint8Array(buffer, kernel.pairs.value, CALL_MESSAGES * PAIR_LENGTH)
     this.#messages = new Uint8Array(buffer, kernel.messages.value)
-    // A lane whose message has ended still reads the block after it.
+    // Allow for padding twice, because a SIMD lane whose message has ended still reads the block after it.
     const bytesMax = CALL_BYTES + lengthMax + 2 * PADDING_BYTES
     assert(bytesMax <= this.#messages.length, "the longest message must fit the kernel's memory")
   }
@@ -47,7 +47,7 @@ export class Sha256Kernel implements BatchHasher {
     for (let done = 0; done < items.length; ) {
       const count = this.#load(prefix, items, done)
       const to = done * HASH_LENGTH
-      // The kernel always computes four lanes, so a lone message is cheaper without it.
+      // The kernel always computes four SIMD lanes, so a single message is cheaper to hash without it.
       if (count <= 1) hashInto(this.#single, joined(prefix, items[done] as Uint8Array), target, to)
       else {
         this.#kernel.hashMessages(count)

@@ -8,6 +8,7 @@ import type { CryptoSuite } from './suite.js'
  * first byte; 0 is left. The first byte separates leaves from inner nodes (after Dahlberg, Pulls and Peeters 2016, and
  * Diem's Jellyfish tree).
  */
+
 type Sha256 = CryptoSuite['sha256']
 
 export const EMPTY_HASH: Uint8Array = new Uint8Array(32)
