@@ -55,7 +55,7 @@ export async function findRecord(
     const record = value as DccRecord | undefined
     const found = { status: dccStatus(record, hash), record, height }
     if (found.status !== 'altered') return found
-    // Different laboratories may use the same identifier. A mismatch therefore counts as an alteration only if the
+    // Different laboratories may use the same identifier. A hash mismatch therefore counts as an alteration only if the
     // record is from the same laboratory, or if the issuer was specified.
     if (record?.laboratory === laboratory || issuer !== undefined) other ??= found
   }

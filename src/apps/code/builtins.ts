@@ -5,7 +5,7 @@
  */
 
 interface Replacement {
-  /** A module of src/contracts/sandbox/guest/builtins. */
+  /** The name of the module in src/contracts/sandbox/guest/builtins that implements the replacement. */
   readonly module: string
   readonly neededBy: RegExp
   /** The built-ins that it replaces, if the engine has them. */

@@ -22,8 +22,8 @@ export interface Bundle {
 
 const ENTRY = 'entry.js'
 /**
- * The bundler names an index file's variables after its folder. Renaming the file to this alias keeps the folder's name
- * out of the hash.
+ * Replaces `index.` in file names. The bundler names an index file's variables after its folder, so without this alias
+ * the folder's name would affect the hash.
  */
 const INDEX_ALIAS = 'index__.'
 
@@ -56,7 +56,8 @@ export async function bundle(entry: string): Promise<Bundle> {
     const { output } = await build.generate({
       format: 'iife',
       name: 'etalon',
-      // Put the directive inside the wrapper, because a strict script would not expose `etalon` as a global.
+      // Put the `use strict` directive inside the wrapper, because a strict script would not expose `etalon` as a
+      // global.
       strict: false,
       intro: "'use strict';",
       codeSplitting: false,
@@ -111,7 +112,8 @@ function pluginOf(entry: string): Plugin {
     async resolveId(name, importer, { kind }) {
       if (name === ENTRY) return name
       if (name === 'etalon/contracts') return guest('library')
-      // A package's `browser` field may replace or omit a Node module, so try to resolve the import first.
+      // A package's `browser` field may replace or omit a Node module, so try to resolve the import before rejecting
+      // it.
       const found = /^etalon($|\/)/.test(name) ? undefined : await this.resolve(name, importer, { kind })
       if (found === undefined || (isBuiltin(name) && (found === null || found.external !== false))) {
         const rule = 'The sandbox supports only etalon/contracts and plain JavaScript packages'

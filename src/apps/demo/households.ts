@@ -25,7 +25,7 @@ const PROFILE = [120, 110, 420, 260, 340, 480, 760, 380]
 interface Household {
   readonly meter: Meter
   readonly serial: string
-  /** Time of the reading with counter 0. `counter` is that of the most recent reading. */
+  /** The time of the reading with counter 0. The `counter` field below belongs to the most recent reading. */
   readonly startMs: number
   counter: number
   wattHours: number

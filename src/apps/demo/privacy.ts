@@ -7,7 +7,7 @@ import type { Scene, Stage } from './stage.js'
 const HOUSES = 6
 /** Smallest cohort that the default settings permit. */
 const COHORT_MIN = 5
-/** Largest reading of a household. */
+/** Upper bound on a household's reading, in Wh. */
 const READING_WATT_HOUR_MAX = 10_000
 
 /** Publishes a street's total consumption without revealing any house's reading. A second cohort stays open. */

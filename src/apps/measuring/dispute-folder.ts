@@ -15,11 +15,11 @@ import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js
 export interface DisputeFiles {
   readonly rawData: Uint8Array
   readonly salt: Uint8Array
-  /** Absent for an attempt with a version that is not approved. */
+  /** The program and its inputs. Absent for an attempt with a version that is not approved. */
   readonly program?: {
     readonly kind: ProgramKind
     readonly content: Uint8Array
-    /** Canonical JSON. */
+    /** The program's parameters, as canonical JSON. */
     readonly parameters: string
     /** A state file with the version's record. */
     readonly approval: string

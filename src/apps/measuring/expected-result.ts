@@ -43,7 +43,10 @@ function numberOf(source: string, value: unknown): Decimal {
   return number
 }
 
-/** @param tolerance absolute, or a percentage of the expected number */
+/**
+ * Returns whether a number is within a tolerance of the expected one. @param tolerance absolute, or a percentage of the
+ * expected number
+ */
 function isWithin(source: string, actual: unknown, expected: unknown, tolerance: unknown): boolean {
   const wanted = numberOf(source, expected)
   const isRelative = typeof tolerance === 'string' && tolerance.endsWith('%')

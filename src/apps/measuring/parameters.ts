@@ -28,7 +28,10 @@ import {
  * Algorithms built by any release validate the parameters before the raw data, and report a mismatch with this prefix.
  */
 const PARAMETERS_PROBLEM = 'in the parameters, '
-/** No schema accepts `null`, so an algorithm with a raw data schema stops right after validating the parameters. */
+/**
+ * The raw data for a trial run that only checks the parameters. No schema accepts `null`, so an algorithm with a raw
+ * data schema stops right after validating the parameters.
+ */
 const NO_RAW_DATA = null
 
 /**

@@ -22,7 +22,10 @@ import type { Say } from '../progress.js'
 
 /** Reads measuring programs from files, and runs them on this machine as a replica would. */
 
-/** The highest limits that a replica can have, so that every attested result can be recomputed. */
+/**
+ * The limits for local runs. They are the highest that a replica can configure, so that every attested result can be
+ * recomputed.
+ */
 const LOCAL_LIMITS = { timeMsMax: 600_000, memoryBytesMax: 8 * 1024 * MIB }
 
 export interface ProgramFile {

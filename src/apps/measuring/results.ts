@@ -24,9 +24,9 @@ import { summarize } from '../verify/receipt-summary.js'
 export interface Measured extends Partial<Origin> {
   readonly finding: Finding
   readonly findingHash: string
-  /** Present only in a program's result. */
+  /** Which voters attested the result. Present only if a program computed it. */
   readonly attestation?: Attestation | null
-  /** Present only in a program's result, since `measuring` 1.3.0. */
+  /** The device values that the program ran with. Present only in a program's result, since `measuring` 1.3.0. */
   readonly calibration?: Calibration | null
 }
 

@@ -5,7 +5,7 @@ import { jsonSpan } from '../../metrology/formats/containers/json-span.js'
 export interface LogEntry {
   readonly line: number
   readonly text: string
-  /** The text without the escaping that is added when JSON is embedded in a JSON string or a CSV cell. */
+  /** The entry's text without the escaping that is added when JSON is embedded in a JSON string or a CSV cell. */
   readonly plain: string
   readonly station: string | undefined
   readonly connector: string | undefined
@@ -40,7 +40,8 @@ function stationIn(plain: string): string | undefined {
 
 export function* entriesOf(file: string): Generator<LogEntry> {
   const log = file.replaceAll(/\r+\n?/g, '\n')
-  // Only a transaction's first message names its connector. In OCPP 1.6, the transaction id comes in the response.
+  // Remember connectors by message id and by transaction id, because only a transaction's first message names its
+  // connector. In OCPP 1.6, the transaction id only arrives in the response to that message.
   const [byMessage, byTransaction] = [new Map<string, string>(), new Map<string, string>()]
   let line = 1
   for (let start = 0; start < log.length; ) {

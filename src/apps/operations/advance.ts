@@ -5,7 +5,7 @@ import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingText } from './versions.js'
 
-/** Delay between two calls, so that each lands in its own block. */
+/** Delay between two calls in ms, so that each lands in its own block. */
 const PACE_MS = 10
 /**
  * A proposal number that does not exist. A call to withdraw it is refused, so it produces a block without changing

@@ -68,7 +68,7 @@ export async function auditLedger(
     problems.unshift({ code: backup.error.code, detail: backup.error.message + lacks })
   }
   const report = { ...verified, problems }
-  // Execution needs the state before the first block, which a pruned ledger lacks.
+  // A replay needs the state before the oldest stored block, which a pruned ledger lacks.
   const isPruned = report.oldest !== 1
   if (replay && isPruned) say('skipping the replay, because blocks were pruned')
   const replayed = replay && !isPruned && !audit.lacksContracts && report.damaged === undefined

@@ -55,7 +55,7 @@ export class BlockReader {
     return { oldest, finalized, ...staleness, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }
 
-  /** The same as `client.blocks`. */
+  /** Yields verified blocks, like `EtalonClient.blocks`. */
   stream(options: BlocksOptions): AsyncGenerator<ProvenBlockDocument> {
     return new BlockStream(this.#blocks, this.#requests, options).read()
   }

@@ -35,7 +35,7 @@ export interface ImportResult {
   readonly added: HeightRanges
   readonly oldest: Height
   readonly newest: Height
-  /** The blocks below the newest one that are still missing. */
+  /** The blocks that are still missing below the ledger's newest block. */
   readonly gaps: HeightRanges
   /** The damaged blocks that were replaced, and those that remain. */
   readonly repaired: HeightRanges

@@ -10,12 +10,12 @@ import { allPages, runsGovernance } from './governance.js'
 
 /** Builds the changes that admit and remove observers. */
 
-/** Returns the observers with their numbers. A network has none before governance 2.5.0. */
+/** Returns the observers with their replica ids. A network has none before governance 2.5.0. */
 export async function observersOf(client: EtalonClient): Promise<readonly (ObserverRecord & { replica: number })[]> {
   if (!(await runsGovernance(client, '2.5.0'))) return []
   const listed = await client.query('governance', 'observers', {})
   const replicas = listed.length === 0 ? [] : await allReplicas(client)
-  // A demoted voter keeps its number.
+  // A demoted voter keeps its replica id.
   const numberOf = (peerId: string): number => replicas.findLast((it) => it.peerId === peerId)?.id ?? observerId(peerId)
   return listed.map((observer) => ({ replica: numberOf(observer.peerId), ...observer }))
 }

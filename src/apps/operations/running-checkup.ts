@@ -6,7 +6,7 @@ import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
 
-/** A clock difference larger than this is reported. */
+/** Largest clock difference that `etalon doctor` tolerates without reporting it, in ms. */
 const CLOCK_AHEAD_MS_MAX = 1_000
 
 const BUSY: Finding = {

@@ -38,7 +38,7 @@ export async function installSnapshot(config: NodeConfig, path: string): Promise
   return await installLedger(config, 'import.partial', (partial) => install(partial, path))
 }
 
-/** The first line of a snapshot in a newer format must end within this many bytes. */
+/** Number of bytes that are read to detect a snapshot in a newer format. Its first line must end within them. */
 const FORMAT_LINE_BYTES_MAX = 4_096
 
 /**

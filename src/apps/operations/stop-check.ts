@@ -12,8 +12,8 @@ import { type ReplicaState, type Row, statesIn } from './replica-states.js'
  */
 const BROKEN_LINK_DELAY_MS = 7_000
 /**
- * The corresponding delay for releases up to 0.7.0. They do not report broken links, so the only sign of one is that
- * its round-trip measurement expires after 30 s.
+ * Time that a peer running release 0.7.0 or earlier may need to reveal a broken link. Those releases do not report
+ * broken links, so the only sign is that the link's round-trip measurement expires after 30 s.
  */
 const ROUND_TRIP_DELAY_MS = 31_000
 /** Maximum number of missing links that a verdict lists. */

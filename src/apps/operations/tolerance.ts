@@ -21,7 +21,7 @@ export function toleranceWarnings(
   const idsOf = (kind: 'remove' | 'rotate') => changes.flatMap((it) => (it.kind === kind ? [it.replica] : []))
   const staying = replicas.filter(({ id }) => !idsOf('remove').includes(id))
   const count = staying.length + changes.filter(({ kind }) => kind === 'add').length
-  // The contract refuses a view without replicas.
+  // Do not warn about a view without replicas, because the contract refuses it anyway.
   if (count === 0) return []
   const [before, after] = [quorumOf(replicas.length), quorumOf(count)]
   const warnings: string[] = []

@@ -6,7 +6,7 @@ import type { Host, Settings } from './settings.js'
 
 /** Idle time after which TCP starts sending keep-alive probes. */
 const KEEP_ALIVE_MS = 10_000
-/** This error is recognized by its message, because node-postgres gives it no code. */
+/** node-postgres's error message for a server without TLS. The error has no code, so it is recognized by this text. */
 const NO_TLS = 'The server does not support SSL connections'
 
 const CONDITIONS = {

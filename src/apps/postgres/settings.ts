@@ -67,7 +67,7 @@ export interface Settings {
   /** The connection timeout per host in ms, or 0 for none. */
   readonly connectMs: number
   readonly parameters: Parameters
-  /** Parameters and variables that have no effect. */
+  /** The names of URL parameters and environment variables that were given, but have no effect. */
   readonly ignored: readonly string[]
 }
 

@@ -54,7 +54,8 @@ async function keepHeaders(
   const last = open?.blocks.at(-1)
   if (finalized === 0) return
   const links = await linksUpTo(network, finalized)
-  // The replicas that responded are behind the folder, so there is nothing to collect.
+  // Stop if the replicas that responded know fewer views than the folder. They are behind, so there is nothing to
+  // collect.
   if (links.length < (last?.certificate.view ?? 0)) return
   const next = nextHeight(last, links, logger)
   if (oldest > next && doubt !== undefined) {

@@ -32,7 +32,8 @@ export function findMissingData(
     if (names.includes(first.authority)) lasts.set(first.authority, first)
     if (stamps.length === 1) continue
     const [old, stamp] = stamps.slice(-2) as [StoredStamp, StoredStamp]
-    // A renewal embeds the same lists in all tokens with the same chain, so checking one of them is enough.
+    // A renewal embeds the same revocation lists in all tokens with the same certificate chain, so checking one of
+    // those tokens is enough.
     renewals.set(`${old.authority} ${old.expiresMs} ${stamp.authority} ${stamp.timeMs}`, { old, stamp })
   }
   const problemsOf = (stamps: readonly StoredStamp[], atMs: number): string[] =>

@@ -19,8 +19,8 @@ import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './
 export type Renewal = 'due' | 'all' | 'rehash'
 
 /**
- * A renewal is postponed while a revocation list cannot be downloaded, but it goes ahead anyway once the stamp expires
- * within this time.
+ * A renewal is postponed while a revocation list cannot be downloaded. It goes ahead anyway once the stamp has less
+ * than this many ms left.
  */
 const LAST_CALL_MS = 7 * DAY_MS
 

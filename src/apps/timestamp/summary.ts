@@ -17,7 +17,7 @@ export interface Summary {
   renewalDueMs: number
 }
 
-/** The last segment that an authority has stamped, its last block, and the time of that stamp. */
+/** An authority's progress: the last segment that it stamped, that segment's last block, and the time of the stamp. */
 interface Progress {
   readonly segment: number
   readonly height: Height

@@ -10,9 +10,11 @@ import { Database, type Target } from './database.js'
 
 /** Target size of the rows in one transaction, as COPY text. A larger block is still committed whole. */
 const RUN_BYTES = 4 * 1024 * 1024
-/** Interval between polls for new blocks, and between retries. */
+/** Interval between polls for new blocks, and between retries, in ms. */
 const PAUSE_MS = 1_000
-/** How long a feed backfills the later tables before it checks for new blocks again. */
+/**
+ * How long a feed backfills the tables that a newer schema version added before it checks for new blocks again, in ms.
+ */
 const FILL_MS = 3_000
 
 /** Error codes that retrying cannot fix. */
@@ -130,7 +132,8 @@ export class Feed {
       }),
     )
     const { height, timeMs } = progress.position
-    // Block times never decrease along a chain, so this means a different chain, not a replica that is behind.
+    // The network's newest block is no higher than the database's, yet has a later time. Block times never decrease
+    // along a chain, so this is a different chain, not a replica that is behind.
     if (newest !== undefined && timeMs !== null && newest.height <= height && Date.parse(newest.time) > timeMs)
       throw new EtalonError('feed/left-behind', `block ${newest.height} is newer than block ${height} in the tables`)
     return stale

@@ -38,7 +38,10 @@ export const CELL_OF: Readonly<Record<ColumnType, (value: unknown) => Cell>> = {
 /** Replaces NUL with ␀, because PostgreSQL cannot store it. A literal ␀ or ␛ is escaped with a leading ␛. */
 const textCell = (text: string): string => text.toWellFormed().replace(/[␀␛]/g, '␛$&').replaceAll('\0', '␀')
 
-/** An escaped backslash is matched too, so that a `u0000` after it is not taken for an escape. */
+/**
+ * Matches what `jsonCell` must escape. It also matches an escaped backslash, so that a `u0000` after one is not
+ * mistaken for an escape.
+ */
 const JSON_ESCAPES = /\\\\|\\u0000|\\ud[89a-f][0-9a-f]{2}|[␀␛]/g
 
 /** Serializes a value as JSON, escaping its strings and property names as `textCell` does. */

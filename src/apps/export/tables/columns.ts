@@ -5,9 +5,12 @@ import type { ColumnType } from './cells.js'
 export interface Column {
   readonly name: string
   readonly type: ColumnType
-  /** Paths in the `Source` of rows.ts, such as `data.instrument`. The first one that has a value is used. */
+  /**
+   * Where the column's value comes from: paths into the `Source` object of rows.ts, such as `data.instrument`. The
+   * first one that has a value is used.
+   */
   readonly from: readonly string[]
-  /** Markdown for the reference. */
+  /** The column's description in the reference documentation, in Markdown. */
   readonly about: string
 }
 

@@ -4,7 +4,7 @@ import type { Cell, ColumnType } from './cells.js'
 import type { Row } from './rows.js'
 import type { Table } from './schema.js'
 
-/** Without a byte order mark, spreadsheet programs do not detect UTF-8. */
+/** Starts each CSV file, because spreadsheet programs do not detect UTF-8 without a byte order mark. */
 const BYTE_ORDER_MARK = '\ufeff'
 
 /** Serializes rows as RFC 4180 CSV. Null becomes an empty field, and an empty string becomes `""`. */

@@ -85,7 +85,7 @@ export class TableFolder {
       onProgress(from)
       await parts.fill(from)
     }
-    // The files are counted, because an interrupted run may have written some of them.
+    // Recount the rows and files on disk, because an interrupted run may have written some of them.
     const tables = { ...this.#manifest.tables }
     for (const name of LATER_TABLES) {
       const heights = parts.heights(name)
@@ -121,7 +121,7 @@ export class TableFolder {
     const tables = { ...this.#manifest.tables }
     for (const name of TABLE_NAMES) {
       const rows = blocks.flatMap((block) => block[name])
-      // Readers need one file to learn the columns of an empty table.
+      // Write an empty part only if the table has no file yet, because readers need one file to learn its columns.
       if (rows.length === 0 && tables[name].files > 0) continue
       this.#parts.write(name, to + 1, rows)
       tables[name] = { rows: tables[name].rows + rows.length, files: tables[name].files + 1 }

@@ -18,7 +18,7 @@ export interface Manifest {
   readonly network: string
   readonly fileFormat: FileFormat
   readonly from: Height
-  /** `from - 1` while the folder has no block. */
+  /** Height of the last block in the folder, or `from - 1` while it has none. */
   readonly to: Height
   /** Hash of the block at `to`. Empty while there is none. */
   readonly hash: string

@@ -33,7 +33,7 @@ function finder(paths: readonly string[]): (source: Source) => unknown {
     for (const route of routes) {
       let value: unknown = source
       for (const step of route) value = (value as Readonly<Record<string, unknown>> | null | undefined)?.[step]
-      // A step such as `values` can also name a method of an array.
+      // Ignore functions, because a path step such as `values` can also name a method of an array.
       if (value !== undefined && value !== null && typeof value !== 'function') return value
     }
     return undefined

@@ -44,5 +44,5 @@ export const tablesAfter = (version: number): readonly TableName[] =>
  */
 export const LATER_TABLES: readonly TableName[] = tablesAfter(1)
 
-/** The events that produce rows in those tables. */
+/** The events that produce rows in the `LATER_TABLES`. */
 export const LATER_EVENTS: readonly string[] = LATER_TABLES.flatMap((name) => TABLES[name].events ?? [])

@@ -10,7 +10,7 @@ import { type Checker, type Others, otherParty, verdictAround } from './nearby.j
  * amounts.
  */
 
-/** How far before and after a row other rows are considered. */
+/** How far before and after a row's dates to look for other rows that reveal the table's convention, in ms. */
 const DAYS_AROUND_MS = 7 * DAY_MS
 
 type Dating = (row: Bill, charge: SeriesCharge) => boolean
@@ -39,7 +39,7 @@ export interface DayFit {
 }
 
 export async function fitByDays(bill: Bill, others: Others, checker: Checker): Promise<DayFit> {
-  // Fetch one extra day, to see both ends of the outermost charges.
+  // Each search fetches one day more than its margin, to see both ends of the outermost charges.
   const fitWithin = async (marginMs: number): Promise<DayFit> => {
     const near = others.filter(
       ([, it]) => it.isOfDays && it.toMs > bill.fromMs - marginMs && it.fromMs < bill.toMs + marginMs,

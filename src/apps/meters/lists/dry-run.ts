@@ -37,7 +37,7 @@ export class DryRun {
   readonly #execute: Execute
   readonly #registry: Registry
   #state = new Map<string, Value>()
-  /** The calls for the most recent rows, at most `LANES` of them. */
+  /** The pending results of the most recent rows, at most `LANES` of them. */
   readonly #latest: Promise<unknown>[] = []
 
   private constructor(execute: Execute, registry: Registry) {

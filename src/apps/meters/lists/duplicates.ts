@@ -59,7 +59,7 @@ const SLOTS = 2 * LIST_ROWS_MAX
  */
 class FirstLines {
   readonly #slots = new Uint32Array(3 * SLOTS)
-  /** Prevents a list's author from crafting strings whose hashes collide. */
+  /** A random salt for the hash, which prevents a list's author from crafting strings whose hashes collide. */
   readonly #salt = randomUUID()
 
   /** Returns the line on which `text` first occurred. @param line starts at 1, and is stored if the text is new */

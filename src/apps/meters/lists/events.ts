@@ -97,7 +97,8 @@ const endorse = event(
 )
 
 /**
- * Here a public key only confirms the instrument's identity. Without a key number, the whole instrument is suspended.
+ * Suspends a key, or the whole instrument if the row has no key number. A public key in the row only confirms the
+ * instrument's identity, and does not select a key.
  */
 const suspend = event(
   { method: 'suspend', done: 'suspended', fields: { found: [...KEY_FIELDS, 'reason', 'since'] }, needs: ['reason'] },

@@ -38,7 +38,10 @@ const setVerification = event(
   },
 )
 
-/** The column is called `to`, because in a meter list `operator` holds the current operator. */
+/**
+ * Transfers an instrument to a new operator. That operator's column is called `to`, because in a meter list `operator`
+ * holds the current one.
+ */
 const transfer = event(
   { method: 'transfer', done: 'transferred', fields: { found: [...FIELDS, 'to'] }, needs: ['to'] },
   (cells) => ({ operator: cells.required('to'), reason: cells.text('reason') }),

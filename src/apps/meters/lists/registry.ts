@@ -22,7 +22,8 @@ export class Registry {
   #hasLookUp = true
 
   /**
-   * @param height minimum height of every read, so that a lagging replica cannot make a row appear done
+   * @param height minimum height of every read, so that a lagging replica's outdated state cannot make a row appear
+   * done
    * @param signal stops the retries
    */
   constructor(client: EtalonClient, height: Height, signal: AbortSignal) {

@@ -14,7 +14,7 @@ import type { ContractVersion } from '../../../protocol/types/index.js'
 export const BACKUP = {
   manifest: 'manifest.json',
   keys: 'keys.json',
-  /** Records that the key may have voted, so that a restored replica abstains. */
+  /** The marker file, which records that the key may have voted, so that a restored replica abstains. */
   marker: 'keys.json.used',
   ledger: 'ledger',
 } as const
@@ -34,7 +34,7 @@ export interface Manifest {
 }
 
 interface BackupFile {
-  /** Relative to the folder of the backup. */
+  /** The file's path, relative to the backup's folder. */
   readonly path: string
   readonly bytes: number
   readonly sha256: string
@@ -114,7 +114,7 @@ export async function writeBackup<Head extends object>(
   try {
     const head = await copy()
     const files = describeFiles(folder)
-    // Written last: a folder without a manifest is not a backup.
+    // Write the manifest last, so that an interrupted backup cannot be mistaken for a complete one.
     const text = `${JSON.stringify({ ...head, files }, undefined, 2)}\n`
     writeFileSync(join(folder, BACKUP.manifest), text, { mode: 0o600, flush: true })
     return { ...head, folder, files: files.length, bytes: files.reduce((sum, file) => sum + file.bytes, 0) }

@@ -10,7 +10,7 @@ const MANIFEST_BYTES_MAX = 2 ** 28
 
 export interface BackupDamage {
   readonly error: EtalonError
-  /** The newest block that a replica's backup should have, if the manifest can be read. */
+  /** The height of the newest block that a replica's backup should have, if the manifest can be read. */
   readonly height?: number | undefined
 }
 

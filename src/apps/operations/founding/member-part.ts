@@ -3,7 +3,10 @@ import { EtalonError } from '../../../base/errors.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import { readDocument } from '../../../node/files/json-document.js'
 
-/** The public part of a member's key. Every signing command loads this file, so it avoids importing libp2p. */
+/**
+ * Schema of the public part of a member's key. It has its own module because every signing command needs it, and must
+ * not have to load libp2p.
+ */
 
 const MemberPart = Type.Object(
   {
