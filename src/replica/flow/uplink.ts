@@ -77,6 +77,9 @@ export class Uplink {
     const nowMs = this.#modules.clock.monotonicMs()
     const copies = this.#copies()
     const isProbeDue = this.#window.isProbeDue(nowMs)
+    // Splitting lets the window slide smoothly, but each batch costs a signature and an acknowledgement per peer. So
+    // do not split a burst that the window admits whole.
+    if (!isProbeDue && this.#flightBytes + copies * waitingBytes <= this.#window.bytes) return waitingBytes
     const batchBytes = (isBackedUp ? this.#window.bytes / 2 : this.#window.batchBytes) / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
     const nextBytes = copies * Math.min(batchBytes, waitingBytes)

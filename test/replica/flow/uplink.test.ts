@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { IN_TRANSIT_MS_MAX } from '../../../src/replica/flow/peer-link.js'
+import { WINDOW_BYTES_MIN } from '../../../src/replica/flow/send-window.js'
 import { Uplink } from '../../../src/replica/flow/uplink.js'
 
 const PEERS = [1, 2, 3]
@@ -110,6 +111,36 @@ describe('L9: the send window fills the link and keeps its queue short', () => {
     line.saturate(1_000)
     line.crossMs = 200
     expect(line.saturate(8_000).share).toBeGreaterThan(0.6)
+  })
+})
+
+describe('L9: a burst of transactions', () => {
+  /** Returns an idle line whose window has grown, and whose next probe is not due for several seconds. */
+  function idleLine() {
+    const line = new Line()
+    line.saturate(2_000)
+    line.uplink.finalized(Infinity)
+    return line
+  }
+
+  it('goes into one batch if the window admits all of it', () => {
+    const { uplink } = idleLine()
+    const bytes = Math.floor(uplink.windowBytes)
+    expect(uplink.room(bytes)).toBe(bytes)
+  })
+
+  it('is split if it exceeds the free part of the window', () => {
+    const line = idleLine()
+    const bytes = Math.floor(line.uplink.windowBytes)
+    expect(line.uplink.room(bytes + 1)).toBeLessThan(bytes / 2)
+    line.publish(1_000)
+    expect(line.uplink.room(bytes)).toBeLessThan(bytes / 2)
+  })
+
+  it('starts with a small batch if a probe is due', () => {
+    const line = idleLine()
+    line.nowMs += 10_000
+    expect(line.uplink.room(Math.floor(line.uplink.windowBytes))).toBe(WINDOW_BYTES_MIN / PEERS.length)
   })
 })
 
