@@ -108,7 +108,7 @@ export class Mutator {
   }
 
   #base(base: Base): Base {
-    const changes = [
+    const changes: readonly Partial<Base>[] = [
       { height: this.#near(base.height) },
       { regency: this.#near(base.regency) },
       { digest: randomDigest(this.#random) },
@@ -136,11 +136,11 @@ export class Mutator {
 
   #certificate<C extends Certificate>(certificate: C): C {
     const { signatures } = certificate
-    const changes = [
+    const changes: readonly Partial<Certificate>[] = [
       { digest: randomDigest(this.#random) },
       { regency: this.#near(certificate.regency) },
       { view: certificate.view + 1 },
-      { height: this.#near(certificate.cid) },
+      { cid: this.#near(certificate.cid) },
       { signatures: signatures.slice(1) },
       {
         signatures: signatures.map(({ replica }) => ({
