@@ -12,21 +12,21 @@ export interface ReportedStatus extends Record<string, unknown> {
     connected: boolean
     /** Time since its last status, in ms. Absent if none has arrived. */
     silentForMs?: number
-    /** The release that its last status claims. */
+    /** The release of etalon that the peer runs, according to its last status. */
     release?: string
     /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
     finalized?: number
-    /** The height of its ledger on disk, as its last status claims. Absent up to release 0.6.0. */
+    /** The height of the peer's ledger on disk, according to its last status. Absent up to release 0.6.0. */
     written?: number
     /** The sequence number of a network configuration, starting at 0. */
     view?: number
     /** The sequence number of a leader's term within a view, starting at 1. */
     regency?: number
-    /** The highest height that it has accepted since this replica started, or 0. */
+    /** The highest height for which the peer's ACCEPT has arrived since this replica started, or 0. */
     accepted: number
     /** Median round-trip time, in ms. Absent if the peer has not answered recently. */
     roundTripMs?: number
-    /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
+    /** The peer's round-trip times to the members of the view, according to its last status. `silentForMs` gives their age. */
     roundTrips?: {
       /** A replica's id, assigned when it is admitted and never reused. */
       replica: number
@@ -70,9 +70,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   added?: {
     /** Height of the last block that was counted. */
     height: number
-    /** Blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier release. */
+    /** Number of blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier release. */
     blocks: number
-    /** By organization. */
+    /** Bytes added, by organization. */
     bytes: Record<string, number>
   }
   /** Daily budget usage. Absent if the network has no budget. */
@@ -81,7 +81,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     dailyBytesMax: number
     /** When the counts reset: the next midnight in UTC. */
     resetMs: number
-    /** What each organization has added today. */
+    /** Bytes that each organization has added today. */
     bytes: Record<string, number>
     /** A warning for each organization that has used most or all of its budget. */
     warnings: Record<string, string>
@@ -115,17 +115,17 @@ export interface ReportedStatus extends Record<string, unknown> {
   stale?: string
   /** Present if this replica is an observer. */
   observer?: {
-    /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have sent it a status. */
+    /** How far the observer's ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have sent it a status. */
     lagMs?: number
-    /** The height from which it has executed every block itself. Absent if an older release did not record that. */
+    /** The height from which the observer has executed every block itself. Absent if the ledger was written by an older release that did not record this height. */
     executedFrom?: number
-    /** Present while it can reach none of the voters to which it forwards transactions. */
+    /** Why the observer can reach none of the voters to which it forwards transactions. Absent if it can reach one. */
     forwardingProblem?: string
     /** The addresses in `observer.forwardTo`. */
     forwardTo?: {
       /** Address of the voter's API. */
       url: string
-      /** Present while the observer cannot reach a voter there. */
+      /** Why the observer cannot reach a voter at this address. Absent if it can. */
       problem?: string
     }[]
   }
@@ -133,7 +133,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   observers?: {
     /** Whether this replica is connected to it. */
     connected: boolean
-    /** The height that its last status claims. Absent without a recent one. */
+    /** The final height that the observer's last status claims. Absent if there is no recent status. */
     finalized?: number
     /** A replica's id, assigned when it is admitted and never reused. */
     replica: number
@@ -146,9 +146,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   waiting: number
   /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
   queued?: number
-  /** Whether the uplink is the bottleneck. Absent up to release 0.7.0. */
+  /** Statistics on the uplink, including whether it is the bottleneck. Absent up to release 0.7.0. */
   uplink?: {
-    /** Transactions keep waiting because the links to a quorum are full. */
+    /** Whether transactions keep waiting because the links to a quorum are saturated. */
     limited: boolean
     /** Recent send rate, summed over all peers. It is 0 if the load is too light to measure. */
     bytesPerS: number
@@ -174,27 +174,27 @@ export interface ReportedStatus extends Record<string, unknown> {
     leader: number
     /** When it happened, by this replica's clock. */
     timeMs: number
-    /** Why this replica requested the change. Absent if it only learned of it. */
+    /** Why this replica requested the change. Absent if the replica did not request it. */
     cause?: string
   }[]
   /** Batches in memory, including those that are ordered but not final. */
   heldBatches: number
   /** Encoded size of the batches in memory. */
   heldBytes: number
-  /** First height from which every block is held. Older ones may be held below a gap. */
+  /** Lowest height from which this replica holds every block up to its tip. It may also hold older blocks, below a gap. */
   oldest: number
   /** This replica's gaps, and the replicas that claim to hold every block. Absent up to release 0.6.0. */
   history?: {
     /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
     full: boolean
-    /** The blocks below its tip that it lacks. */
+    /** The heights below this replica's tip whose blocks it lacks. */
     gaps: {
       /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
       from: number
       /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
       to: number
     }[]
-    /** The blocks that are damaged on its disk. It does not claim them, and fetches them again. Absent if there are none. */
+    /** The heights of the blocks that are damaged on this replica's disk. It does not offer these blocks to peers, and fetches them again. Absent if there are none. */
     damaged?: {
       /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
       from: number
@@ -211,9 +211,9 @@ export interface ReportedStatus extends Record<string, unknown> {
       sinceMs: number
       /** After this time, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
       untilMs: number
-      /** Whether blocks that these replicas lack are being pruned anyway. */
+      /** Whether the wait has ended, so that blocks are pruned even though `replicas` still lack them. */
       isOver: boolean
-      /** A full replica that lacks blocks which are due for pruning here. */
+      /** A full replica that still lacks blocks which this replica is due to prune. */
       replicas: {
         /** The lowest height that it still needs. */
         needs: number
@@ -230,7 +230,7 @@ export interface ReportedStatus extends Record<string, unknown> {
       /** Id of the organization that runs the replica. */
       organization: string
     }[]
-    /** How many organizations (f + 1) must claim the whole history for at least one claim to be true. */
+    /** Number of organizations (f + 1) that must claim to hold the whole history, so that at least one claim is true. */
     needed: number
     /** Present if too few copies of the whole history are known. */
     warning?: string
@@ -247,9 +247,9 @@ export interface ReportedStatus extends Record<string, unknown> {
     rounds: number
     /** Number of damaged entries found. */
     damaged: number
-    /** Blocks repaired by peers. */
+    /** Number of blocks repaired by peers, plus the pages of the transaction index that were restored from the blocks. */
     repaired: number
-    /** When the last complete pass ended, even before a restart. Absent until the first one has. */
+    /** When the last complete pass ended, even before a restart. Absent until the first pass has ended. */
     completedMs?: number
     /** Time since the last complete pass ended, or since the first pass began. */
     ageMs?: number
@@ -292,7 +292,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   finalized: number
   /** Why the replica abstains. Absent while it votes. */
   silent?: string
-  /** The final height above which it votes again; 0 if unknown. */
+  /** The final height above which the replica votes again; 0 if that is unknown, or if it is not abstaining. */
   silentUntil: number
   /** Number of batches that wait to be ordered. */
   pendingBatches: number
@@ -318,9 +318,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   changedExecution?: {
     /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
     height: number
-    /** The accepted header. */
+    /** Hash of the header that this replica accepted earlier. */
     accepted: string
-    /** The header that it computes now. */
+    /** Hash of the header that this replica's execution produces now. */
     executed: string
     /** Number of other replicas that accepted the new header in the current regency. */
     supporters: number
@@ -356,14 +356,14 @@ export interface ReportedStatus extends Record<string, unknown> {
   missingVersions: {
     /** A member that lacks a contract version, or has not reported having it. */
     lacking: {
-      /** Absent if no status of the member has arrived. */
+      /** The release that the member runs. Absent if no status has arrived from it. */
       release?: string
       /** A replica's id, assigned when it is admitted and never reused. */
       replica: number
       /** Id of the organization that runs the replica. */
       organization: string
     }[]
-    /** First height at which it executes. For an open proposal, this may still change on approval. */
+    /** First height at which the version executes. For an open proposal, approval may still move this height. */
     from: number
     /** Number of the proposal. */
     proposal: number
@@ -380,7 +380,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   }[]
   /** Members that report that they cannot run deployed contracts and algorithms. */
   withoutSandbox: {
-    /** Absent if no status of the member has arrived. */
+    /** The release that the member runs. Absent if no status has arrived from it. */
     release?: string
     /** A replica's id, assigned when it is admitted and never reused. */
     replica: number
@@ -389,7 +389,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   }[]
   /** Approved versions whose first height is not final yet. */
   pendingSwitches: {
-    /** First height at which it executes. For an open proposal, this may still change on approval. */
+    /** First height at which the version executes. For an open proposal, approval may still move this height. */
     from: number
     /** Number of the proposal. */
     proposal: number
@@ -426,10 +426,10 @@ export interface ReportedStatus extends Record<string, unknown> {
   }[]
   /** Number of members that are currently voting. */
   voting: number
-  /** Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so it needs a recovery. */
+  /** Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so the network needs a recovery. */
   quorum: string
   /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */
   noQuorumSinceMs?: number
-  /** A human-readable description of the missing replicas and what to do. Absent if none is missing. */
+  /** A human-readable description of what is wrong and what to do, for example if too few replicas vote. Absent if there is nothing to report. */
   advice?: string
 }

@@ -265,7 +265,7 @@ export interface FuelQueries {
     /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
     readonly conformingPpm: number
     readonly cusumMilli: number
-    /** Score and information at this analysis, from which the CUSUM continues. */
+    /** The estimate's `Score` fields at this analysis. The next analysis advances the CUSUM by the change in these values. */
     readonly score: number
     readonly information: number
     readonly station: string
@@ -326,7 +326,7 @@ export interface FuelQueries {
     readonly analysis: AnalysisRecord | null
     readonly region: string
     readonly country: string
-    /** Organization that opened it. */
+    /** The organization that opened the region. */
     readonly organization: string
     readonly dispensers: number
   }
@@ -339,13 +339,13 @@ export interface FuelQueries {
       readonly overMpePpm: number
       readonly shortMpePpm: number
     }[]
-    /** A vehicle has one vote per dispenser in each window. */
+    /** Length of a voting window. In each window, at most one of a vehicle's readings counts per dispenser. */
     readonly windowMs: number
-    /** How many of a vehicle's readings at one dispenser get full weight. Any more share the same total weight. */
+    /** How many of a vehicle's readings at one dispenser get full weight. If there are more, they are scaled down so that their total weight stays the same. */
     readonly votesPerVehicle: number
     /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
     readonly organizationSharePpm: number
-    /** Minimum number of fuel level samples behind each of a reading's medians. */
+    /** Minimum number of fuel level samples that a reading must be based on. Each level is the median of its samples. */
     readonly samplesMin: number
     /** The highest fuel level after a refuel at which a reading still counts. Many sensors read "full" above about 90 %, so they would under-measure at dispensers where drivers fill up. */
     readonly levelMaxPpm: number
@@ -359,7 +359,7 @@ export interface FuelQueries {
     readonly revealMs: number
     /** How long a vehicle's pseudonym key is valid. */
     readonly keyMs: number
-    /** The longest time for which an inspection can serve as an anchor. */
+    /** The longest time for which an inspected dispenser can serve as a reference (anchor). */
     readonly anchorMs: number
     /** Minimum time between two analyses of a region. */
     readonly analysisMs: number
@@ -808,7 +808,7 @@ export interface LogbookQueries {
     readonly hash: string
     /** Version of the DCC schema, such as 3.3.0. */
     readonly schemaVersion: string
-    /** Organization that registered it. */
+    /** The organization that registered the certificate. */
     readonly organization: string
     /** The calibration laboratory named in the certificate. */
     readonly laboratory: string
@@ -851,7 +851,7 @@ export interface MeasuringMethods {
     readonly parameters: {
       readonly speed?: {
         readonly baseLengthMicrometre: number
-        /** Standard uncertainties. */
+        /** Standard uncertainties of the base length and of the time measurement. */
         readonly baseLengthUncertaintyMicrometre: number
         readonly timeUncertaintyNanosecond: number
         readonly mpe: {
@@ -978,7 +978,7 @@ export interface MeasuringMethods {
       readonly energy?: {
         readonly startMs: number
         readonly intervalMinutes: 15 | 30 | 60
-        /** Consecutive intervals without gaps. */
+        /** The energy in each interval. The intervals follow each other without gaps, beginning at `startMs`. */
         readonly energyWattHour: readonly number[]
       }
     }
@@ -1006,7 +1006,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
+        /** The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the instrument's counter values that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1072,7 +1072,7 @@ export interface MeasuringMethods {
       readonly energy?: {
         readonly startMs: number
         readonly intervalMinutes: 15 | 30 | 60
-        /** Consecutive intervals without gaps. */
+        /** The energy in each interval. The intervals follow each other without gaps, beginning at `startMs`. */
         readonly energyWattHour: readonly number[]
       }
     }
@@ -1106,7 +1106,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
+        /** The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the instrument's counter values that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1154,7 +1154,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
+        /** The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the instrument's counter values that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1260,7 +1260,7 @@ export interface MeasuringMethods {
         readonly attestation: Attestation | null
         readonly calibration: Calibration | null
         readonly origin: 'instrument' | 'operator'
-        /** `null` if the raw data was not signed. `gap` is the number of the instrument's counters that this result skips. */
+        /** The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the instrument's counter values that this result skips. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1324,9 +1324,9 @@ export interface MeasuringQueries {
     readonly system: string
     /** The system's software. Each measurement specifies the version. */
     readonly software: string
-    /** Organization that registered it. */
+    /** The organization that registered the system. */
     readonly organization: string
-    /** Organization that submits its raw data. */
+    /** The organization that submits the system's raw data. */
     readonly operator: string
     /** The `pki` instrument that must sign the system's raw data. */
     readonly instrument?: string
@@ -1388,7 +1388,7 @@ export interface MeasuringQueries {
       readonly energy?: {
         readonly startMs: number
         readonly intervalMinutes: 15 | 30 | 60
-        /** Consecutive intervals without gaps. */
+        /** The energy in each interval. The intervals follow each other without gaps, beginning at `startMs`. */
         readonly energyWattHour: readonly number[]
       }
     }
@@ -1887,7 +1887,7 @@ export interface PkiQueries {
       readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
       /** When the key expires, or `null` if it never does. */
       readonly validUntilMs: number | null
-      /** Number of the key that it replaced. `null` if it was proposed. */
+      /** Number of the key that this key replaced by rotation, or `null` if it was proposed as a new key. */
       readonly replaces: number | null
       readonly possession: 'instrument' | 'none' | 'proof' | 'record' | 'register'
     }[]
@@ -1898,11 +1898,11 @@ export interface PkiQueries {
     readonly type: string
     /** Id of the type approval under which it was proposed, or `null` if there is none. */
     readonly approval: string | null
-    /** The serial number in its records, or `null` if there is none. */
+    /** The serial number that the instrument's signed records contain, or `null` if none is registered. */
     readonly serial: string | null
-    /** Organization that proposed it. */
+    /** The organization that proposed the instrument. */
     readonly organization: string
-    /** Organization that operates it. It may anchor records whose counter is not signed. */
+    /** The organization that operates the instrument. The operator may anchor records whose counter is not signed. */
     readonly operator: string
     /** Its current seal numbers. */
     readonly seals: readonly string[]
@@ -2004,7 +2004,7 @@ export interface PkiQueries {
       readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
       /** The time at which the key is evaluated, or `null` if its current status is used. */
       readonly timeMs: number | null
-      /** `null` if the verdict is based on current knowledge. */
+      /** The height up to which events were considered, or `null` if the whole known history was. */
       readonly knownAtHeight: number | null
       readonly invalidSinceMs: number | null
     }
