@@ -200,7 +200,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('votes that the ledger covers and a compacted log has dropped', () => {
+  it('its own votes that were compacted out of the log after their blocks reached the ledger', () => {
     const one = freed()
     const said = [1, 2].map((height) => {
       const accepted = acceptAt(one, height)

@@ -36,7 +36,7 @@ describe('a new file', () => {
     expect(existsSync(at('failed'))).toBe(false)
   })
 
-  it.each(['EACCES', 'EINVAL'])('is kept in a folder that refuses every sync with %s', (code) => {
+  it.each(['EACCES', 'EINVAL'])('is kept if syncing its folder fails with %s', (code) => {
     watchSyncs(code)
     createFile(at(code), 'text')
     expect(readFileSync(at(code), 'utf8')).toBe('text')

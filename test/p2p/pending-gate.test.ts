@@ -77,7 +77,7 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(1)
   })
 
-  it("P4: limits the handshakes from each of a peer's hosts, even across lookups", () => {
+  it("P4: rate-limits handshakes per peer host, and does not reset the limit when the host list is updated", () => {
     const { gate, time, socket } = setup()
     const admitted = (host: string): number => {
       gate.setPeerHosts(new Set(['p', 'q']))

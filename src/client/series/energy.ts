@@ -24,7 +24,7 @@ import { exactText, sumOf } from './values.js'
 export interface SeriesCharge {
   readonly serial: string | null
   readonly outlet: string | null
-  /** The card or contract. */
+  /** Identifies the customer, by charging card or charging contract. */
   readonly user: string | null
   readonly beginMs: TimeMs | null
   readonly endMs: TimeMs | null

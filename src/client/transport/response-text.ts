@@ -11,8 +11,8 @@ export const RESPONSE_BYTES_MAX = 8 * MIB
 export const LONG_RESPONSE_BYTES_MAX = 500 * MIB
 
 /**
- * Length in characters up to which a response's JSON values are not counted. Any query result fits, however many values
- * it has.
+ * Responses of up to this many characters are exempt from `VALUES_MAX`. This exceeds the longest query result, so a
+ * query result is never rejected for having too many values.
  */
 const SHORT_LENGTH_MAX = 1_100_000
 /**

@@ -32,7 +32,10 @@ export interface Page {
 export interface ListOptions extends Pick<Page, 'limit'> {
   /** Id of the last record on the previous page, without the parts in `within`. */
   readonly after?: RecordId | undefined
-  /** The leading parts of the ids to list. A string that already matches stored keys is used unformatted. */
+  /**
+   * Lists only the ids that start with these parts. The table's `format` is applied to them, unless `within` is a
+   * single part that already matches stored ids as it is.
+   */
   readonly within?: RecordId | undefined
 }
 

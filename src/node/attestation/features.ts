@@ -48,7 +48,7 @@ function readLimits(reader: Reader): void {
   for (let bound = 0; bound <= flags; bound++) reader.number()
 }
 
-/** Reads what follows the prefix 0xfc: saturating conversions up to 7, and then bulk operations. */
+/** Reads an instruction with the prefix 0xfc. Opcodes 0 to 7 are saturating conversions, 8 to 17 bulk operations. */
 function readBulk(reader: Reader): void {
   const op = reader.number()
   // `table.grow` is not deterministic: it fails at an engine-specific limit, and the program can observe that and

@@ -40,12 +40,12 @@ const pruned = statusOf({ final: 50, oldest: 30 })
 const farAhead = statusOf({ final: 5_000, oldest: 2 })
 
 it.each<[string, number, number, Record<number, Status>, number[]]>([
-  ['replicas without gaps', 0, 50, { 1: whole, 2: pruned }, [0, 1]],
-  ['no replica whose next block f + 1 have pruned', 0, 10, { 1: pruned, 2: pruned, 3: whole }, [3]],
-  ['a replica that only one peer calls outdated', 0, 50, { 1: farAhead }, [0]],
-  ['no replica that later voters are far ahead of', 9, 50, { 7: farAhead, 8: farAhead }, []],
-  ['no newcomer that has heard nobody', 9, 0, {}, []],
-])('the reported holders of the whole history include %s', (_, self, tip, statuses, holders) => {
+  ['includes replicas without gaps', 0, 50, { 1: whole, 2: pruned }, [0, 1]],
+  ['excludes a replica if f + 1 peers have pruned its next block', 0, 10, { 1: pruned, 2: pruned, 3: whole }, [3]],
+  ['includes a replica if only one peer is far ahead of it', 0, 50, { 1: farAhead }, [0]],
+  ['excludes a replica that is far behind the voters of a later view', 9, 50, { 7: farAhead, 8: farAhead }, []],
+  ['excludes a new replica that has received no peer status', 9, 0, {}, []],
+])('the list of replicas that hold the whole history %s', (_, self, tip, statuses, holders) => {
   const status = watchOf(self, tip, statuses).status()
   expect(status.holders.map(({ replica }) => replica)).toEqual(holders)
 })

@@ -13,7 +13,8 @@ const RUN_BYTES = 4 * 1024 * 1024
 /** Interval between polls for new blocks, and between retries, in ms. */
 const PAUSE_MS = 1_000
 /**
- * How long a feed backfills the tables that a newer schema version added before it checks for new blocks again, in ms.
+ * Time spent on backfilling between two checks for new blocks, in ms. Tables added by a newer schema version need
+ * backfilling.
  */
 const FILL_MS = 3_000
 

@@ -3,7 +3,7 @@ import { isProblem, type Problem } from './problem.js'
 
 /** Parsers for time notations other than OCMF's. */
 
-/** RFC 3339, with at most milliseconds. */
+/** An RFC 3339 time whose fractional seconds, if present, have exactly three digits. */
 const ISO_TIME = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{3}))?(?:Z|([+-])(\d{2}):(\d{2}))$/
 const SHORT_TIME = /^(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})$/
 

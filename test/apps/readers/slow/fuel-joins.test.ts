@@ -99,7 +99,7 @@ describe('two files with volumes and stations', () => {
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('may be two cards that are used on the same days: %s', async (_, card) => {
+  ])('keep all their refuels if they come from two fuel cards used on the same days, with %s', async (_, card) => {
     const both = [trips({ hours: [6, 8] }), trips({ hours: [17, 19], seed: 2 })]
     const { refuels } = await readStatement(both.map((rows) => file(rows, { ...LEVELS, ...card })))
     expect(refuels).toHaveLength(both.flat().length)
