@@ -103,17 +103,21 @@ describe.each([
   })
 
   it.each([
-    ['a key without a deadline', { idempotencyKey: 'a' }, 'client/bad-arguments'],
-    ['an empty key', { idempotencyKey: '', validUntil: 1 }, 'client/bad-arguments'],
-    ['a long key', { idempotencyKey: 'a'.repeat(256), validUntil: 1 }, 'client/bad-arguments'],
+    ['an idempotency key but no deadline', { idempotencyKey: 'a' }, 'client/bad-arguments'],
+    ['an empty idempotency key', { idempotencyKey: '', validUntil: 1 }, 'client/bad-arguments'],
+    ['an overlong idempotency key', { idempotencyKey: 'a'.repeat(256), validUntil: 1 }, 'client/bad-arguments'],
     ['a fractional deadline', { validUntil: 1.5 }, 'client/bad-arguments'],
     ['a distant deadline', { validUntil: Date.now() + 86_400_000 }, 'transaction/valid-too-long'],
-    ['a key and a distant deadline', keyed('a', 86_400_000), 'transaction/outcome-unknown'],
+    ['an idempotency key and a distant deadline', keyed('a', 86_400_000), 'transaction/outcome-unknown'],
     ['a negative timeout', { timeoutMs: -1 }, 'client/bad-arguments'],
     ['an undefined signing key', { key: undefined }, 'client/no-identity'],
     ['an aborted signal', { signal: AbortSignal.abort() }, 'client/cancelled'],
-    ['no time', { timeoutMs: 0 }, 'client/cancelled'],
-    ['a key and an aborted signal', { ...keyed('a'), signal: AbortSignal.abort() }, 'transaction/outcome-unknown'],
+    ['a timeout of zero', { timeoutMs: 0 }, 'client/cancelled'],
+    [
+      'an idempotency key and an aborted signal',
+      { ...keyed('a'), signal: AbortSignal.abort() },
+      'transaction/outcome-unknown',
+    ],
   ])('does not execute a call with %s', async (_case, options, code) => {
     const invoice = nextInvoice()
     await expect(handle().pay({ invoice }, options)).rejects.toMatchObject({ code })

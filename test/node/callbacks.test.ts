@@ -48,7 +48,7 @@ function throwing(): never {
 const FAILURES: readonly [string, () => unknown][] = [
   ['throws', throwing],
   ['rejects', async () => throwing()],
-  ['throws a value without a text', () => Promise.reject(Object.assign(Object.create(null), { size: 1n }))],
+  ['rejects with an unprintable value', () => Promise.reject(Object.assign(Object.create(null), { size: 1n }))],
 ]
 
 describe.each(FAILURES)('a callback that %s', (_, fail) => {

@@ -65,6 +65,6 @@ describe('the cgroups v1 limits', () => {
   })
 })
 
-it('a system without cgroups has no limits', () => {
+it('no cgroup limits are reported on a system without cgroups', () => {
   expect([usableCores(at('missing'), 16), cgroupMemoryBytes(at('missing'))]).toEqual([16, NONE])
 })

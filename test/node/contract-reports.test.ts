@@ -5,7 +5,7 @@ import { contractReports } from '../../src/node/monitoring/contract-reports.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { silent, testGenesis } from '../support/in-process.js'
 
-it('only queries that take too long to return are logged as slow', async () => {
+it('a query that takes 9 s is logged as slow, but one that takes 4 s is not', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const after = (ms: number) => ({ handler: () => new Promise<null>((resolve) => setTimeout(resolve, ms, null)) })

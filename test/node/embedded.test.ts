@@ -156,7 +156,7 @@ describe('a network in this process', () => {
       await expect(handle.flood()).rejects.toMatchObject({ remedy: expect.stringContaining('smaller page') })
   })
 
-  it('fails a call that reads the clock, and keeps running', async () => {
+  it('refuses a call that reads the clock, and keeps running', async () => {
     const handle = network.nodes[0].contract(counter)
     expect(await handle.stamp()).toMatchObject({ status: 'refused', code: 'runtime/contract-fault' })
     expect((await handle.add({ by: 0 })).status).toBe('done')

@@ -43,7 +43,11 @@ function waitForSlowVoters(): void {
 
 it.each([
   ['reports the refusal if both voters were only busy before', 'replica/busy', 'identity/revoked'],
-  ['reports an unknown outcome if a voter may have taken it before', 'replica/stopping', 'transaction/outcome-unknown'],
+  [
+    'reports an unknown outcome if a voter may have accepted the transaction earlier',
+    'replica/stopping',
+    'transaction/outcome-unknown',
+  ],
 ])('after f + 1 voters refuse a retry, an observer %s', async (_, firstCode, code) => {
   waitForSlowVoters()
   await observer.launch([await refusingVoter(firstCode), await refusingVoter('replica/busy')])

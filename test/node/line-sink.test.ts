@@ -47,7 +47,7 @@ describe('LineSink', () => {
     expect([one, cut, reported(notice), rest]).toEqual(['one', 'tw', 3, []])
   })
 
-  it('either writes or reports every line exactly once, however the output fails', () => {
+  it('writes each line at most once and in order, and reports dropped lines, when the output fails at random', () => {
     const step = fc.record({ room: fc.nat(150), code: fc.constantFrom('EAGAIN', 'ENOSPC', 'EPIPE') })
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {

@@ -23,7 +23,7 @@ describe('a secret file', () => {
     ['root, who alone may write', 0o640, 0, 7, 5, true],
     ['root, with an access control list', 0o440, 0, 0, 5, true],
     ['root and another group', 0o440, 0, 8, 5, false],
-    ['root, open to all', 0o444, 0, 7, 5, false],
+    ['root and is readable by everyone', 0o444, 0, 7, 5, false],
     ['root and a group that may write', 0o460, 0, 7, 5, false],
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],

@@ -22,7 +22,7 @@ describe('a TLS handshake certificate', () => {
     expect((await certificateOwner(derOf(cert))).toString()).toBe(peerIdOf(key))
   })
 
-  it('is refused if any byte of its signed part or its signature changed', async () => {
+  it('is refused after a bit flip, tested at every seventh byte', async () => {
     const { cert } = await createCertificate(await generateTransportKey())
     const der = derOf(cert)
     for (let at = 0; at < der.length; at += 7) {

@@ -43,7 +43,7 @@ it('the transport dials the other IP version if a name has no address of the req
   expect(a.count('dialFailures')).toBe(0)
 })
 
-it('the transport uses only the IP version that an address specifies', async () => {
+it('the transport dials only the IP version that an address specifies if the name has both', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1', '::1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await until('the dial fails', () => a.count('dialFailures') > 0)

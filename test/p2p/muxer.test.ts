@@ -69,8 +69,8 @@ describe('the multiplexer', () => {
       [message(0, 1, 0), message(1, 1, WINDOW_BYTES + 1, ...Array(WINDOW_BYTES + 1).fill(0))],
     ],
     ['a message of an unknown kind', [message(9, 1, 0)]],
-    ['the number of a stream that this side opens', [message(0, 2, 0)]],
-    ['a stream that is open', [message(0, 1, 0), message(0, 1, 0)]],
+    ['a request to open a stream whose number is reserved for this side', [message(0, 2, 0)]],
+    ['a request to open a stream that is already open', [message(0, 1, 0), message(0, 1, 0)]],
   ])('closes the connection when the peer sends %s', async (_, messages) => {
     const { peer, own } = attacked()
     for (const bytes of messages) peer.send(bytes)
@@ -136,7 +136,7 @@ describe('the multiplexer', () => {
     }
   }
 
-  it('lets the peer open any number of streams over time', () => {
+  it('keeps the connection open when the peer causes many resets but reads them', () => {
     expect(() => causeResets(true)).not.toThrow()
   })
 
@@ -145,7 +145,7 @@ describe('the multiplexer', () => {
   })
 
   it.each([
-    ['bytes of no stream', 100, Buffer.concat([message(1, 7, 60_000), Buffer.alloc(60_000)])],
+    ['data for an unknown stream', 100, Buffer.concat([message(1, 7, 60_000), Buffer.alloc(60_000)])],
     ['messages without data', 10, Buffer.concat(Array(1_000).fill(message(2, 7, 0)))],
     ['small chunks', 1_000, message(2, 7, 0)],
   ])('P4: pauses a connection that sends %s until its budget recovers', async (_, times, chunk) => {

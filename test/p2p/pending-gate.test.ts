@@ -77,7 +77,7 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(1)
   })
 
-  it("P4: rate-limits handshakes per peer host, and does not reset the limit when the host list is updated", () => {
+  it('P4: rate-limits handshakes per peer host, and does not reset the limit when the host list is updated', () => {
     const { gate, time, socket } = setup()
     const admitted = (host: string): number => {
       gate.setPeerHosts(new Set(['p', 'q']))
@@ -88,7 +88,7 @@ describe('PendingGate', () => {
     expect(admitted('p')).toBe(8)
   })
 
-  it('rate-limits unknown hosts individually and in total, but not peers', () => {
+  it('rate-limits unknown hosts individually and in total, and exempts peer hosts from those limits', () => {
     const { gate, time, socket, count } = setup()
     const admitted = (host: string, times: number): number =>
       Array.from({ length: times }, () => gate.admit(socket(host))).filter(Boolean).length

@@ -52,6 +52,6 @@ it.each([
   expect(areHeightRanges(pairs.map(([from = 0, to = 0]) => ({ from, to })))).toBe(false)
 })
 
-it('height ranges are formatted as text', () => {
+it('rangesText formats height ranges as "1 to 3, 9"', () => {
   expect(rangesText(rangesOf([1, 2, 3, 9]))).toBe('1 to 3, 9')
 })

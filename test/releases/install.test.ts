@@ -124,7 +124,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await etalon('up', '--module', 'weights.js', '--port', port, ...options)).toContain(hash)
   })
 
-  it('runs a survey', async () => {
+  it('runs a fuel survey', async () => {
     writeFileSync(join(here.app, 'statement.csv'), statement())
     expect(await etalon('fuel', 'survey', 'statement.csv')).toMatch(new RegExp(`^lead .* ${SHORT}, `, 'm'))
   })
@@ -204,7 +204,7 @@ describe.each(WAYS)('the package %s', (way) => {
 
   // The format-2 release has no folder of examples.
   it.each(testedSince('1e5742b'))(
-    'takes a record from the meter to the inspector with the examples of %s',
+    'signs, anchors and verifies a meter record with the example programs of %s',
     async (release) => {
       const anchoring = release === '1e5742b' ? 'meter-gateway.mjs' : 'anchor-batch.mjs'
       cpSync(join(at(release), 'examples'), join(here.app, release), { recursive: true })

@@ -60,7 +60,7 @@ describe("a replica's admission queue", () => {
     expect(lengthMax()).toBe(1_024)
   })
 
-  it('has an upper limit, even on the fastest machine', () => {
+  it('is capped at WAITING_MAX, even at a million transactions per second', () => {
     work(1_000_000)
     expect(lengthMax()).toBe(WAITING_MAX)
   })
@@ -72,7 +72,7 @@ describe("a replica's admission queue", () => {
     expect(admission.refusal('new', 1_023)).toBeUndefined()
   })
 
-  it('releases that reserve once the refused clients have gone elsewhere', () => {
+  it('releases the capacity reserved for retries once the refused clients have gone elsewhere', () => {
     admission.refusal('first', 1_024)
     work(10, 1)
     expect(admission.refusal('new', 1_023)).toBeUndefined()

@@ -86,7 +86,7 @@ describe('the backlog', () => {
     expect([seen.denied, seen.warnings]).toEqual([[1], [{ queued: 2 }]])
   })
 
-  it('refuses a transaction that does not fit, even an empty one', () => {
+  it('refuses even an empty transaction once the share of its connection is full', () => {
     const { backlog, seen, add } = backlogOf(0)
     const fitting = Math.floor(BACKLOG_BYTES_MAX / 3 / 1_024)
     add([...Array(fitting + 1).keys()], undefined, new Uint8Array(0))

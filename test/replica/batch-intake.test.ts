@@ -99,7 +99,7 @@ it('P3: a peer is charged less for forwarding a batch than for authoring it', ()
 })
 
 describe('P2: batches from peers', () => {
-  it('are queued up to a limit of 8 MiB per forwarding peer if a proposal references them', () => {
+  it('that a proposal references are queued up to 8 MiB per forwarding peer', () => {
     const { one, give, named } = intake()
     const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
     for (const { digest } of batches) named.add(digest)

@@ -149,7 +149,7 @@ describe('T6: downloading blocks', () => {
 
   it.each<[string, Peer]>([
     ['is silent', { ...GOOD, fault: 'withholds', claims: 2 ** 50 }],
-    ['trickles', { bytesPerMs: 1 }],
+    ['sends only one byte per ms', { bytesPerMs: 1 }],
     ['sends one block just before each deadline', { ...GOOD, delayMs: 700, blocksMax: 1 }],
     ['sends garbage quickly', { bytesPerMs: 100_000, fault: 'forges' }],
   ])('switches away from a peer that %s', (_, faulty) => {

@@ -265,7 +265,7 @@ describe('blocks that become final right after a write', () => {
   })
 
   it.each<[string, () => unknown]>([
-    ['the time is up', () => timeUp()],
+    ['the write timer fires', () => timeUp()],
     ['a reader waits', () => chain.flush()],
     ['more than half a window is executed', () => run(4, values.slice(3))],
     ['the chain stops', () => chain.stop()],
@@ -332,7 +332,7 @@ describe("a peer's blocks", () => {
     await until(() => tip() === 2, 'the true ones')
   })
 
-  it('are dropped at the end of a view, along with all speculative blocks', async () => {
+  it('that this replica has executed only speculatively are rolled back at the end of a view', async () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values)
     await run(1, values)

@@ -158,7 +158,7 @@ describe('F2: a fresh read', () => {
   it.each([
     ['a voter', {}, 1],
     ['an observer', undefined, 10],
-  ])('is limited to a maximum rate of rounds on %s', async (_, signer, divisor) => {
+  ])('starts rounds at a limited rate on %s', async (_, signer, divisor) => {
     const { reads, wait, views, cores } = reader()
     views.at = () => ({ view: viewOf(0, [0]) })
     cores.signer = signer

@@ -11,24 +11,27 @@ const ROUNDS = 5
 
 describe('N4a: transactions', () => {
   // Two calls of the costliest methods fill a block. The longest one takes less than 1 s, and more on a slow machine.
-  it.each([1_000, 3_000])('that block every thread for %i ms cause only that much delay', async (transactionMs) => {
-    const random = new Random(1)
-    const world = new World({ n: 4, random, link: GOOD_LINK, transactionMs })
-    const { scheduler, machines } = world
-    const maker = new TransactionMaker(world.crypto, world.genesis, random)
-    for (const machine of machines) world.start(machine)
-    while (machines.some(({ running }) => running === undefined)) await scheduler.runUntil(scheduler.nowMs + 1)
-    await scheduler.runUntil(scheduler.nowMs + 3_000)
-    for (let round = 0; round < ROUNDS; round++) {
-      const outcomes: string[] = []
-      for (const call of [CALL, CALL]) {
-        const { bytes, client } = maker.encode(call, EPOCH_MS + scheduler.nowMs + 50_000)
-        world.submit(world.machine(0), bytes, { client: client as string }, ({ kind }) => outcomes.push(kind))
+  it.each([1_000, 3_000])(
+    'that block every thread for %i ms each are final within 1 s of their run time, without a leader change',
+    async (transactionMs) => {
+      const random = new Random(1)
+      const world = new World({ n: 4, random, link: GOOD_LINK, transactionMs })
+      const { scheduler, machines } = world
+      const maker = new TransactionMaker(world.crypto, world.genesis, random)
+      for (const machine of machines) world.start(machine)
+      while (machines.some(({ running }) => running === undefined)) await scheduler.runUntil(scheduler.nowMs + 1)
+      await scheduler.runUntil(scheduler.nowMs + 3_000)
+      for (let round = 0; round < ROUNDS; round++) {
+        const outcomes: string[] = []
+        for (const call of [CALL, CALL]) {
+          const { bytes, client } = maker.encode(call, EPOCH_MS + scheduler.nowMs + 50_000)
+          world.submit(world.machine(0), bytes, { client: client as string }, ({ kind }) => outcomes.push(kind))
+        }
+        await scheduler.runUntil(scheduler.nowMs + 2 * transactionMs + 1_000, () => outcomes.length === 2)
+        expect(outcomes).toEqual(['final', 'final'])
       }
-      await scheduler.runUntil(scheduler.nowMs + 2 * transactionMs + 1_000, () => outcomes.length === 2)
-      expect(outcomes).toEqual(['final', 'final'])
-    }
-    expect(world.violations).toEqual([])
-    expect(machines.map(({ running }) => running?.replica.status().regency)).toEqual([1, 1, 1, 1])
-  })
+      expect(world.violations).toEqual([])
+      expect(machines.map(({ running }) => running?.replica.status().regency)).toEqual([1, 1, 1, 1])
+    },
+  )
 })

@@ -31,7 +31,7 @@ it('P3: the first fetch of each snapshot part is free', () => {
   expect(served.add(20, ['a'])).toBe(true)
 })
 
-it('O3: greedy non-voters share one budget, and delay neither a light user nor a voter', () => {
+it('O3: greedy non-voters share one budget, and delay neither a non-voter with few requests nor a voter', () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, after: () => () => undefined }
   const [voter, modest] = [1, 100]

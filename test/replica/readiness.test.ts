@@ -24,8 +24,11 @@ function candidate() {
 }
 
 it.each([
-  ['would abstain', ({ cores }) => Object.assign(cores, { isLostCandidate: true })],
-  ['hears f + 1 members in a later view', ({ peers }) => [0, 1].map((id) => peers.note(id, { final: 0, view: 1 }, 0))],
+  ['would have to abstain', ({ cores }) => Object.assign(cores, { isLostCandidate: true })],
+  [
+    'sees f + 1 members report a later view',
+    ({ peers }) => [0, 1].map((id) => peers.note(id, { final: 0, view: 1 }, 0)),
+  ],
   ['knows of a later view', ({ views }) => views.learn({ ...views.newest, id: 1 })],
 ])('V4: a replica is not ready if it has no status from any member, or %s', (_, change) => {
   const parts = candidate()

@@ -18,7 +18,7 @@ describe('a network of replicas', () => {
     }
   })
 
-  it('accepts vouched transactions only from clients of its own organization', async () => {
+  it('accepts a vouched transaction only from the named client, at a replica of its organization', async () => {
     network = await InProcessNetwork.start(4)
     const args = { category: 'test', subject: 'subject', payload: 'vouched' }
     const own = await network.encode({ organization: 'org1', client: 'meter-reader' }, 'logbook', 'append', args)
@@ -43,7 +43,7 @@ describe('a network of replicas', () => {
     expect(await network.append(0, 'taken')).toMatchObject({ kind: 'final' })
   })
 
-  it('accepts its own governance calls while it is busy', async () => {
+  it('accepts a call from a replica itself while that replica refuses clients as busy', async () => {
     network = await InProcessNetwork.start(1)
     const encode = (client: string, payload: string) =>
       network.encode({ organization: 'org0', client }, 'logbook', 'append', { category: 'test', subject: 's', payload })

@@ -51,7 +51,7 @@ function voter(bytesPerMs: number) {
 }
 
 describe('O3: replies to greedy peers', () => {
-  it.each([[[1]], [OBSERVERS]])('keep the queue short: %j', (peers) => {
+  it.each([[[1]], [OBSERVERS]])('keep the uplink queue short when the peers %j flood it with requests', (peers) => {
     const { flood } = voter(1_250)
     flood(peers, 1_000)
     const { queueMs, share } = flood(peers, 1_000)
@@ -59,7 +59,7 @@ describe('O3: replies to greedy peers', () => {
     expect(share).toBeGreaterThan(0.3)
   })
 
-  it.each([[[1]], [OBSERVERS]])('leave the uplink free between large blocks: %j', (peers) => {
+  it.each([[[1]], [OBSERVERS]])('leave the uplink free between large blocks for the peers %j', (peers) => {
     expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
   })
 

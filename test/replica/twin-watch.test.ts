@@ -18,7 +18,7 @@ it('T5: a replica suspects a twin if its connections keep coming and going, but 
   expect(suspects((second) => second === 0)).toBe(false)
 })
 
-it('T5: a replica does not suspect a twin while it is cut off, or when it reconnects', () => {
+it('T5: a replica does not suspect a twin when it is cut off or reconnects, but does if its connections stay open and silent', () => {
   expect(DEAD_LINK_MS).toBeGreaterThanOrEqual(DEFAULT_LIMITS.pingIntervalMs + DEFAULT_LIMITS.pingMsMax)
   for (let back = 1; back <= 60; back++) {
     const isConnectedAt = (second: number) => second <= DEAD_LINK_MS / 1_000 || second >= back

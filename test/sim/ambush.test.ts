@@ -7,7 +7,7 @@ const HOURS = 0.02
 const ambush = (at: number, target: number, accept: 0 | 1) =>
   ({ kind: 'ambush', at, until: at + 3_000, targets: [target], parameters: { accept, holdMs: 100 } }) as const
 
-describe('an ambush', () => {
+describe('the ambush fault', () => {
   it('isolates its target when the expected vote is sent, without causing a violation', async () => {
     const faults = [ambush(1_000, 0, 0), ambush(5_000, 1, 0), ambush(9_000, 2, 1), ambush(13_000, 3, 0)]
     const rounds = [{ lastsMs: 20_000, restMs: 1_000, faults }]

@@ -46,7 +46,7 @@ const stopData = (regency: number, height = 0, ...locks: readonly Lock[]): StopD
 const sync = (regency: number, ...of: readonly StopData[]) =>
   ({ kind: 'sync', regency, stopData: of.map((one, sender) => signedBy(sender, one)), proofs: [] }) as const
 
-describe('a correct replica', () => {
+describe('under the message checker, a replica', () => {
   it('may repeat a message, vote differently in another slot, and start over in another view', () => {
     expect(tell(write(1, 1), write(1, 1), accept(1, 1), write(1, 2, b), write(2, 1, b))).toBeUndefined()
     expect(tell(write(1, 1), { ...signedBy(0, write(1, 1, b)), view: 1 })).toBeUndefined()
@@ -79,7 +79,10 @@ describe('a correct replica', () => {
     ['conceals a lock', [accept(1, 1), stopData(2)]],
     ['conceals a lock that a higher ACCEPT implies', [accept(2, 1), stopData(2, 0, lock(2, 1))]],
     ['reports an outdated lock', [accept(1, 1), accept(1, 2, b), stopData(3, 0, lock(1, 1))]],
-    ['reports another lock of the same regency', [accept(1, 1), stopData(2, 0, lock(1, 1, b))]],
+    [
+      'reports a lock for a different value than it accepted in that regency',
+      [accept(1, 1), stopData(2, 0, lock(1, 1, b))],
+    ],
     ['reports a lock above its window', [stopData(2, 0, lock(WINDOW + 1, 1))]],
     ['reports a lock that its base already covers', [stopData(2, 5, lock(5, 1))]],
     ['reports locks in the wrong order', [stopData(2, 0, lock(2, 1), lock(1, 1))]],

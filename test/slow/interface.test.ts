@@ -3,7 +3,7 @@ import { compare, hasPython } from '../support/compare-interface.js'
 
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
-describe('the interface', () => {
+describe('the public interface', () => {
   it('includes everything that earlier releases offered', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })

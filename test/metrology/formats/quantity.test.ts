@@ -32,8 +32,8 @@ describe('parseQuantity', () => {
   })
 
   it.each<[string, Partial<Record<keyof QuantityText, string | undefined>>, string]>([
-    ['a value', { value: '1,5' }, 'the value is not a decimal number'],
-    ['a unit', { unit: '\\kWh' }, '\\kWh is no unit or prefix of the D-SI'],
+    ['a value with a decimal comma', { value: '1,5' }, 'the value is not a decimal number'],
+    ['an unknown unit', { unit: '\\kWh' }, '\\kWh is no unit or prefix of the D-SI'],
     [
       'a missing factor',
       { coverageFactor: undefined },
@@ -57,7 +57,7 @@ describe('parseQuantity', () => {
       'the coverage probability is not a decimal number from 0 to 1',
     ],
     [
-      'a distribution',
+      'an overlong distribution name',
       { distribution: 'x'.repeat(DISTRIBUTION_LENGTH_MAX + 1) },
       `a distribution is named with at most ${DISTRIBUTION_LENGTH_MAX} letters`,
     ],

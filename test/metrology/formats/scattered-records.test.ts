@@ -46,8 +46,8 @@ describe('an OCMF record split across two OCPI fields', () => {
   })
 
   it.each([
-    ['its section', payload, seal],
-    ['its section in base64', `OCMF|${payload}`, btoa(seal)],
+    ['its signature section', payload, seal],
+    ['its signature section in base64', `OCMF|${payload}`, btoa(seal)],
     ['the bare signature', payload, JSON.parse(seal).SD],
     ['a copy of the signature', record, JSON.parse(seal).SD],
   ])('is joined with %s', async (_, plain, signed) => {

@@ -40,7 +40,7 @@ describe('parseUnit, checked against the dsiUnits test vectors,', () => {
     expect(vectors.valid.filter((text) => 'problem' in parseUnit(text))).toEqual([])
   })
 
-  it('rejects every invalid notation', () => {
+  it('rejects the invalid notations, except those with gram or bel', () => {
     expect(vectors.invalid.length).toBeGreaterThan(1_000)
     expect(vectors.invalid.filter((text) => !('problem' in parseUnit(text)) && !TAKEN_BESIDES.test(text))).toEqual([])
   })
@@ -176,10 +176,10 @@ describe('convertUnit', () => {
   })
 
   it.each([
-    ['metres in seconds', '1', '\\metre', '\\second'],
-    ['degrees Celsius, which are no multiple of the kelvin', '1', '\\degreecelsius', '\\kelvin'],
+    ['a conversion from metres to seconds', '1', '\\metre', '\\second'],
+    ['degrees Celsius, which are not a multiple of the kelvin', '1', '\\degreecelsius', '\\kelvin'],
     ['a root of a prefixed unit', '1', '\\kilo\\hertz\\tothe{0.5}', '\\hertz\\tothe{0.5}'],
-    ['what is no number', 'x', '\\metre', '\\metre'],
+    ['a value that is not a number', 'x', '\\metre', '\\metre'],
   ])('returns undefined for %s', (_, value, from, to) => {
     expect(convertUnit(value, unit(from), unit(to), 3, 'half-even')).toBeUndefined()
   })

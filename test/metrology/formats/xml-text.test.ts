@@ -39,10 +39,10 @@ describe('parseXmlText', () => {
     ['an unknown entity in an attribute', '<a b="&e;"/>', 'an attribute of a is invalid'],
     ['an attribute that occurs twice', '<a b="1" b="2"/>', 'an attribute of a is invalid or occurs twice'],
     ['a wrong end tag', '<a><b></a></b>', 'the end tag a has no start'],
-    ['no end tag', '<a><b></b>', 'it ends too early'],
-    ['no element', '', 'it ends too early'],
+    ['a missing end tag', '<a><b></b>', 'it ends too early'],
+    ['an empty document', '', 'it ends too early'],
     ['two root elements', '<a/><b/>', 'more than one root element'],
-    ['text outside', '<a/>x', 'text outside of the root'],
+    ['text outside the root element', '<a/>x', 'text outside of the root'],
     ['too many levels', '<a>'.repeat(XML_TEXT_DEPTH_MAX + 1), `more than ${XML_TEXT_DEPTH_MAX} levels`],
     ['too many elements', `<a>${'<b/>'.repeat(XML_TEXT_ELEMENTS_MAX)}</a>`, `more than ${XML_TEXT_ELEMENTS_MAX}`],
   ])('rejects %s', (_, text, problem) => {

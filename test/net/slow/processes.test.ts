@@ -110,7 +110,7 @@ it('a replica whose own name does not resolve still finishes its duplicate proce
 it.each([
   ['with', process.env.PATH],
   ['without', '/nowhere'],
-])('host names are resolved through the system %s getent', async (_, path) => {
+])('the system resolver is used on a machine %s getent', async (_, path) => {
   // The C library answers this form of an address without a server.
   const { printed } = await run(`
     import { inForeground, names } from '${built('net/names')}'

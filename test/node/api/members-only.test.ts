@@ -51,7 +51,7 @@ async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promi
   })
 }
 
-it('a signature that grants access to all blocks authorizes no other route', async () => {
+it('a signature for the receipts of all blocks does not authorize other routes', async () => {
   const headers = await signed(signerOf(0), '/v1/blocks/*/receipts')
   expect((await get('/v1/blocks/1/receipts?minHeight=1', headers)).status).toBe(200)
   for (const path of ['/v1/blocks/1', `/v1/transactions/${transaction}/content`, '/v1/state/v1/blocks/1/receipts'])

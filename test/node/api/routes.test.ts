@@ -157,7 +157,7 @@ it("the API returns a transaction's content to the organization's clients, which
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })
 
-it("the API returns a transaction's content right after its receipt, before its block is written", async () => {
+it("the API returns a transaction's content right after its receipt", async () => {
   for (let i = 0; i < 4; i++) {
     const { transaction } = await client.submit('logbook', 'append', entry(`entry ${i}`))
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -455,7 +455,7 @@ describe('the API', () => {
     expect(listed.sort()).toEqual(ROUTES)
   })
 
-  it('documents the status code of every problem that it returns', async () => {
+  it('documents the status and code of the problems that six invalid requests cause', async () => {
     const { paths } = (await (await get('/openapi.json')).json()) as {
       readonly paths: Record<
         string,
@@ -478,7 +478,7 @@ describe('the API', () => {
     }
   })
 
-  it('answers every other path and method with a problem document', async () => {
+  it('answers unknown paths, malformed paths and wrong methods with a problem document', async () => {
     for (const path of ['/nothing', '/v1', '/v1/nothing', '/v2/status', '/v1/channel']) {
       await expectProblem(await get(path), 404, 'api/not-found')
     }

@@ -81,17 +81,17 @@ describe('the state proof for a key', () => {
   })
 
   it.each([
-    ['another value', (answer: Record<string, unknown>) => Object.assign(answer, { value: btoa('{"id":"org2"}') })],
+    ['an altered value', (answer: Record<string, unknown>) => Object.assign(answer, { value: btoa('{"id":"org2"}') })],
     ['no certificate', (answer: Record<string, unknown>) => Object.assign(answer, { certificate: null })],
     ['no value', (answer: Record<string, unknown>) => Object.assign(answer, { value: null })],
     ['no siblings', (answer: Record<string, unknown>) => Object.assign(answer, { proof: { siblings: [] } })],
-    ['another header', (answer: Record<string, unknown>) => Object.assign(answer, { header: btoa('header') })],
+    ['an altered header', (answer: Record<string, unknown>) => Object.assign(answer, { header: btoa('header') })],
     [
       'too few signatures',
       ({ certificate }: Record<string, unknown>) => (certificate as { signatures: unknown[] }).signatures.pop(),
     ],
     [
-      'one signature twice',
+      'a duplicated signature',
       ({ certificate }: Record<string, unknown>) => {
         const { signatures } = certificate as { signatures: unknown[] }
         signatures[1] = signatures[0]
@@ -102,7 +102,7 @@ describe('the state proof for a key', () => {
     await expect(client.state(PRESENT)).rejects.toMatchObject({ code: 'client/unproven' })
   })
 
-  it('is rejected as a proof of absence for a key that has a value', async () => {
+  it('is rejected if the response claims a value for an absent key', async () => {
     tamper((answer) => Object.assign(answer, { value: btoa('{}') }))
     await expect(client.state(ABSENT)).rejects.toMatchObject({ code: 'client/unproven' })
   })

@@ -22,78 +22,81 @@ beforeAll(() => installPackage('verify', at()))
 it.each([
   ['a built-in contract', false],
   ['deployed code', true],
-])('an observer saves offline-verifiable proof of a wrong result from %s, and stays halted', async (_, isDeployed) => {
-  const files = await RealNode.create()
-  let observer: NodeParts
-  onTestFinished(async () => {
-    await observer?.stop()
-    await files.close()
-  })
-  const voter = await files.start()
-  const folder = join(files.folder, 'observer')
-  const api = { host: '127.0.0.1', port: 0 }
-  const { config, peerId } = await createObserver(folder, {
-    organization: 'nmi',
-    api,
-    observer: { forwardTo: [voter.url] },
-  })
-  copyFileSync(files.genesisPath, join(folder, 'genesis.json'))
-  const client = files.client(voter)
-  await decide(client, observerProposal({ addObserver: { organization: 'nmi', peerId } }))
-  if (isDeployed) await decide(client, await uploaded(client, handWritten(`return '["done",7]'`)))
-  // While a proposal was open, the voter may have begun to announce its next key, which would add a block.
-  const decided = voter.replica.status().finalized
-  await expect.poll(() => voter.ledger.tip().header.height, WAIT).toBeGreaterThanOrEqual(decided)
-  await expect.poll(() => voter.replica.status().waiting, WAIT).toBe(0)
-  const call = () => (isDeployed ? client.submit('probe', 'call', {}) : files.append(voter, 'entry'))
-  const { height: good, status: outcome } = await call()
-  expect(outcome).toBe('done')
-  const logged = []
-  const restart = async () => {
-    await observer?.stop()
-    const logger = { ...silent, error: ({ path }) => logged.push(path) }
-    observer = await startNode({ ...readConfig(config), verifyWorkers: 0 }, { logger })
-  }
-  const status = () => observer.replica.status()
-  await restart()
-  await expect.poll(() => status().finalized, WAIT).toBe(good)
+])(
+  'an observer saves proof of a wrong result from %s, and stays halted until that file is moved',
+  async (_, isDeployed) => {
+    const files = await RealNode.create()
+    let observer: NodeParts
+    onTestFinished(async () => {
+      await observer?.stop()
+      await files.close()
+    })
+    const voter = await files.start()
+    const folder = join(files.folder, 'observer')
+    const api = { host: '127.0.0.1', port: 0 }
+    const { config, peerId } = await createObserver(folder, {
+      organization: 'nmi',
+      api,
+      observer: { forwardTo: [voter.url] },
+    })
+    copyFileSync(files.genesisPath, join(folder, 'genesis.json'))
+    const client = files.client(voter)
+    await decide(client, observerProposal({ addObserver: { organization: 'nmi', peerId } }))
+    if (isDeployed) await decide(client, await uploaded(client, handWritten(`return '["done",7]'`)))
+    // While a proposal was open, the voter may have begun to announce its next key, which would add a block.
+    const decided = voter.replica.status().finalized
+    await expect.poll(() => voter.ledger.tip().header.height, WAIT).toBeGreaterThanOrEqual(decided)
+    await expect.poll(() => voter.replica.status().waiting, WAIT).toBe(0)
+    const call = () => (isDeployed ? client.submit('probe', 'call', {}) : files.append(voter, 'entry'))
+    const { height: good, status: outcome } = await call()
+    expect(outcome).toBe('done')
+    const logged = []
+    const restart = async () => {
+      await observer?.stop()
+      const logger = { ...silent, error: ({ path }) => logged.push(path) }
+      observer = await startNode({ ...readConfig(config), verifyWorkers: 0 }, { logger })
+    }
+    const status = () => observer.replica.status()
+    await restart()
+    await expect.poll(() => status().finalized, WAIT).toBe(good)
 
-  voter.runtime.execution = otherRelease({ execution: voter.runtime.execution.bind(voter.runtime) }).execution
-  await call()
-  await expect.poll(() => status().health, WAIT).toBe('halted')
-  const { problem } = status()
-  const path = join(folder, 'data', 'divergence.json')
-  const evidence = readFileSync(path, 'utf8')
-  expect(logged.splice(0)).toContain(path)
-  await files.stop()
+    voter.runtime.execution = otherRelease({ execution: voter.runtime.execution.bind(voter.runtime) }).execution
+    await call()
+    await expect.poll(() => status().health, WAIT).toBe('halted')
+    const { problem } = status()
+    const path = join(folder, 'data', 'divergence.json')
+    const evidence = readFileSync(path, 'utf8')
+    expect(logged.splice(0)).toContain(path)
+    await files.stop()
 
-  await restart()
-  expect(status()).toMatchObject({ health: 'halted', finalized: good, observer: { executedFrom: 1 } })
-  expect(status().problem).toContain('divergence.json')
-  expect(problem).toContain(status().problem)
-  expect(logged).toContain(path)
-  expect((await fetch(`${observer.url}/v1/blocks/${good}/receipts`)).status).toBe(200)
-  expect(readFileSync(path, 'utf8')).toBe(evidence)
+    await restart()
+    expect(status()).toMatchObject({ health: 'halted', finalized: good, observer: { executedFrom: 1 } })
+    expect(status().problem).toContain('divergence.json')
+    expect(problem).toContain(status().problem)
+    expect(logged).toContain(path)
+    expect((await fetch(`${observer.url}/v1/blocks/${good}/receipts`)).status).toBe(200)
+    expect(readFileSync(path, 'utf8')).toBe(evidence)
 
-  const args = [path, '--genesis', files.genesisPath]
-  const printed = await spawned(['verify', ...args])
-  expect(printed).toMatchObject({ exit: 1, stdout: expect.stringContaining('a quorum certified a wrong result') })
-  expect(lastJson(await spawned(['verify', ...args, '--json']))).toMatchObject({
-    kind: 'divergence',
-    valid: false,
-    finding: 'wrong-result',
-    field: 'stateRoot',
-    height: good + 1,
-    signers: [{ replica: 0, organization: 'nmi' }],
-  })
-  const packed = spawnSync(process.execPath, [at('node_modules/.bin/etalon-verify'), ...args], {
-    encoding: 'utf8',
-  })
-  // The package etalon-verify has no sandbox.
-  const expected = isDeployed ? expect.stringMatching(/^NOT DECIDED.*the sandbox failed/s) : printed.stdout
-  expect([packed.status, packed.stdout]).toEqual([1, expected])
+    const args = [path, '--genesis', files.genesisPath]
+    const printed = await spawned(['verify', ...args])
+    expect(printed).toMatchObject({ exit: 1, stdout: expect.stringContaining('a quorum certified a wrong result') })
+    expect(lastJson(await spawned(['verify', ...args, '--json']))).toMatchObject({
+      kind: 'divergence',
+      valid: false,
+      finding: 'wrong-result',
+      field: 'stateRoot',
+      height: good + 1,
+      signers: [{ replica: 0, organization: 'nmi' }],
+    })
+    const packed = spawnSync(process.execPath, [at('node_modules/.bin/etalon-verify'), ...args], {
+      encoding: 'utf8',
+    })
+    // The package etalon-verify has no sandbox.
+    const expected = isDeployed ? expect.stringMatching(/^NOT DECIDED.*the sandbox failed/s) : printed.stdout
+    expect([packed.status, packed.stdout]).toEqual([1, expected])
 
-  renameSync(path, join(folder, 'kept.json'))
-  await restart()
-  expect(status().health).toBe('running')
-})
+    renameSync(path, join(folder, 'kept.json'))
+    await restart()
+    expect(status().health).toBe('running')
+  },
+)

@@ -113,7 +113,7 @@ describe('in a network of four with an observer', () => {
   })
 })
 
-describe('without a quorum', () => {
+describe('in an embedded network without a quorum', () => {
   let network: Network
   let handle: ContractHandle<typeof register, CallOptions, QueryOptions>
   beforeAll(async () => {

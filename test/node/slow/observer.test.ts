@@ -109,7 +109,7 @@ function ofStranger() {
   return encodeCall(observer.node.context, identity, call)
 }
 
-it('an observer forwards submissions from every route over one channel, and responds from its own ledger', async () => {
+it('an observer forwards single, batch, channel and embedded submissions, and responds from its own ledger', async () => {
   const node = await observer.start(observer.voters)
   const client = observer.client()
   const { height } = await client.submit('logbook', 'append', entry)
@@ -180,7 +180,7 @@ it('an observer avoids a faulty voter for a minute, unless the voter was only bu
 it.each([
   ['one of two voters refuses', ['identity/revoked', 'dead'], 504, 'transaction/outcome-unknown'],
   [
-    'one voter may have it',
+    'one voter may have accepted the transaction',
     ['replica/stopping', 'identity/revoked', 'identity/revoked'],
     504,
     'transaction/outcome-unknown',
@@ -193,7 +193,7 @@ it.each([
     504,
     'transaction/outcome-unknown',
   ],
-  ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
+  ['f + 1 voters refuse temporarily', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
 ])('an observer reports a definite outcome only when it is certain: %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
@@ -253,7 +253,7 @@ it('an observer limits its requests to an unresponsive voter', async () => {
   expect(await forward()).toMatchObject({ code: 'replica/busy' })
 })
 
-it('an observer forwards only to a voter in its own network that accepts submissions', async () => {
+it("an observer's voter check detects another network, another observer, and a read-only proxy", async () => {
   await observer.launch([])
   const { network } = observer.network.get(0).context.genesis
   const problem = async (url, name = network) => (await checkVoter(url, name)).problem
@@ -317,7 +317,7 @@ it('an observer serves proofs, blocks, an export and a backup', async () => {
   expect(lastJson(backup).height).toBeGreaterThanOrEqual(height)
 })
 
-it('an observer is excluded wherever a client counts responses', async () => {
+it('a client does not count an observer when it confirms queries, state or refusals', async () => {
   await observer.start(observer.voters.slice(0, 1))
   const [first, second] = observer.voters
   const mixed = observer.client([observer.url, first])
@@ -357,7 +357,7 @@ it('an observer does not count as a witness that a transaction was not executed'
 })
 
 it.each([
-  ['does not confirm the time of a voter', ['observer', 'late', 'right', 'right2'], 0],
+  ['does not count when a client confirms the time that a voter reports', ['observer', 'late', 'right', 'right2'], 0],
   ['gives the time to a client that knows no voter', ['observer'], -60_000],
 ])('an observer %s', async (_, urls, aheadMs) => {
   const answer = async (url) => {

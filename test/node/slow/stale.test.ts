@@ -145,7 +145,7 @@ describe('behind an observer that is cut off', () => {
     expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^etalon_stale 1$/m)
   })
 
-  it("a client does not mistake the observer's tip for the network's, and warns about old state", async () => {
+  it("a client does not mistake the observer's tip for the network's, and warns about stale state", async () => {
     const { client, warnings } = clientOf([url])
     await expect(client.height()).rejects.toMatchObject(behind())
     expect(await client.state(KEY)).toMatchObject({ height: oldTip })
@@ -161,7 +161,7 @@ describe('behind an observer that is cut off', () => {
     expect(warnings).toEqual([])
   })
 
-  it('a replica that has the newest block cannot make a client fail by falsely reporting itself as stale', async () => {
+  it('a client still gets the height if the replica with the newest block falsely reports itself as stale', async () => {
     const swapped = async (address: string, init: RequestInit) => {
       const response = await fetch(address, init)
       if (!address.endsWith('/v1/status')) return response
@@ -260,7 +260,7 @@ describe('on a voter that runs alone', () => {
     }
   })
 
-  it('a request for the height is refused once the voter finds that it lacks blocks', async () => {
+  it('client.height() fails once the voter finds that it lacks blocks', async () => {
     const { views } = network.get(0).replica.context
     views.learn({ ...views.newest, id: views.newest.id + 1 })
     await expect(clientOf().height()).rejects.toMatchObject(behind('it lacks final blocks'))

@@ -25,7 +25,7 @@ describe('signature workers', () => {
     { replicas: 1, cores: 64, workers: 4 },
     { replicas: 4, cores: 2, workers: 0 },
     { replicas: 4, cores: 8, workers: 1 },
-  ])('use only free cores: $replicas replicas on $cores cores', ({ replicas, cores, workers }) => {
+  ])('are limited to the free cores by default: $replicas replicas on $cores cores', ({ replicas, cores, workers }) => {
     expect(verifyWorkersDefault(replicas, cores)).toBe(workers)
   })
 

@@ -296,7 +296,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('that never reads is limited by its outbox', async () => {
+  it('that never reads cannot make the sender queue more than its outbox limit allows', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostileHost(await generateTransportKey())
     const held: Stream[] = []

@@ -113,7 +113,7 @@ describe('a forward proxy', () => {
 })
 
 it.each(['tls', 'noise'])(
-  'a proxy that inspects the WebSocket can neither read nor change a frame under %s',
+  'a proxy that inspects the WebSocket can neither read nor change a frame that is encrypted with %s',
   async (security) => {
     const listener = await open(0, { security })
     const seen = []

@@ -53,7 +53,7 @@ describe('a replica whose log cannot be written', () => {
     await eventually(() => replica.child.exitCode === 0, 'the exit')
   })
 
-  it.skipIf(!existsSync('/dev/full'))('starts, serves and stops on a full volume', async () => {
+  it.skipIf(!existsSync('/dev/full'))('starts, serves and stops while its log goes to a full volume', async () => {
     const full = openSync('/dev/full', 'w')
     const replica = new ReplicaProcess(node, talker, ['ignore', full, full])
     closeSync(full)

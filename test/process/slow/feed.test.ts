@@ -203,7 +203,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     ])
   })
 
-  it('detects a database restore and a database crash while the network is idle, and still reports its lag', async () => {
+  it('detects a database restore and a database crash while the network is idle, and reports its lag while the database is down', async () => {
     const { tip, log, progress } = await following('quiet', 10)
     const deletions = TABLE_NAMES.map((name) => `DELETE FROM quiet.${name} WHERE height > 4;`).join('')
     await postgres.query(

@@ -74,7 +74,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
     expect(observer.log.join()).not.toContain('need a restart')
   })
 
-  it('an observer ignores forged, stale and malformed view links, and still joins', async () => {
+  it('an observer reports forged, stale and malformed view links, and joins once it has an honest source', async () => {
     const { links } = await first.get<{ links: ViewLinkDocument[] }>('/v1/views')
     const { peerId } = await (await network.newObserver()).publicPart()
     const forged = links.map((link) => ({ ...link, replicas: link.replicas.map((it) => ({ ...it, peerId })) }))
@@ -104,7 +104,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
   })
 })
 
-it('V5: a replica that was offline for years installs a snapshot from voters that it has never seen', async () => {
+it('V5: a replica that was offline while all voters were replaced installs a snapshot from voters that it has never seen', async () => {
   const config = { retainBlocks: 1, snapshotEveryBlocks: 2, pruneWaitMs: 0 }
   const network = await ChangingNetwork.found({ voters: 1, config, parameters: { dedupWindowMs: 3_000 } })
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))

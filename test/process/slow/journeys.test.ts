@@ -44,7 +44,7 @@ it('the steps in keep-the-history.md work as written', async () => {
 // The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
 it('the steps in upgrade.md work as written', () => follow('upgrade.md'))
 
-it('if two processes use the same key, all replicas report it and neither process votes', async () => {
+it('if two processes use the same key, both processes and a peer report it, and neither process votes', async () => {
   // The second process looks for the first one at a wrong address, as behind a firewall. Otherwise it would not start.
   const config = readFileSync(join(folder, 'maker/config.json'), 'utf8')
   mkdirSync(join(folder, 'twin'))

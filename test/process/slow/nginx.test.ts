@@ -77,7 +77,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     await processes?.close(false)
   })
 
-  it('an event arrives at once', async () => {
+  it('an event reaches the listener without being buffered', async () => {
     const events = await send('/etalon/v1/events', { headers: await signed('/v1/events') })
     expect(events.statusCode).toBe(200)
     let text = ''
@@ -121,7 +121,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     },
   )
 
-  it('the largest request reaches the replica', async () => {
+  it('a request of the maximum size reaches the replica', async () => {
     const options = { method: 'POST', headers: { 'content-type': 'application/json' } }
     const body = '{"transactions":["?"]}'.padEnd(REQUEST_BYTES_MAX)
     expect(await textOf(await send('/etalon/v1/transactions/batch', options, body))).toContain('transaction/malformed')

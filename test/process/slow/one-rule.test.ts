@@ -145,7 +145,7 @@ describe('etalon meter readings', () => {
   })
 })
 
-describe('SQL', () => {
+describe('the SQL query for invalid readings', () => {
   async function expectVerdicts({ query }: Pick<Database, 'query'>): Promise<void> {
     const rows = await query(questions()[1] ?? '')
     // A reading that is not listed is valid.
@@ -165,14 +165,14 @@ describe('SQL', () => {
     ])
   }
 
-  it('gives the same verdicts in DuckDB', async () => {
+  it('gives each reading its expected verdict in DuckDB', async () => {
     expect(await inProcess('export', '--format=csv', '--out', at('tables'), ...source)).toMatchObject({ exit: 0 })
     const database = await openExport(at('tables'))
     onTestFinished(() => database.close())
     await expectVerdicts(database)
   })
 
-  it.skipIf(!hasPostgres)('gives the same verdicts in PostgreSQL', async () => {
+  it.skipIf(!hasPostgres)('gives each reading its expected verdict in PostgreSQL', async () => {
     const postgres = await Postgres.start()
     onTestFinished(() => postgres.remove())
     const { exit, stderr } = await spawned(['feed', postgres.url(), '--once', ...source])
@@ -181,7 +181,7 @@ describe('SQL', () => {
   })
 })
 
-it('examples/inspector.mjs gives the same verdicts for records in a fleet batch, for every reason', async () => {
+it('examples/inspector.mjs gives the expected verdict for a record in a fleet batch, for each reason in the test history', async () => {
   const titles = { entitled: 'VALID', 'not-entitled': 'NOT VALID', undecided: 'NOT DECIDED' } as Record<string, string>
   for (const { verdict, reason, entry, inFleet } of new Map(readings.map((it) => [it.reason, it])).values()) {
     const state = await network.client(0).stateFile(instrumentStateKey(entry.instrument))
@@ -222,7 +222,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     return parse<Record<string, string>>(readFileSync(await file.path()), { bom: true, columns: true })
   }
 
-  it('gives the same verdicts', async () => {
+  it('gives each reading its expected verdict', async () => {
     const verdicts = { entitled: 'entitled', 'not decided': 'undecided', 'NOT entitled': 'not-entitled' }
     const found = new Map<unknown, Verdict>()
     for (const instrument of instruments()) {

@@ -113,7 +113,7 @@ async function refusals(recovery: string, early: string): Promise<void> {
   expect(readdirSync(join(folder(3), 'data')).some((name) => name.startsWith('second-recovery-'))).toBe(true)
 }
 
-test('a network continues in a new view after two of four replicas lose their disks, and all receipts verify', async () => {
+test('a network continues in a new view after two of four replicas lose their disks, and receipts from before and after the recovery verify', async () => {
   processes = await Processes.start(4, { organizations: 5 })
   const { cluster } = processes
   const old = await submit(0)

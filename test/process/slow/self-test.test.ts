@@ -26,29 +26,32 @@ describe('a replica on a machine with a nonstandard crypto library', () => {
   it.each([
     ['no-small-curves', 'secp192r1', 'secp192r1, secp192k1'],
     ['forbids-brainpool', 'brainpoolP256r1', 'brainpoolP256r1, brainpoolP384r1, brainpoolP512r1'],
-  ] as const)('falls back to noble for curves that OpenSSL cannot verify: %s', async (behaviour, curve, lacking) => {
-    onMachine(behaviour)
-    processes = await Processes.start(1, { organizations: 3 })
-    expect(processes.logTail()).toContain(`OpenSSL lacks ${lacking};`)
-    const { genesis } = processes.cluster
-    const maker = new EtalonClient({
-      genesis,
-      urls: [processes.url(0)],
-      identity: processes.identity(2),
-      timeoutMs: 200_000,
-    })
-    const { noble, spki } = CURVES[curve]
-    const { secretKey } = noble().keygen()
-    const point = noble().getPublicKey(secretKey, false)
-    const pem = `-----BEGIN PUBLIC KEY-----\n${toBase64(Buffer.concat([spki.uncompressed, point]))}\n-----END PUBLIC KEY-----`
-    const propose = (signed: string) => {
-      const statement = utf8(possessionStatement('maker', signed, toHex(point)))
-      const possession = toBase64(noble().sign(statement, secretKey, { format: 'der' }))
-      return maker.submit('pki', 'propose', { instrument: 'm1', type: 'charger', pem, possession })
-    }
-    expect(await propose('another')).toMatchObject({ code: 'pki/bad-possession' })
-    expect(await propose('m1')).toMatchObject({ status: 'done' })
-  })
+  ] as const)(
+    'falls back to the noble library for curves that OpenSSL cannot verify: %s',
+    async (behaviour, curve, lacking) => {
+      onMachine(behaviour)
+      processes = await Processes.start(1, { organizations: 3 })
+      expect(processes.logTail()).toContain(`OpenSSL lacks ${lacking};`)
+      const { genesis } = processes.cluster
+      const maker = new EtalonClient({
+        genesis,
+        urls: [processes.url(0)],
+        identity: processes.identity(2),
+        timeoutMs: 200_000,
+      })
+      const { noble, spki } = CURVES[curve]
+      const { secretKey } = noble().keygen()
+      const point = noble().getPublicKey(secretKey, false)
+      const pem = `-----BEGIN PUBLIC KEY-----\n${toBase64(Buffer.concat([spki.uncompressed, point]))}\n-----END PUBLIC KEY-----`
+      const propose = (signed: string) => {
+        const statement = utf8(possessionStatement('maker', signed, toHex(point)))
+        const possession = toBase64(noble().sign(statement, secretKey, { format: 'der' }))
+        return maker.submit('pki', 'propose', { instrument: 'm1', type: 'charger', pem, possession })
+      }
+      expect(await propose('another')).toMatchObject({ code: 'pki/bad-possession' })
+      expect(await propose('m1')).toMatchObject({ status: 'done' })
+    },
+  )
 
   it.each([
     ['accepts-all-on-p384', 'a bad signature on p384'],

@@ -36,7 +36,7 @@ function start(): Promise<{ readonly code: number | null; readonly errors: strin
 it.each([
   ['p2p/port-in-use', (): string | undefined => node.config().listen[0]?.split('/').at(-1)],
   ['api/port-in-use', (): string | undefined => String(node.config().api.port)],
-] as const)('prints a remedy and exits when a replica cannot start for %s', async (code, port) => {
+] as const)('`etalon start` prints a remedy and exits if it fails with %s', async (code, port) => {
   // A socket that nobody reads would stay open, and the server with it.
   server = createServer((socket) => socket.resume())
   await new Promise<void>((resolve) => server.listen(Number(port()), '127.0.0.1', resolve))

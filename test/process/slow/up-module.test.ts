@@ -134,9 +134,9 @@ describe('`etalon up` with a module and a persistent folder', () => {
 
   it.each([
     ['a new method', edited('{ count }', '{ count, again: count }')],
-    ['another version', edited('1.0.0', '1.0.1')],
-    ['a further contract', edited('[tally]', "[tally, { ...tally, name: 'other' }]")],
-    ['another first state', edited('reads: []', "reads: [], genesis: () => [{ key: 'a', value: 1 }]")],
+    ['a changed version number', edited('1.0.0', '1.0.1')],
+    ['an additional contract', edited('[tally]', "[tally, { ...tally, name: 'other' }]")],
+    ['a changed initial state', edited('reads: []', "reads: [], genesis: () => [{ key: 'a', value: 1 }]")],
   ])('refuses %s, and explains how to continue', async (_, text) => {
     const { exit, stderr } = await up(text, '--module', MODULE)
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/^error cluster\/other-contracts: .*\n.*--fresh/)])

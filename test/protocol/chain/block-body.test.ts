@@ -45,7 +45,11 @@ describe('the body of a block', () => {
 
   it.each([
     ['unreadable bytes', new Uint8Array([0xff]), 'cannot be read'],
-    ['another value', encodeBlockBody(makeValue(sha256, 2_000, [BATCH_DIGEST]).bytes, [BATCH]), 'not the one'],
+    [
+      'a value that the header does not reference',
+      encodeBlockBody(makeValue(sha256, 2_000, [BATCH_DIGEST]).bytes, [BATCH]),
+      'not the one',
+    ],
     ['a missing batch', encodeBlockBody(value.bytes, []), 'lacks batches'],
     ['a malformed batch', encodeBlockBody(value.bytes, [BATCH.subarray(1)]), 'batch 0'],
   ])('is rejected with %s', (_, body, words) => {

@@ -40,7 +40,7 @@ describe('V2: a link to the next view', () => {
   })
 
   it.each<[string, Partial<ViewLink>, string]>([
-    ['to a later view', { view: { id: 2, replicas } }, 'no link to view 1'],
+    ['if it skips a view', { view: { id: 2, replicas } }, 'no link to view 1'],
     [
       'with a certificate of another view',
       { certificate: { ...CERTIFICATE, view: 1 } },

@@ -30,8 +30,8 @@ describe('decodeTransaction', () => {
   it.each<[string, Uint8Array]>([
     ['an unknown field', concatBytes(bytes, Uint8Array.of(0x1a, 3, 1, 2, 3))],
     ['a repeated field', concatBytes(bytes, signature)],
-    ['another order', concatBytes(signature, body)],
-    ['an overlong length', concatBytes(body, Uint8Array.of(0x12, 0xc0, 0), signature.subarray(2))],
+    ['reordered fields', concatBytes(signature, body)],
+    ['a non-minimal length prefix', concatBytes(body, Uint8Array.of(0x12, 0xc0, 0), signature.subarray(2))],
   ])('refuses %s', (_, changed) => {
     expect(codeOf(changed)).toBe('transaction/malformed')
   })

@@ -44,21 +44,25 @@ describe('parseGenesis', () => {
   })
 
   it.each<[string, string, RegExp]>([
-    ['a P-256 member with 32 bytes', textOf({ keyType: 'p256' }), /the key of the member admin/],
-    ['an Ed25519 member with 33 bytes', textOf({ publicKey: P256 }), /the key of the member admin/],
-    ['a list', '[]', /^genesis must be an object$/],
+    ['a P-256 member key of 32 bytes', textOf({ keyType: 'p256' }), /the key of the member admin/],
+    ['an Ed25519 member key of 33 bytes', textOf({ publicKey: P256 }), /the key of the member admin/],
+    ['a JSON array', '[]', /^genesis must be an object$/],
     [
-      'no replica',
+      'an empty replica list',
       textOf().replace(/"replicas":\[.*\],"par/, '"replicas":[],"par'),
       /^genesis\/replicas must be a list/,
     ],
     ['a missing field', textOf({ kind: undefined }), /^genesis\/organizations\/0\/members\/0\/kind must be one of/],
     ['an unknown field', textOf({}, { port: 1 }), /^genesis\/replicas\/0 has the unknown field port$/],
-    ['a fraction', textOf({}, { id: 0.5 }), /^genesis\/replicas\/0\/id must be an integer/],
-    ['a long name', textOf({ name: 'a'.repeat(65) }), /^genesis\/organizations\/0\/members\/0\/name must be a string/],
+    ['a fractional replica id', textOf({}, { id: 0.5 }), /^genesis\/replicas\/0\/id must be an integer/],
+    [
+      'an overlong member name',
+      textOf({ name: 'a'.repeat(65) }),
+      /^genesis\/organizations\/0\/members\/0\/name must be a string/,
+    ],
     ['a consensus key of zeros', textOf({}, { consensusKey: '00'.repeat(32) }), /consensus key of replica 0/],
     ['a bad peer id', textOf({}, { peerId: 'Qm' }), /peer id of replica 0/],
-    ['a repeated name', textOf().replace('"window":8', '"window":1,"window":8'), /occurs twice/],
+    ['a duplicate JSON key', textOf().replace('"window":8', '"window":1,"window":8'), /occurs twice/],
     [
       'a number that would be rounded',
       textOf().replace('"createdMs":1', '"createdMs":1.00000000000000000001'),

@@ -169,7 +169,7 @@ describe('the limits of a batch', () => {
   })
 })
 
-describe('the number of fields', () => {
+describe('the number of fields in a message', () => {
   it('is bounded while a message is decoded, nested fields included', () => {
     const frame = (fields: number) =>
       encodeWire(wire.Frame, { reply: { batches: many(fields - 1, () => new Uint8Array()) } })
@@ -185,13 +185,13 @@ describe('the number of fields', () => {
   })
 })
 
-describe('padding', () => {
+describe('padding with unknown or repeated fields', () => {
   /** An unknown field, and two first values of field 1 that a later one replaces. */
   const PADDINGS = [Uint8Array.of(0x72, 2, 0, 0), Uint8Array.of(0x08, 1), Uint8Array.of(0x0a, 2, 0, 0)]
   const padded = (bytes: Uint8Array) => PADDINGS.map((padding) => concatBytes(padding, bytes))
 
   it.each(Object.entries(MESSAGES).filter(([, { regency }]) => regency > 0))(
-    'is refused in and around the body: %s',
+    'is refused in the body and the envelope of a consensus message: %s',
     (_, message) => {
       const { bytes, signature } = signed(0, message)
       const inside = padded(encodeMessageBody(message)).map((body) =>
@@ -206,7 +206,7 @@ describe('padding', () => {
     expect(padded(bytes).filter((one) => decodeValue(sha256, one) !== undefined)).toEqual([])
   })
 
-  it('in a frame is not retained by the messages decoded from it', () => {
+  it('is not kept in memory by the messages that are decoded from a padded frame', () => {
     const inLarge = (bytes: Uint8Array) => concatBytes(bytes, new Uint8Array(1_000_000)).subarray(0, bytes.length)
     const body = encodeBatchBody(0, { incarnation: 1, number: 1 }, [encodedTransaction('vouched')])
     const carried = decodeBatch(CONTEXT, inLarge(encodeBatch(body, 0, new Uint8Array(64))))
@@ -246,7 +246,7 @@ describe('the limits of consensus messages', () => {
     expect(decode([digestOf('a'), digestOf('a')])).toBeUndefined()
   })
 
-  it('apply to the reason of a STOP', () => {
+  it('apply to the reason and the counters of a STOP', () => {
     const stop = (fields: { regency?: number; reason?: number; start?: number; number?: number }) => {
       const body = encodeWire(wire.Stop, { regency: 2, reason: 0, start: 1, number: 1, ...fields })
       return decodeEnvelope(CONTEXT, encodeEnvelope('stop', 0, 0, body, new Uint8Array(64)))?.signed.message
@@ -385,7 +385,7 @@ describe('the limits of consensus messages', () => {
 })
 
 describe('the limits of frames and of the channel', () => {
-  it('apply to the range of a fetch request', () => {
+  it('apply to the number of digests in a fetch request', () => {
     const fetch = (request: Partial<FetchRequest>) =>
       decodeFrame(
         sha256,
@@ -416,7 +416,7 @@ describe('the limits of frames and of the channel', () => {
     expect(reply({ blocks: many(LIMITS.fetchBlocksMax + 1, () => RECORD) })).toBeUndefined()
   })
 
-  it('apply to the STOPs of an installation and the lanes of a status', () => {
+  it('apply to the lists in `installation`, `status` and `told` frames', () => {
     const installation = (length: number) =>
       decodeFrame(sha256, encodeFrame({ kind: 'installation', stops: many(length, () => Uint8Array.of(1)) }))
     expect(installation(LIMITS.replicasMax)).toBeDefined()

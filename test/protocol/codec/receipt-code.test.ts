@@ -89,18 +89,18 @@ describe('parsing a QR code', () => {
   const long = provenWith(utf8(`"${'a'.repeat(RECEIPT_CODE_MESSAGE_BYTES_MAX)}"`))
 
   it.each([
-    ['nothing', ''],
+    ['an empty string', ''],
     ['text', 'https://example.org'],
     ['a number in another notation', '0x01'],
-    ['few digits', '0'],
+    ['a single zero', '0'],
     ['a version alone', '1'],
-    ['another version', digitsOf(new Uint8Array([2, ...deflateRawSync(message(headerAt(7)))]))],
+    ['a code with an unknown version', digitsOf(new Uint8Array([2, ...deflateRawSync(message(headerAt(7)))]))],
     ['more digits than a code holds', '1'.repeat(7_090)],
     ['digits that do not inflate', '1'.repeat(7_089)],
     ['an empty message', packed(new Uint8Array())],
-    ['no message', packed(new Uint8Array(200).fill(0xff))],
-    ['a short network id', packed(message(headerAt(7), new Uint8Array(31)))],
-    ['a time that no date can represent', packed(message(headerAt(7, Number.MAX_SAFE_INTEGER)))],
+    ['bytes that are not a protobuf message', packed(new Uint8Array(200).fill(0xff))],
+    ['a message with a short network id', packed(message(headerAt(7), new Uint8Array(31)))],
+    ['a message with an out-of-range time', packed(message(headerAt(7, Number.MAX_SAFE_INTEGER)))],
     ['a message that is too long', packed(message(headerAt(7), NETWORK_ID, long))],
   ])('finds no receipt in %s', async (_, digits) => {
     expect(await parseReceiptCode(sha256, digits)).toBeUndefined()
@@ -110,7 +110,7 @@ describe('parsing a QR code', () => {
     expect(await parseReceiptCode(sha256, packed(message(headerAt(7))))).toContain('etalon-receipt-1')
   })
 
-  it('never throws', async () => {
+  it('neither throws nor returns the original receipt if a digit is changed', async () => {
     const digits = (await formatReceiptCode(NETWORK_ID, SIMPLE)) ?? ''
     for (let at = 0; at < digits.length; at += 31) {
       const changed = `${digits.slice(0, at)}${(Number(digits[at]) + 1) % 10}${digits.slice(at + 1)}`

@@ -33,8 +33,11 @@ beforeAll(() => {
 })
 
 describe.each([
-  ['light load', { rate: 20, seconds: 10 }],
-  ['half load on long links', { sites: 'world', uplinkMbit: 10, rate: 200, payloadBytes: 4_000, seconds: 10 }],
+  ['a network under light load', { rate: 20, seconds: 10 }],
+  [
+    'a network under half load on long links',
+    { sites: 'world', uplinkMbit: 10, rate: 200, payloadBytes: 4_000, seconds: 10 },
+  ],
 ] as const)('%s', (_, settings) => {
   let allOld: Figures
   beforeAll(async () => {
@@ -42,7 +45,7 @@ describe.each([
   })
 
   it.each(MIXES)(
-    'is as fast, within 5 %, when only the replicas $old run 0.7.0 as when all of them do',
+    'is at most 5 % slower when only the replicas $old run 0.7.0 than when all of them do',
     async ({ old }) => {
       const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
       expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
@@ -52,7 +55,7 @@ describe.each([
   )
 })
 
-describe('saturated uplinks', () => {
+describe('replicas with saturated uplinks', () => {
   // 0.7.0 finalizes in bursts between long stalls, so a short run would be a matter of luck.
   const settings = { uplinkMbit: 10, clients: 2_000, payloadBytes: 4_000, warmUpSeconds: 0, seconds: 40 }
   let allOld: Figures

@@ -45,7 +45,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
-  it('runs a survey', async () => {
+  it('runs a fuel survey', async () => {
     writeFileSync(at('statement.csv'), statement())
     expect(await etalon('fuel survey statement.csv')).toMatch(new RegExp(`^lead .* ${SHORT}, `, 'm'))
   })

@@ -42,7 +42,7 @@ it.each([
   },
 )
 
-it('L9: a saturated uplink admits only what it can send within seconds, however few transactions that is', async () => {
+it('L9: a saturated uplink keeps fewer than 50 transactions pending, and refuses a further burst as busy', async () => {
   const { replica, submit, run } = await slowNetwork()
   submit(25, 45_000)
   await run(4_000)

@@ -91,9 +91,12 @@ describe('L9: the send window fills the link and keeps its queue short', () => {
     ['with clocks that drift', { report: (peer, ms) => peer * 1e9 + ms * 1.001 }],
     ['if a peer withholds its acknowledgements', { report: (peer, ms) => (peer === 1 ? undefined : ms) }],
     ['if the fastest peer claims a long queue', { report: (peer, ms) => (peer === 1 ? 9 * ms : ms) }],
-    ['if it does so on a long path', { oneWayMs: 150, report: (peer, ms) => (peer === 1 ? 9 * ms : ms) }],
+    [
+      'if the fastest peer claims a long queue on a long path',
+      { oneWayMs: 150, report: (peer, ms) => (peer === 1 ? 9 * ms : ms) },
+    ],
     ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
-    ['beside a peer on 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
+    ['if one peer runs 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
   ])('%s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
 
   it.each([
@@ -106,7 +109,7 @@ describe('L9: the send window fills the link and keeps its queue short', () => {
     expectFullWithShortQueue(Object.assign(line, changes))
   })
 
-  it('but keeps its share of the link if another flow builds up a queue', () => {
+  it('unless another flow builds up a queue, in which case it still uses over 60 % of the link', () => {
     const line = new Line()
     line.saturate(1_000)
     line.crossMs = 200

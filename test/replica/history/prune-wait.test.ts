@@ -63,10 +63,10 @@ const limit = (wait: PruneWait) => wait.limit(DUE, DUE)
 
 describe('rule H3: pruning', () => {
   it.each<[string, Partial<HistoryClaim>, number]>([
-    ['that has everything', {}, DUE],
-    ['above its tip', { written: 20 }, 21],
-    ['in its gap', { gaps: [{ from: 7, to: 30 }] }, 7],
-    ['whose operator pruned it', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
+    ['it has every block', {}, DUE],
+    ['it lacks the blocks above its tip', { written: 20 }, 21],
+    ['it has a gap', { gaps: [{ from: 7, to: 30 }] }, 7],
+    ['its operator pruned old blocks', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
   ])('keeps exactly the blocks that a full replica still needs (case: %s)', (_, history, below) => {
     const wait = started(history)
     expect(limit(wait)).toBe(below)

@@ -208,8 +208,11 @@ describe('a faulty block from a voter', () => {
   }
 
   it.each([
-    ['a wrong signature', badlySigned],
-    ["another organization's client", () => call({ organization: 'org1', client: 'meter-reader' })],
+    ['an invalid signature', badlySigned],
+    [
+      "a client that another organization's replica vouched for",
+      () => call({ organization: 'org1', client: 'meter-reader' }),
+    ],
   ])('proves forgery if it contains a transaction with %s', async (_, forge) => {
     await setUp()
     const { bytes, id } = await forge()
@@ -219,7 +222,7 @@ describe('a faulty block from a voter', () => {
     expect(await verify(saved)).toMatchObject(expected)
   })
 
-  it('proves a fork', async () => {
+  it('proves a fork if it is certified but names a different previous block', async () => {
     await setUp()
     const height = send((await call()).bytes, { previous: OTHER_HASH }) - 1
     expect(await halted()).toContain('a fork')

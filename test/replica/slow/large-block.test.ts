@@ -84,7 +84,7 @@ describe('T6: a block that is larger than a frame', () => {
     expect(digestOf(ledger.whole(height))).toEqual(digestOf(block))
   })
 
-  it('is carried in frames of the allowed size', async () => {
+  it('is sent in several frames, each within the size limit', async () => {
     async function* replies() {
       for await (const reply of snapshotReplies(network.get(0).replica.context, {
         ledger: network.get(0).ledger,

@@ -66,7 +66,7 @@ describe('a copy of the data folder made since the last start', () => {
     for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
   })
 
-  it('is detected if the replica was under load, and the replica abstains', async () => {
+  it('is detected if it was made from a running replica that had voted, and the replica abstains', async () => {
     await append(2)
     network.copyData(3, 'backup')
     await append(3)

@@ -65,7 +65,7 @@ describe('pruning', () => {
     expect(await steps(pruning, 1)).toBe(41)
   })
 
-  it('overrides an earlier `ledger prune`, so that removing `retainBlocks` brings all blocks back', async () => {
+  it('resets the floor that an earlier `ledger prune` set', async () => {
     const pruning = await pruningOf(1, () => 1, 3)
     await ledger.setFloor(2)
     await steps(pruning, 1)

@@ -109,7 +109,7 @@ describe('reconfiguration', () => {
     sameBlocks()
   })
 
-  it('erases old keys even if transactions are valid for only a few seconds', async () => {
+  it('lets every member announce its next key even if transactions are valid for only a few seconds', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { dedupWindowMs: 4_000 }, ORGANIZATIONS)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))

@@ -147,7 +147,7 @@ describe('a replica that lost power', () => {
 })
 
 describe("a replica that died after a view's last height, but before creating the next view's log", () => {
-  it('creates that log at startup, and votes in the new view from then on', async () => {
+  it('creates that log at startup, and enters the new view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))

@@ -360,7 +360,7 @@ describe('a snapshot transfer', () => {
     await expectSame(honestToo, database)
   })
 
-  it('counts every kind of invalid part', async () => {
+  it('counts a rejected manifest, chunk or block', async () => {
     for (const [name, reason] of [
       ['manifest', 'bad-manifest'],
       ['chunks', 'bad-chunk'],

@@ -94,7 +94,7 @@ async function join(id: number): Promise<void> {
 }
 
 describe('a replica that joins a later view after its peers pruned', () => {
-  it('follows the links to the view of the snapshot, and forwards them', async () => {
+  it('follows the links to the view of the snapshot, and includes them in its receipts', async () => {
     network = new InProcessNetwork(4, {}, { window: 2 }, 6)
     network.snapshots = PRUNING
     for (const id of [0, 1, 2, 3]) await network.start(id)
@@ -206,7 +206,7 @@ async function lie(attacker: ByzantineMember, server: SnapshotServer, height: nu
 }
 
 describe('a block with its receipts', () => {
-  it('is rejected if any byte was changed', async () => {
+  it('is rejected if its header, receipts, body or certificate were tampered with', async () => {
     await start([0, 1, 2])
     await work(0, 3)
     const { ledger, replica } = network.get(0)

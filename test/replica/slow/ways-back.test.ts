@@ -75,7 +75,7 @@ it('an admin takeover retires more members than fit in one call, even while a re
   expect(warnings).toEqual([[{ organization: 'org3', proposal: 1, due: expect.any(String) }, expect.any(String)]])
 })
 
-it('V1: an idle network does not advance to a version that its members lack', async () => {
+it('V1: an idle network does not add blocks to reach a switch to a version that its members lack', async () => {
   network = new InProcessNetwork(1, PATIENT)
   const inputs = []
   await network.start(0, { observe: (event) => event.kind === 'input' && inputs.push(event.input.kind) })

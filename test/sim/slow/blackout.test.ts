@@ -40,7 +40,7 @@ describe('a triggered fault', () => {
     expect(finals.length - new Set(finals).size).toBe(8)
   })
 
-  it('compaction: strikes before, during and after the rewrite of the log', async () => {
+  it('compaction: cuts the power during log rewrites without causing a violation', async () => {
     const faults = Array.from(
       { length: 10 },
       (_, i): Fault => ({
@@ -73,7 +73,7 @@ describe('a triggered fault', () => {
     expect(untold.counts.get('old-disks.unnoticed')).toBe(1)
   })
 
-  it('restart: restarts all replicas in turn, and leaders are replaced only because they resign', async () => {
+  it('restart: restarts all four replicas in turn, with at most 16 regency changes counted across them', async () => {
     const faults = [0, 1, 2, 3].map(
       (target): Fault => ({
         kind: 'restart',

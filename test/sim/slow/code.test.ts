@@ -32,7 +32,7 @@ function audited(world: World, replays: boolean) {
   return { problems, lacksContracts: audit.lacksContracts }
 }
 
-it('some seeds deploy code', () => {
+it('the plans of some seeds deploy code', () => {
   const plans = Array.from({ length: 40 }, (_, seed) => makePlan(seed, 0.01))
   expect(plans.filter((plan) => plan.deploysCode).length).toBeGreaterThan(2)
 })

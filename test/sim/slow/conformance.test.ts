@@ -50,12 +50,12 @@ it.each([
     'D3: it reports its final height',
     (effect) => (effect.kind === 'send-status' ? { ...effect, status: { ...effect.status, final: 0 } } : effect),
   ],
-])('a step that breaks "%s" fails the history, and names the rule', async (rule, bug) => {
+])('the conformance check reports a step that breaks the guard "%s", and names that guard', async (rule, bug) => {
   plant(bug)
   expect((await run()).violations[0]).toMatchObject({ kind: 'nonconforming', detail: expect.stringContaining(rule) })
 })
 
-it('D5: a compaction that drops the regency fails the history', async () => {
+it('D5: the conformance check reports a compaction that drops the regency', async () => {
   const { durableRecords } = ReplicaCore.prototype
   vi.spyOn(ReplicaCore.prototype, 'durableRecords').mockImplementation(function (this: ReplicaCore) {
     return durableRecords.call(this).filter(({ kind }) => kind !== 'regency')

@@ -13,7 +13,7 @@ const quiet: Round = { lastsMs: 15_000, restMs: 2_000, faults: [] }
 /** A plan with the given rounds, for four honest replicas. */
 const planWith = (...rounds: readonly Round[]): Plan => ({ n: 4, link: GOOD_LINK, rounds })
 
-describe('a history', () => {
+describe('a simulation run', () => {
   it('is determined by its seed', async () => {
     const first = await runSeed(2, HOURS, makePlan(2, HOURS))
     const again = await runSeed(2, HOURS, makePlan(2, HOURS))
@@ -45,7 +45,7 @@ describe('a history', () => {
     expect(result.faults).toEqual({ 'power-all': 6 })
   })
 
-  it('reports lost transactions when every disk is lost', async () => {
+  it('reports a violation of agreement when every disk is lost', async () => {
     const history = new History(3, planWith(quiet, quiet))
     const { world } = history
     // Disables the checks of messages and steps, which would detect the loss earlier.

@@ -104,7 +104,7 @@ describe('simulated crypto', () => {
     expect(suite.verifyEcdsa(scheme, keyBytes(point.publicKey), message, point.sign(message))).toBe(true)
   })
 
-  it('rejects any other signature', () => {
+  it('rejects a signature that is altered, or is checked against another message or key', () => {
     const verify = (name: string, statement: Uint8Array, signature: Uint8Array) =>
       suite.verifyEd25519(keyBytes(crypto.ed25519(name).publicKey), statement, signature)
     expect(verify('somebody', utf8('another'), key.sign(message))).toBe(false)
@@ -201,7 +201,7 @@ describe('a simulated disk', () => {
     expect(await files.read('log')).toEqual(utf8('old'))
   })
 
-  it('fails on request', async () => {
+  it('fails a write with EIO when it is set to fail', async () => {
     const disk = new SimDisk(new Random(1))
     const file = await disk.mount(newProcess(new Scheduler())).create('log')
     disk.health.failing = true

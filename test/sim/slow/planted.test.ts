@@ -28,7 +28,7 @@ describe('planted bugs', () => {
     expect(MUTANTS.filter(({ test }) => test !== undefined && !existsSync(`test/${test}`))).toEqual([])
   })
 
-  it('make their test fail, while the test passes without the bug', async () => {
+  it('can be found by a test: votes-across-regencies makes its test fail, which passes without the bug', async () => {
     const result = await runPlanted(['votes-across-regencies'], () => undefined)
     expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })

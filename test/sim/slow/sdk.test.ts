@@ -26,7 +26,7 @@ describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
       expect([...faults, ...outcomes].filter((name) => !met.has(name))).toEqual([])
     })
 
-  it('repeats a history exactly', async () => {
+  it('behaves identically when a seed is run again', async () => {
     expect(await new SdkHistory(1).run()).toEqual(results[0])
   })
 })

@@ -40,7 +40,7 @@ function classesOfOneRound(): number {
   return classes.size
 }
 
-describe('Twins', () => {
+describe('the Twins search', () => {
   it('enumerates every scenario once, up to renaming', () => {
     expect(enumerateTwins(1)).toHaveLength(classesOfOneRound())
     expect(countTwins(1)).toBe(classesOfOneRound())

@@ -164,7 +164,7 @@ describe('the specification', () => {
     expect(run.broken({ ...INVARIANTS, ...THEOREMS })).toEqual([])
   })
 
-  it('forbids a value that conflicts with a bound one, and a vote by a barred replica', () => {
+  it('forbids a value that conflicts with the value bound by a SYNC, and a vote by a barred replica', () => {
     const run = new Run()
     run.changeLeader()
     const write = (parameters) => run.try('write', { n: 1, h: 1, base: 0, highest: 1, ...parameters }).broken

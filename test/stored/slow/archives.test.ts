@@ -52,75 +52,84 @@ describe.each(RELEASES)('the archives of %s', (release) => {
     ['folder', 'data'],
     ['postgres', 'data.sql'],
     ['postgres', 'backup'],
-  ] as const)('open completely, and accept new closings: %s/%s', async ([name, source], { skip, onTestFinished }) => {
-    const at = copy(release)
-    const home = `archives/${name}`
-    let data = at(`${home}/data`)
-    if (source === 'data.sql') {
-      skip(!hasPostgres, 'PostgreSQL is not installed')
-      const postgres = await Postgres.start()
-      onTestFinished(() => postgres.remove())
-      await postgres.query(textOf(at(`${home}/data.sql`)))
-      data = postgres.url()
-    }
-    if (source === 'backup')
-      expect(await etalon(at, `gateway restore /${home}/backup --data /${home}/data`)).toMatchObject({ exit: 0 })
-    const [first, , , , , sixth, deleted, erased] = textOf(at(`${home}/records.jsonl`)).split('\n')
-    const meter = `/v1/instruments/${name}-1`
+  ] as const)(
+    'still serve their records, and accept new closings: %s/%s',
+    async ([name, source], { skip, onTestFinished }) => {
+      const at = copy(release)
+      const home = `archives/${name}`
+      let data = at(`${home}/data`)
+      if (source === 'data.sql') {
+        skip(!hasPostgres, 'PostgreSQL is not installed')
+        const postgres = await Postgres.start()
+        onTestFinished(() => postgres.remove())
+        await postgres.query(textOf(at(`${home}/data.sql`)))
+        data = postgres.url()
+      }
+      if (source === 'backup')
+        expect(await etalon(at, `gateway restore /${home}/backup --data /${home}/data`)).toMatchObject({ exit: 0 })
+      const [first, , , , , sixth, deleted, erased] = textOf(at(`${home}/records.jsonl`)).split('\n')
+      const meter = `/v1/instruments/${name}-1`
 
-    await resume(at, 'network', async (_, urls) => {
-      const options = [
-        ...['--data', data, '--wait', '0s', '--close-every', '0d', ...urls.flatMap((url) => ['--url', url])],
-        ...['--genesis', at('network/genesis.json'), '--key', at(`network/${OPERATORS[name]}/admin.key.json`)],
-      ]
-      const gateway = new GatewayProcess(options, openSync(at('replicas.log'), 'a'))
-      const send = (method: string, path: string, body: string | null = null) =>
-        fetch(gateway.url + path, { method, body })
-      /** A busy gateway answers without the outcome. */
-      const outcomeOf = async (record?: string): Promise<unknown> => {
-        const answer = await send('POST', '/v1/records', record)
-        return answer.status === 202 ? outcomeOf(record) : ((await answer.json()) as { records: unknown[] }).records[0]
-      }
-      const verdictOn = async (path: string) => {
-        writeFileSync(at('fetched.json'), await (await send('GET', path)).text())
-        return (await etalon(at, 'verify /fetched.json G')).json
-      }
-      try {
-        await gateway.startHealthy()
-        const answers = Object.entries(jsonOf(at(`printed/archive-${name}.json`)))
-        expect(answers).toHaveLength(9)
-        for (const [path, answer] of answers) expect(await gateway.get(path), path).toMatchObject(answer as object)
-        for (const counter of [1, 2, 3, 4, 5])
-          expect(await verdictOn(`${meter}/records/${counter}/proof`)).toMatchObject({
-            valid: true,
-            record: { counter },
+      await resume(at, 'network', async (_, urls) => {
+        const options = [
+          ...['--data', data, '--wait', '0s', '--close-every', '0d', ...urls.flatMap((url) => ['--url', url])],
+          ...['--genesis', at('network/genesis.json'), '--key', at(`network/${OPERATORS[name]}/admin.key.json`)],
+        ]
+        const gateway = new GatewayProcess(options, openSync(at('replicas.log'), 'a'))
+        const send = (method: string, path: string, body: string | null = null) =>
+          fetch(gateway.url + path, { method, body })
+        /** A busy gateway answers without the outcome. */
+        const outcomeOf = async (record?: string): Promise<unknown> => {
+          const answer = await send('POST', '/v1/records', record)
+          return answer.status === 202
+            ? outcomeOf(record)
+            : ((await answer.json()) as { records: unknown[] }).records[0]
+        }
+        const verdictOn = async (path: string) => {
+          writeFileSync(at('fetched.json'), await (await send('GET', path)).text())
+          return (await etalon(at, 'verify /fetched.json G')).json
+        }
+        try {
+          await gateway.startHealthy()
+          const answers = Object.entries(jsonOf(at(`printed/archive-${name}.json`)))
+          expect(answers).toHaveLength(9)
+          for (const [path, answer] of answers) expect(await gateway.get(path), path).toMatchObject(answer as object)
+          for (const counter of [1, 2, 3, 4, 5])
+            expect(await verdictOn(`${meter}/records/${counter}/proof`)).toMatchObject({
+              valid: true,
+              record: { counter },
+            })
+          const { knownAtHeight: _height, ...series } = jsonOf(at(`printed/series-${name}.json`))
+          expect(await verdictOn(`${meter}/series?${period(1, 4)}`)).toMatchObject(series)
+
+          expect(await outcomeOf(first)).toMatchObject({ outcome: 'duplicate' })
+          expect(await outcomeOf(erased)).toMatchObject({ outcome: 'duplicate', erased: true })
+          expect(await outcomeOf(deleted)).toMatchObject({ outcome: 'set-aside', code: 'gateway/too-old' })
+          expect(await (await send('DELETE', `${meter}/records?${period(1, 2)}`)).json()).toMatchObject({
+            code: 'gateway/held',
           })
-        const { knownAtHeight: _height, ...series } = jsonOf(at(`printed/series-${name}.json`))
-        expect(await verdictOn(`${meter}/series?${period(1, 4)}`)).toMatchObject(series)
 
-        expect(await outcomeOf(first)).toMatchObject({ outcome: 'duplicate' })
-        expect(await outcomeOf(erased)).toMatchObject({ outcome: 'duplicate', erased: true })
-        expect(await outcomeOf(deleted)).toMatchObject({ outcome: 'set-aside', code: 'gateway/too-old' })
-        expect(await (await send('DELETE', `${meter}/records?${period(1, 2)}`)).json()).toMatchObject({
-          code: 'gateway/held',
-        })
-
-        // Since 0.5.0, an archive is written with the new index.
-        const logged = (text: string): boolean => textOf(at('replicas.log')).includes(text)
-        if (releasesSince('7129efe').includes(release)) expect(logged('started indexing')).toBe(false)
-        else await eventually(() => logged('indexed the closings'), 'the new index')
-        await outcomeOf(sixth)
-        await gateway.drained()
-        expect(await (await send('POST', '/v1/closings')).json()).toMatchObject({ archive: 1, closing: 3, records: 2 })
-        expect(await verdictOn(`${meter}/series?${period(1, 6)}`)).toMatchObject({
-          complete: true,
-          energy: { kWh: '50' },
-        })
-      } finally {
-        await gateway.stop('SIGTERM')
-      }
-    })
-  })
+          // Since 0.5.0, an archive is written with the new index.
+          const logged = (text: string): boolean => textOf(at('replicas.log')).includes(text)
+          if (releasesSince('7129efe').includes(release)) expect(logged('started indexing')).toBe(false)
+          else await eventually(() => logged('indexed the closings'), 'the new index')
+          await outcomeOf(sixth)
+          await gateway.drained()
+          expect(await (await send('POST', '/v1/closings')).json()).toMatchObject({
+            archive: 1,
+            closing: 3,
+            records: 2,
+          })
+          expect(await verdictOn(`${meter}/series?${period(1, 6)}`)).toMatchObject({
+            complete: true,
+            energy: { kWh: '50' },
+          })
+        } finally {
+          await gateway.stop('SIGTERM')
+        }
+      })
+    },
+  )
 
   it('produced an export, which this build regenerates with the same rows from a backup', async () => {
     const at = copy(release)

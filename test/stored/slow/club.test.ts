@@ -6,7 +6,7 @@ import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
 const copy = fixtureCopies()
 
-describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
+describe.each(releasesSince('5a07349'))('the fuel survey club recorded by release %s', (release) => {
   const at = copy(release)
   const calculation = release === '5a07349' ? 2 : 3
 

@@ -56,7 +56,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     expect([exit, json]).toMatchObject([0, { valid: true }])
   })
 
-  it("recompute a receipt's fare without a network", async () => {
+  it("are enough to recompute a receipt's fare offline", async () => {
     const files = '--code /code/taximeter.js --parameters /code/tariff.json --genesis /deployed/network/genesis.json'
     const { exit, json } = await etalon(at, `measure reevaluate /deployed/fare.json @${at('code/trip.json')} ${files}`)
     // The release read the approval from its network, which deployed.test.ts repeats.

@@ -33,7 +33,7 @@ const linesOf = (at: Place): Line[] =>
     .map((line) => JSON.parse(line) as Line)
 
 describe('`ledger verify` on a ledger from the format-2 release', () => {
-  it('reports that --replay executes nothing', async () => {
+  it('reports that it skips the replay that --replay requests', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
     expect(stderr).toContain('skipping the replay, because this release does not include')
@@ -130,7 +130,7 @@ describe('an export of a ledger from the format-2 release', () => {
     expect(verifyDisclosure(record as never, jsonOf(at('files/disclosure.json')) as never)).toBe(true)
   })
 
-  it('is refused by `export verify` after any change', async () => {
+  it('is refused by `export verify` after lines are changed, removed or duplicated', async () => {
     const at = copy('138621a')
     await etalon(at, EXPORT)
     const lines = textOf(at('export.jsonl')).trimEnd().split('\n')

@@ -105,7 +105,7 @@ describe('a file from a newer release', () => {
   })
 
   it.each(['etalon-2', 'etalon-receipt-1', 'etalon-constructor-2', 'etalon-receipt-02', 7])(
-    'is not confused with the format %s',
+    'is not reported when the format field is %s',
     (format) => {
       expect(newerFormat({ format }, 'the file')).toBeUndefined()
     },

@@ -67,7 +67,7 @@ describe.each(OPENED)('the observers of %s', (release) => {
     expect(json).toMatchObject({ kind: 'divergence', finding: 'wrong-result', field: 'stateRoot' })
   })
 
-  it('stay halted, and keep the evidence', async () => {
+  it('stay halted if they had diverged, and keep the evidence', async () => {
     const at = copy(release)
     const evidence = textOf(at(EVIDENCE))
     // Another test may use the recorded ports by now.

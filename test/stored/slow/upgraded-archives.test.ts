@@ -52,7 +52,7 @@ describe.each([
   ['begun.sql', 6],
   ['continued', 9],
   ['continued.sql', 9],
-])('the archive %s', (name, records) => {
+])('the stored archive "%s"', (name, records) => {
   const isDump = name.endsWith('.sql')
   const all = Array.from({ length: records }, (_, index) => index + 1)
   beforeEach(({ skip }) => skip(isDump && !hasPostgres, 'PostgreSQL is not installed'))

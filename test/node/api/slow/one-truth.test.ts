@@ -53,13 +53,13 @@ async function expectSameAnswers(): Promise<void> {
   expect(shown.exit === 0).toBe(health.healthy)
 }
 
-it('every interface reports the same state while the network is healthy', async () => {
+it('status, health, metrics and the CLI agree while the network is healthy', async () => {
   await network.append(0, 'one')
   await expectSoon('/v1/health', { healthy: true })
   await expectOneTruth()
 })
 
-it('every interface reports the same state while the network is stalled', async () => {
+it('status, health, metrics and the CLI agree while the network is stalled', async () => {
   await network.stop(2)
   await network.stop(3)
   await expectSoon('/v1/status', { voting: 2 })

@@ -69,7 +69,7 @@ describe('reads that wait for a height', () => {
     expect(again.height).toBe(receipt.height)
   })
 
-  it('fail with a problem document that contains a retry time', async () => {
+  it('fail with a retry time if the height is not reached', async () => {
     await network.append(0, 'one')
     const paths = [`/v1/state/${encodeURIComponent(KEY)}`, `/v1/transactions/${'00'.repeat(32)}`]
     const answers = paths.map((path) => fetch(`${urls[0]}${path}?minHeight=999`))
@@ -214,7 +214,7 @@ describe('reads that have to wait', () => {
     expect(listeners.size).toBe(0)
   })
 
-  it('do not delay ordered transactions, and neither do slow readers', async () => {
+  it('do not block transactions, and neither do slow readers', async () => {
     await network.append(0, 'first')
     const controller = new AbortController()
     setMaxListeners(0, controller.signal)

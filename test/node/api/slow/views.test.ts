@@ -54,7 +54,7 @@ describe('a client that has only the genesis', () => {
     channel.close()
   })
 
-  it('rejects a receipt without its view links or with any flipped bit in them', async () => {
+  it('rejects a receipt without its view links or with a flipped bit in them', async () => {
     const { file, proven } = await newClient().submit('logbook', 'append', entry('bits'))
     const light = () => new LightClient(network.genesis, nativeSuite)
     const { views: _, ...bare } = proven
@@ -107,7 +107,7 @@ describe('a state file', () => {
     expect(read(JSON.stringify(JSON.parse(text), undefined, 4).replaceAll('\n', '\r\n'))).toEqual(read(text))
   })
 
-  it('is either refused or unchanged in meaning after any bit flip', async () => {
+  it('is either refused or unchanged in meaning after a bit flip', async () => {
     const text = await newClient().stateFile('identity/organizations/org0')
     const said = JSON.stringify(read(text))
     let refused = 0

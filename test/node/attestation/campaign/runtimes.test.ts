@@ -86,7 +86,7 @@ it('without a profile, a program gives different results in cold and warm runs',
   expect(inNode(process.execPath, TIERS.cold)).not.toEqual(inNode(process.execPath, TIERS.warm))
 })
 
-it.skipIf(!hasWasmtime)('wasmtime gives the same bits', () => {
+it.skipIf(!hasWasmtime)('generated floating-point programs give the same bits in wasmtime as in Node', () => {
   const args = ['-c', WASMTIME, at('files.json'), at('stdout')]
   const values = valuesOf(execFileSync(PYTHON, args, { encoding: 'utf8', maxBuffer: 2 ** 26 }))
   expect(values).toEqual(expected)

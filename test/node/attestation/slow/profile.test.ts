@@ -76,7 +76,7 @@ describe('the features of profile 1', () => {
     expect(valuesIn(withProfile(commandPrinting(['(i64.const 6)'], fields, body)))).toEqual([6n])
   })
 
-  it('can be checked on arbitrary bytes without throwing', () => {
+  it('can be checked on damaged or truncated modules without throwing', () => {
     const file = floatProgram(1)
     const damage = fc.tuple(fc.nat(file.length - 1), fc.nat(255), fc.nat(file.length))
     const property = fc.property(damage, ([index, byte, length]) => {
@@ -186,7 +186,7 @@ describe('poll_oneoff', () => {
   it.each([
     ['a ready stream before a timeout', [clock(1n, 9n), stream(2n, 1n, 0n)], [0n, 1n, 2n, 0n]],
     ['only the earliest timeouts', [clock(1n, 9n), clock(2n, 5n), clock(3n, 5n)], [0n, 2n, 2n, 3n]],
-    ['a time in the past with a ready stream', [clock(1n, 9n, 1n), stream(2n, 2n, 1n)], [0n, 2n, 1n, 2n]],
+    ['both an expired deadline and a ready stream', [clock(1n, 9n, 1n), stream(2n, 2n, 1n)], [0n, 2n, 1n, 2n]],
     ['an unknown descriptor', [stream(1n, 1n, 3n)], [8n, 0n, 0n, 0n]],
     ['an unknown type', [stream(1n, 3n, 0n)], [28n, 0n, 0n, 0n]],
   ])('reports %s', (_, subscriptions, expected) => {

@@ -45,17 +45,17 @@ describe('a WASI program', () => {
 
   it.each([
     ['a trap', 'Tindex out of range', /unreachable; index out of range/],
-    ['no output', 'E', /not valid JSON/],
-    ['text around its result', `Eok ${JSON.stringify(resultWith(1))}`, /not valid JSON/],
-    ['a verdict of its own', `E${JSON.stringify({ ...resultWith(1), verdict: 'conforming' })}`, /malformed/],
-    ['a value that is not a decimal', `E${JSON.stringify(resultWith(Number.NaN))}`, /malformed/],
-    ['too much output', `E${JSON.stringify(resultWith(1))}${' '.repeat(MIB)}`, /printed more than 49152 bytes/],
+    ['printing nothing', 'E', /not valid JSON/],
+    ['printing text before its result', `Eok ${JSON.stringify(resultWith(1))}`, /not valid JSON/],
+    ['printing its own verdict', `E${JSON.stringify({ ...resultWith(1), verdict: 'conforming' })}`, /malformed/],
+    ['printing a value that is not a decimal', `E${JSON.stringify(resultWith(Number.NaN))}`, /malformed/],
+    ['printing too much', `E${JSON.stringify(resultWith(1))}${' '.repeat(MIB)}`, /printed more than 49152 bytes/],
   ])('produces no result after %s', (_, text, failed) => {
     expect(run(inputOf(text))).toMatchObject({ failed: expect.stringMatching(failed) })
   })
 
   it.each([
-    ['imports anything else', wasiProgram({ module: 'env' }), 'imports env.fd_read'],
+    ['imports from a module other than WASI', wasiProgram({ module: 'env' }), 'imports env.fd_read'],
     ['is a library', wasiProgram({ start: '_initialize' }), 'is a library'],
     ['is truncated', wasiProgram().subarray(0, 200), 'cannot be loaded'],
   ])('does not load if it %s', (_, file, failed) => {

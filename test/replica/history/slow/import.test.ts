@@ -243,7 +243,7 @@ describe('rule H4: an import below the tip', () => {
     throw corrupt('the checksum does not hold.')
   }
   it.each([...Object.entries(FORGERIES), ['damage', damage] as const])(
-    'skips only the block with %s',
+    'imports all other blocks, and reports the failure, if one block has %s',
     async (_, change) => {
       const ledger = await fromSnapshot()
       await expect(importInto(ledger, withBlock(3, change))).rejects.toThrow('block 3 of the source is damaged')

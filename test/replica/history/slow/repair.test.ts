@@ -69,7 +69,7 @@ it('H5: the API reports the damage instead of claiming that a transaction does n
   })
 })
 
-it('H6: a replica executes nothing until a peer has repaired its dedup window', async () => {
+it('H6: a replica executes nothing until a peer has repaired a damaged block in its deduplication window', async () => {
   const [, second] = await start(4, 3)
   await network.stop(3)
   await spoil(3, [2])

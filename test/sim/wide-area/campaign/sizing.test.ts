@@ -22,7 +22,7 @@ describe.each(rows)('%d voters at %d transactions per second', (replicas, rate, 
       'a single sender',
       { uplinkMbit: othersMbit, downlinkMbit: othersMbit, at: [0], slow: [0], slowUplinkMbit: senderMbit },
     ],
-  ])('keep up with %s', async (_, lines) => {
+  ])('keep up with %s at the bandwidth that sizing.md lists', async (_, lines) => {
     const settings = { replicas, rate, warmUpSeconds: 2, seconds: 3, ...lines }
     const targets = { atLeast: { tps: 0.95 * rate }, atMost: { p50Ms: 250, leaderChanges: 0, refused: 0 } }
     expect(missesOf(await runExperiment(settings), { settings, ...targets })).toEqual([])
