@@ -92,19 +92,23 @@ describe('the proof of a header', () => {
   const { certificate } = FINALITY
   const lies: Readonly<Record<string, [RegExp, Partial<Finality>, SealedHeader?]>> = {
     'no headers': [/of another block/, { headers: [] }],
-    'a header too few at the end': [/of another block/, { headers: [one, two] }],
-    'a header missing within': [/does not follow/, { headers: [one, three] }],
-    'headers in another order': [/does not follow/, { headers: [two, one, three] }],
-    'another header within': [/does not follow/, { headers: [one, other, three] }],
-    'the header itself among them': [/does not follow/, { headers: [SEALED, ...ABOVE] }],
-    'another header below': [/does not follow/, {}, sealHeader(sha256, { ...FIRST, timeMs: 5 })],
-    'a certificate of the header below': [/of another block/, { certificate: certify(two) }],
+    'the last header missing': [/of another block/, { headers: [one, two] }],
+    'an intermediate header missing': [/does not follow/, { headers: [one, three] }],
+    'headers out of order': [/does not follow/, { headers: [two, one, three] }],
+    'an intermediate header replaced': [/does not follow/, { headers: [one, other, three] }],
+    'the proven header repeated among the intermediate headers': [/does not follow/, { headers: [SEALED, ...ABOVE] }],
+    'a different header in place of the proven one': [
+      /does not follow/,
+      {},
+      sealHeader(sha256, { ...FIRST, timeMs: 5 }),
+    ],
+    'a certificate for the second-to-last header': [/of another block/, { certificate: certify(two) }],
     'a certificate of another height': [/of another block/, { certificate: { ...certificate, cid: 9 } }],
     'a certificate of another value': [/of another block/, { certificate: { ...certificate, digest: FIRST.value } }],
     'a certificate of another regency': [/signature/, { certificate: { ...certificate, regency: 5 } }],
     'too few signatures': [/a quorum is 3/, { certificate: certify(three, [0, 1]) }],
     'a view that is not known': [/not known/, { certificate: { ...certificate, view: 1 } }],
-    'more headers than a window': [
+    'more headers than the largest window allows': [
       /too many/,
       { headers: tooFar.slice(1), certificate: certify(tooFar.at(-1) ?? expect.fail()) },
       tooFar[0],

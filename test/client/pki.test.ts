@@ -83,7 +83,7 @@ describe('batches', () => {
     )
   })
 
-  it('contain records in formats that replicas do not read', () => {
+  it('may contain records in formats that only clients can read', () => {
     const meters = new MeterChain()
     meters.enliven('meter', key)
     const instrument = JSON.parse(

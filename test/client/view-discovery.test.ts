@@ -65,18 +65,18 @@ describe('a client learns the newest view', () => {
   it.each<[string, readonly Replica[], number]>([
     ['from its only address', [far], 3_000],
     ['from the slower of two addresses', [liar, far], 3_000],
-    ['from the slowest of three', [liar, liar, far], 3_000],
-    ['from the third of four, without waiting for the last', [liar, liar, far, silent], 3_000],
-    ['from the fifth of seven', [liar, liar, liar, liar, far, silent, silent], 3_000],
+    ['from the slowest of three addresses', [liar, liar, far], 3_000],
+    ['from the third of four addresses, without waiting for the last', [liar, liar, far, silent], 3_000],
+    ['from the fifth of seven addresses', [liar, liar, liar, liar, far, silent, silent], 3_000],
     ['although two addresses fail at once', [liar, refusing, refusing, far], 3_000],
     [
       'although two replicas are still catching up',
       [liar, { ...liar, stale: 'a' }, { ...liar, stale: 'b' }, far],
       3_000,
     ],
-    ['although two claim a view that they do not prove', [liar, { links: [] }, { links: [{}] }, far], 3_000],
+    ['although two replicas claim a view that they do not prove', [liar, { links: [] }, { links: [{}] }, far], 3_000],
     ['after a second, if the first replica withholds the links', [{ linksMs: NEVER }, {}, {}, {}], 1_000],
-    ['after the timeout, if too many are silent', [{}, {}, silent, silent], TIMEOUT_MS],
+    ['after the timeout, if too many replicas are silent', [{}, {}, silent, silent], TIMEOUT_MS],
   ])('%s', async (_, replicas, ms) => {
     expect(await discoveryAt(replicas).refresh()).toEqual({ view: 1, ms })
   })

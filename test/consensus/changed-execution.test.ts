@@ -53,7 +53,7 @@ const support = (one: OneReplica, sender: number, header = NEW, regency = 3) =>
 
 describe('D3: a replica whose execution changed', () => {
   it.each(['restart', 'stopAndRestart'] as const)(
-    'sends WRITE, but sends ACCEPT only if others support the new header: %s',
+    'sends WRITE after %s(), but sends ACCEPT only once others support the new header',
     (how) => {
       const one = changed({ how })
       expect(one.core.status().silent).toBeUndefined()

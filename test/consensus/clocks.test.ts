@@ -30,7 +30,7 @@ describe('L4: the turn clock', () => {
     isAbout(one.waitFor('stop', 5_000), turnMs)
   })
 
-  it('is stopped by any proposal, and by a new final height', () => {
+  it('is reset by a proposal, even if other batches are still waiting', () => {
     const one = new OneReplica(2)
     for (const lane of [0, 1, 3]) one.giveBatch(1, lane)
     one.wait(turnMs - 200)
@@ -111,7 +111,7 @@ describe('L4: the finish clock', () => {
 })
 
 describe('L4: doubled timeouts', () => {
-  it('apply after each successive regency without a final height, up to the maximum', () => {
+  it('apply from the second consecutive regency without a final height, up to the maximum', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     const patience: number[] = []

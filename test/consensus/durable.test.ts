@@ -35,7 +35,7 @@ describe('D2: before a message is sent, the log contains', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('nothing that would bar the replica from voting after a restart', () => {
+  it('nothing that would bar an idle replica from voting after a restart', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -332,7 +332,7 @@ describe('D5: a compacted log', () => {
     expect(crashed.core.status().silent).toBe('barred')
   })
 
-  it('has a bounded size, regardless of the votes', () => {
+  it('stays bounded after votes for 500 heights and 100 regencies', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 500; height++) one.prepare(height)
     for (let regency = 2; regency <= 100; regency++) one.writes(1, one.value(regency), regency)

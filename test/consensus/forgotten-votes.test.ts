@@ -32,7 +32,7 @@ describe('D4: a graceful shutdown does not lift a voting bar', () => {
   }
 
   it.each([
-    ['it only knows of', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
+    ['it knows only from a certificate', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
   ])('when the replica is past the bar only by a block that %s', (_, pass) => {
     const one = barred()

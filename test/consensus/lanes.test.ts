@@ -44,7 +44,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(all(leader.write(), 'drop-batches')[0]?.digests).toEqual(expect.arrayContaining([digest(1), other.digest]))
   })
 
-  it('batches up to the written head leave the pool and do not return', () => {
+  it('batches leave the pool once their blocks are written, and are dropped if they arrive again', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.decide(2)

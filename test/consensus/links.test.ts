@@ -74,9 +74,9 @@ describe('L4: a leader that appears to be offline', () => {
   it('is skipped on the next tick', () => expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
 
   it.each([
-    ['it was heard', [2, 3, 4, 5, 6], undefined],
+    ['its messages have been arriving', [2, 3, 4, 5, 6], undefined],
     ['it has requested the regency itself', [3, 4, 5, 6], [2, 3, 4, 5, 6]],
-    ['more than f members are unheard', [4, 5, 6], undefined],
+    ['more than f members are silent', [4, 5, 6], undefined],
   ])('gets the normal timeout if %s', (_, heard, stopping) => expect(waitMs(heard, stopping)).toBe(finishMs))
 
   it("does not increase the next leader's timeouts", () => {
@@ -106,7 +106,7 @@ describe('L6: among the members that could resend a lost message', () => {
   })
 
   it.each([
-    ['a current peer', INTACT, [1, 2, 4, 6]],
+    ['a peer on the current release', INTACT, [1, 2, 4, 6]],
     ['a peer on 0.7.0', {}, [6, 6, 6, 6]],
   ])("R3: only as many as needed resend the regency's STOPs to %s", (_, status, expected) => {
     const ones = replicas([1, 2, 3, 4, 5, 6])

@@ -66,7 +66,7 @@ describe('T2: the request for voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(0)
   })
 
-  it('is repeated in the next view, where the old bounds have no effect', () => {
+  it('is still pending if the logged bounds belong to another view', () => {
     const bounds = { view: 7, height: 0, regency: 1 }
     const one = lost({}, [{ kind: 'lost', bounds }])
     follow(one, 1, 2 * WINDOW + 2)
@@ -131,7 +131,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(ask()).toBeGreaterThan(0)
   })
 
-  it('is not granted a regency change unless it has caught up and its disk was really lost', () => {
+  it('is not granted a regency change unless its status shows a lost disk and a height past its bound', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -240,7 +240,7 @@ describe('T2: empty blocks for peers that abstain', () => {
     expect(empty).toMatchObject({ height: 2, value: { batches: [] } })
   })
 
-  it('are limited, however many a peer requests and however often', () => {
+  it('are limited in number, even if a peer asks for a million or keeps asking', () => {
     const leader = new OneReplica(1)
     leader.hear(3, { abstention: 'lost', abstainsUntil: 1_000_000 })
     expect(sent(leader.wait(500), 'propose')).toEqual([])

@@ -42,7 +42,7 @@ function acceptAt(one: OneReplica, height: number): Accept {
 }
 
 describe("T1: a replica's request for its own earlier votes", () => {
-  it('is sent at every start, and repeated until all peers have responded', () => {
+  it('is sent at startup, and repeated to silent peers until enough have responded', () => {
     const one = asking()
     expect(all(one.restart(), 'ask')).toEqual([{ kind: 'ask', to: [0, 1, 3] }])
     expect(silent(one)).toBe('asking')

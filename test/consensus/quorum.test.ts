@@ -22,11 +22,11 @@ describe('quorums, for n from 1 to 100', () => {
     for (const { n, f, votes } of all) expect(n - f).toBeGreaterThanOrEqual(votes)
   })
 
-  it('of STOPDATA messages intersect every deciding quorum in a correct replica', () => {
+  it('intersect every set of STOPDATA senders in a correct replica', () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 
-  it('for joining a leader change include a correct replica, and can be reached without the faulty replicas', () => {
+  it('set the threshold for joining a leader change at f + 1, which the correct replicas alone can reach', () => {
     for (const { n, f, join } of all) {
       expect(join).toBe(f + 1)
       expect(join).toBeLessThanOrEqual(n - f)

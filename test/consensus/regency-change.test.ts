@@ -264,15 +264,15 @@ describe('R10: evidence', () => {
 
   it.each<[string, Signed, Signed]>([
     ['the same proposal twice', proposal(1), proposal(1)],
-    ['proposals of two senders', proposal(1), { ...proposal(2), sender: 3 }],
-    ['proposals of two views', proposal(1), { ...proposal(2), view: 1 }],
+    ['proposals from two different senders', proposal(1), { ...proposal(2), sender: 3 }],
+    ['proposals from two different views', proposal(1), { ...proposal(2), view: 1 }],
     [
-      'ACCEPTs of two regencies',
+      'ACCEPTs from two different regencies',
       signedBy(1, { kind: 'accept', height: 1, regency: 1, digest: 'd', header: 'h' }),
       signedBy(1, { kind: 'accept', height: 1, regency: 5, digest: 'd', header: 'g' }),
     ],
     [
-      'two STOPDATA for one regency',
+      'two STOPDATA messages for one regency',
       signedBy(1, {
         kind: 'stop-data',
         regency: 1,

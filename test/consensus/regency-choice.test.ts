@@ -139,8 +139,8 @@ describe('R4: a STOPDATA', () => {
     ['a lock of the requested regency', { locks: [lock(1, REGENCY)] }, 'regency'],
     ['a lock without a regency', { locks: [lock(1, 0)] }, 'regency'],
     ['a base of the requested regency', { base: baseAt(2, REGENCY) }, 'regency'],
-    ['a base above the view without a regency', { base: baseAt(2, 0) }, 'regency'],
-    ['a regency that needs no change', { regency: 1 }, 'regency 1'],
+    ['a non-zero base height without a regency', { base: baseAt(2, 0) }, 'regency'],
+    ['regency 1 as its target, which needs no leader change', { regency: 1 }, 'regency 1'],
   ])('is invalid with %s', (_, changes, words) => {
     expect(problem(changes)).toContain(words)
   })

@@ -179,7 +179,7 @@ describe('R6: SYNC', () => {
 
   it.each<[string, (one: OneReplica) => ReturnType<OneReplica['sync']>]>([
     [
-      'too few STOPDATA',
+      'too few STOPDATA messages',
       (one) =>
         one.sync(3, [
           [0, {}],
@@ -187,7 +187,7 @@ describe('R6: SYNC', () => {
         ]),
     ],
     [
-      'too many',
+      'too many STOPDATA messages',
       (one) =>
         one.sync(3, [
           [0, {}],

@@ -238,7 +238,7 @@ describe("L7: a proposal's timestamp", () => {
   })
 })
 
-describe('L1: a proposal that is checked against the lane order', () => {
+describe('L1: under the lane order rule, a proposal', () => {
   it.each([
     ['was executed before', 1],
     ['leaves a gap', 3],

@@ -15,8 +15,8 @@ const problemOf = (text: string | Uint8Array): string => {
 
 describe('parseArguments', () => {
   it.each<[string, string | Uint8Array, string]>([
-    ['nothing', '', 'not valid JSON'],
-    ['text', 'hello', 'not valid JSON'],
+    ['empty input', '', 'not valid JSON'],
+    ['plain text', 'hello', 'not valid JSON'],
     ['an unterminated string', '{"a":"', 'not valid JSON'],
     ['an unterminated escape', '{"a":"\\', 'not valid JSON'],
     ['a trailing comma', '{"a":1,}', 'not valid JSON'],
@@ -29,7 +29,7 @@ describe('parseArguments', () => {
     ['negative zero', '{"a":-0}', 'negative zero'],
     ['an unsafe integer', '{"a":9007199254740992}', 'greater than 2^53'],
     ['a float close to an integer', '{"a":1.00000000000000000001}', 'would be rounded'],
-    ['a float of 2^52', '[4503599627370497.4]', 'would be rounded'],
+    ['a float near 2^52', '[4503599627370497.4]', 'would be rounded'],
     ['a float close to zero', '{"a":[-1e-400]}', 'would be rounded'],
     ['a number that overflows', '{"a":1e999}', 'would be rounded'],
     ['a duplicate key', '{"a":1,"b":2,"a":3}', 'duplicate key'],
@@ -152,9 +152,9 @@ describe('assertBounded', () => {
     ['integers with unsafe limits', object({ a: Type.Integer({ minimum: 0, maximum: 2 ** 60 }) })],
     ['lists without a limit', object({ a: { type: 'array', items: Type.Boolean() } })],
     ['floats', object({ a: { type: 'number', minimum: 0, maximum: 1 } })],
-    ['anything', object({ a: {} })],
-    ['inherited names', object({ toString: Type.Boolean() })],
-    ['unbounded options', object({ a: Type.Union([Type.Boolean(), { type: 'string' }]) })],
+    ['a schema that accepts anything', object({ a: {} })],
+    ['property names inherited from Object', object({ toString: Type.Boolean() })],
+    ['unions with an unbounded variant', object({ a: Type.Union([Type.Boolean(), { type: 'string' }]) })],
   ])('refuses %s', (_, schema) => {
     expect(() => assertBounded(schema, 'test')).toThrow(AssertionFailed)
   })

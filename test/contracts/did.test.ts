@@ -124,7 +124,7 @@ describe('an invalid DID', () => {
     ['a missing organization', didOf('')],
     ['an organization in upper case', didOf('Maker')],
     ['a name that is too long', didOf('m'.repeat(65))],
-    ['a name of a member that is too long', didOf(`m:${'m'.repeat(65)}`)],
+    ['a member name that is too long', didOf(`m:${'m'.repeat(65)}`)],
     ['an extra part', didOf('maker:admin:key')],
     ['a DID URL with a fragment', didOf('maker#admin')],
     ['a DID URL with a path', didOf('maker/admin')],

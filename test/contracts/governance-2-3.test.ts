@@ -40,7 +40,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       )[1]
 
     it.each(['before', 'after', 'and retired', 'and rotated'])(
-      "succeeds even if another organization's member has enrolled the same key (%s)",
+      'succeeds even if another organization claims the key before or after the proposal (key enrolled %s)',
       async (when) => {
         const chain = start()
         const admins = async () =>

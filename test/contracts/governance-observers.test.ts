@@ -84,7 +84,9 @@ describe('votes on observers', () => {
     [[settings({ removeObserver: 'a' })]],
     [[settings({ addObserver: { organization: 'ptb', peerId: 'a' }, dailyBytesMax: 0 })]],
     [[settings({ addObserver: { organization: 'ptb', peerId: 'a' }, removeObserver: { peerId: 'b' } })]],
-  ])('refuse %j', (changes) => expect(propose(start(), ...changes).code).toBe('governance/bad-parameters'))
+  ])('are refused for the invalid changes %j', (changes) =>
+    expect(propose(start(), ...changes).code).toBe('governance/bad-parameters'),
+  )
 
   it('are not supported by governance 2.4.0', () =>
     expect(refusal(start('2.4.0'), add('a'))).toContain('has no settings'))

@@ -20,7 +20,7 @@ describe('the daily budget', () => {
   })
 
   it.each([{}, { dailyBytesMax: 65_535 }, { dailyBytesMax: -1 }, { dailyBytesMax: '0' }, { dailyBytesMax: 0, a: 1 }])(
-    'cannot be %j',
+    'cannot be set with the invalid settings %j',
     (values) => expect(propose(start(), values).code).toBe('governance/bad-parameters'),
   )
 

@@ -201,7 +201,7 @@ describe('a takeover by a new admin', () => {
   })
 
   it.each([
-    ['its admission, which is public', `etalon governance admission 1\ngrid\n${NEW.publicKey}`],
+    ["the organization's admission, which is public", `etalon governance admission 1\ngrid\n${NEW.publicKey}`],
     ['another organization', `etalon governance takeover 1\nrival\nadmin\n${NEW.publicKey}`],
   ])("is refused if the key's proof was signed for %s", async (_, statement) => {
     expect(propose(start(), await replacement(NEW, statement)).code).toBe('governance/bad-takeover')

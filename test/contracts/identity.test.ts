@@ -107,7 +107,7 @@ describe('enroll and retire', () => {
     })
   })
 
-  it('retire an admin if another one remains', async () => {
+  it('allow an admin to be retired if another admin remains', async () => {
     const [maker] = genesisOf().organizations.filter(({ id }) => id === 'maker')
     if (maker === undefined) throw new Error('no maker')
     const second = { name: 'second', keyType: 'p256', publicKey: p256Key(8).compressed, kind: 'admin' } as const

@@ -53,7 +53,7 @@ describe('logbook.append', () => {
     ['a hash in upper case', { payloadHash: 'A'.repeat(64) }],
     ['seventeen references', { payload: '', references: Array.from({ length: 17 }, () => 'r') }],
     ['an unknown argument', { payload: '', admin: true }],
-    ['null', { payload: null }],
+    ['a null payload', { payload: null }],
   ])('refuses %s', (_, args) => {
     expect(append(new Chain(), args).code).toBe('runtime/invalid-arguments')
   })
@@ -110,7 +110,7 @@ describe('logbook.record', () => {
     ['an unknown unit', { unit: '\\degC' }, 'error: \\degC is no unit or prefix of the D-SI'],
     ['a decimal comma', { value: '0,05' }, 'error: the value is not a decimal number'],
     [
-      'an uncertainty alone',
+      'an uncertainty without a coverage factor',
       { coverageFactor: undefined },
       'error: uncertainty, coverageFactor and coverageProbability stand together',
     ],
@@ -119,7 +119,7 @@ describe('logbook.record', () => {
     expect([code, receipt.detail]).toEqual(['logbook/bad-quantity', detail])
   })
 
-  it('accepts the longest subject in any script', () => {
+  it('accepts a subject of 96 emoji, but not of 97', () => {
     const chain = new Chain()
     expect(recorded(chain, { subject: '😀'.repeat(96), category: '😀'.repeat(64), payload: '' }).code).toBe('')
     expect(recorded(chain, { subject: '😀'.repeat(97), payload: '' }).code).toBe('runtime/invalid-arguments')
@@ -243,13 +243,13 @@ describe('the registry of calibration certificates', () => {
     expect(registered(new Chain(), 'D-1', { performed: { begin, end: after } }).code).toBe(code)
   })
 
-  it('accepts identifiers in any script, without white space at their ends', () => {
+  it('accepts non-ASCII identifiers, but refuses empty ones, line breaks and surrounding white space', () => {
     expect(registered(new Chain(), '😀'.repeat(96)).code).toBe('')
     for (const bad of [' D', 'D ', 'a\nb', ''])
       expect(registered(new Chain(), bad).code).toBe('runtime/invalid-arguments')
   })
 
-  it('accepts certificates from laboratories, notified bodies and NMIs only', () => {
+  it('refuses a certificate from a manufacturer', () => {
     expect(registered(new Chain(), 'D-1', {}, 'maker').code).toBe('identity/not-authorized')
   })
 })

@@ -104,22 +104,22 @@ describe('an algorithm deployed as code', () => {
   })
 
   it.each<[string, unknown]>([
-    ['nothing', null],
-    ['a verdict of its own', { ...EMPTY, verdict: 'conforming' }],
-    ['a hash of its own', { ...EMPTY, codeHash: '' }],
-    ['a number for a value', { ...EMPTY, values: [{ name: 'a', value: 1, unit: 'b' }] }],
-    ['a value that is no decimal', { ...EMPTY, values: [{ name: 'a', value: 'NaN', unit: 'b' }] }],
-    ['the label of the origin', { ...EMPTY, values: [{ name: 'raw data', value: '1', unit: 'b' }] }],
+    ['null', null],
+    ['its own verdict', { ...EMPTY, verdict: 'conforming' }],
+    ['its own code hash', { ...EMPTY, codeHash: '' }],
+    ['a value as a number instead of a string', { ...EMPTY, values: [{ name: 'a', value: 1, unit: 'b' }] }],
+    ['a value that is not a decimal', { ...EMPTY, values: [{ name: 'a', value: 'NaN', unit: 'b' }] }],
+    ['a value with the reserved name "raw data"', { ...EMPTY, values: [{ name: 'raw data', value: '1', unit: 'b' }] }],
     ['a line feed', { ...EMPTY, checks: [{ ...check, demand: 'a\nb' }] }],
-    ['a change of direction', { ...EMPTY, checks: [{ ...check, demand: '\u202e' }] }],
+    ['a text direction override', { ...EMPTY, checks: [{ ...check, demand: '\u202e' }] }],
     ['a lone surrogate', { ...EMPTY, checks: [{ ...check, demand: '\ud800' }] }],
-    ['a long text', { ...EMPTY, checks: [{ ...check, demand: 'a'.repeat(257) }] }],
+    ['a string of 257 characters', { ...EMPTY, checks: [{ ...check, demand: 'a'.repeat(257) }] }],
     ['too many checks', { ...EMPTY, checks: Array.from({ length: 33 }, () => check) }],
   ])('may not return %s', (_, result) => {
     expect(() => runAlgorithm(answering(result), {}, {})).toThrow('its answer is malformed')
   })
 
-  it.each(['{"gram":1,"gram":900}', '{"gram":900.5}', '[]', '{'])('is not run on the raw data %s', (inputs) => {
+  it.each(['{"gram":1,"gram":900}', '{"gram":900.5}', '[]', '{'])('is not run on the invalid raw data %s', (inputs) => {
     expect(new Bench().withCode().code('plain', {}, { inputs }).code).toBe('measuring/bad-input')
   })
 
@@ -184,13 +184,13 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
       )
   })
 
-  it('need a key that is active', () => {
+  it('are refused if the signing key is suspended', () => {
     const bench = new Bench().withInstrument()
     bench.chain.suspend('meter')
     expect(bench.signed(system, 1).code).toBe('measuring/key-not-valid')
   })
 
-  it('are required: every method refuses unsigned data', () => {
+  it('are required: measure and measureCode both refuse unsigned data', () => {
     const bench = new Bench().withInstrument()
     expect(bench.measure(system, '1.0.0', BRAKE).code).toBe('measuring/unsigned')
     expect(bench.code(system, inputs).code).toBe('measuring/unsigned')

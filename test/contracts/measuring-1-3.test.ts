@@ -69,7 +69,7 @@ describe("an instrument's counters", () => {
     expect(places(bench.switchTo('1.3.0'), [12, 11, 10, 9, 7, 8])).toEqual([USED, USED, USED, USED, USED, [0, true]])
   })
 
-  it('are shared by all methods that take signed raw data', () => {
+  it('are shared by deployed and built-in algorithms that take signed raw data', () => {
     const bench = new DeviceBench().withInstrument()
     const steps = [
       ['scale', 3],
@@ -96,7 +96,7 @@ describe('an independent attester', () => {
     [[0, 3], true],
     [[1, 3], false],
     [[2, 3], false],
-  ])('belongs to neither the operator nor the manufacturer: %j', (replicas, independent) => {
+  ])('must belong to neither the operator nor the manufacturer (attesting replicas: %j)', (replicas, independent) => {
     const { value, events } = signedBy(withParties(), replicas)
     expect([value, events[0]?.data]).toMatchObject([{ attestation: { independent } }, { attestation: { independent } }])
   })
@@ -273,7 +273,7 @@ describe('device values', () => {
     [{ base: 1 }, 'declares no device parameter "base"'],
     [{ toString: 1 }, 'contain the key toString'],
     [[1], 'no JSON object'],
-  ])('cannot be %j', (values, detail) => {
+  ])('cannot be set to the invalid input %j', (values, detail) => {
     expect(outcomeOf(new DeviceBench().withDevice().calibrate(values))).toContain(detail)
   })
 

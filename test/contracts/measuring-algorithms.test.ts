@@ -58,11 +58,11 @@ describe('speed-1', () => {
   })
 
   it.each([
-    ['3 km/h at 100 km/h', 36, 10_300, true],
-    ['3.01 km/h at 100 km/h', 36, 10_301, false],
-    ['3 % at 200 km/h', 18, 19_400, true],
-    ['more than 3 % at 200 km/h', 18, 19_399, false],
-  ])('applies the MPE: %s', (_, milliseconds, centiKilometrePerHour, within) => {
+    ['an error of 3 km/h at 100 km/h passes', 36, 10_300, true],
+    ['an error of 3.01 km/h at 100 km/h fails', 36, 10_301, false],
+    ['an error of 3 % at 200 km/h passes', 18, 19_400, true],
+    ['an error above 3 % at 200 km/h fails', 18, 19_399, false],
+  ])('applies the maximum permissible error: %s', (_, milliseconds, centiKilometrePerHour, within) => {
     const inputs = { passages: [passage(milliseconds)], reference: { centiKilometrePerHour } }
     expect(holds(run('speed-1', { speed: inputs }, { speed }), 'reference')).toBe(within)
   })
@@ -117,13 +117,13 @@ describe('brake-2', () => {
     ['an imbalance of 20 %', axle(1_000, 800, 3_000), 'axle-1-imbalance', true],
     ['an imbalance above 20 %', axle(10_000, 7_999, 30_000), 'axle-1-imbalance', false],
     ['an axle without force', axle(0, 0, 3_000), 'axle-1-imbalance', false],
-    ['a parking brake of 18 %', axle(5_000, 5_000, 11_111), 'parking-efficiency', true],
-    ['a parking brake below 18 %', axle(5_000, 5_000, 11_112), 'parking-efficiency', false],
-    ['55 % of a light vehicle', axle(2_750, 2_750, 10_000), 'total-efficiency', true],
-    ['less than 55 % of a light vehicle', axle(2_750, 2_749, 10_000), 'total-efficiency', false],
+    ['a parking brake efficiency of 18 %', axle(5_000, 5_000, 11_111), 'parking-efficiency', true],
+    ['a parking brake efficiency below 18 %', axle(5_000, 5_000, 11_112), 'parking-efficiency', false],
+    ['a light vehicle with 55 % braking efficiency', axle(2_750, 2_750, 10_000), 'total-efficiency', true],
+    ['a light vehicle with less than 55 % braking efficiency', axle(2_750, 2_749, 10_000), 'total-efficiency', false],
     // 34,323.275 N are 3500 kg
-    ['50 % of a heavy vehicle', axle(8_581, 8_581, 34_324), 'total-efficiency', true],
-    ['50 % of the heaviest light vehicle', axle(8_581, 8_581, 34_323), 'total-efficiency', false],
+    ['a heavy vehicle with 50 % braking efficiency', axle(8_581, 8_581, 34_324), 'total-efficiency', true],
+    ['the heaviest light vehicle with 50 % braking efficiency', axle(8_581, 8_581, 34_323), 'total-efficiency', false],
   ])('checks the limit for %s', (_, first, rule, expected) => {
     expect(holds(brake({ axles: [first], parking }), rule)).toBe(expected)
   })
@@ -236,7 +236,7 @@ describe('energy-1', () => {
       'a band uses the unknown tariff x',
     ],
     [
-      'a day that starts late',
+      'a first band that starts after midnight',
       { bands: [{ days: 'workday', fromMinute: 5, tariff: 'low' }] },
       'the first band of a workday does not start at minute 0',
     ],

@@ -221,9 +221,14 @@ describe('invalid raw data', () => {
       { brake: CAR, speed: { passages: [{ firstNanosecond: 0, secondNanosecond: 1 }] } },
       'brake-2 expects inputs in the member brake only',
     ],
-    ['are refused without a weight', 'brake-2', { brake: { ...CAR, axles: [still] } }, 'the vehicle has no weight'],
     [
-      'are refused by the faulty version without a force',
+      'are refused if the vehicle has no weight',
+      'brake-2',
+      { brake: { ...CAR, axles: [still] } },
+      'the vehicle has no weight',
+    ],
+    [
+      'are refused by the faulty brake-1 algorithm if there is no braking force',
       'brake-1',
       { brake: { axles: [{ ...still, weightNewton: 9 }], parking: { leftForceNewton: 0, rightForceNewton: 0 } } },
       'there is no braking force',
@@ -241,7 +246,7 @@ describe('invalid raw data', () => {
       'the start is not a multiple of the interval',
     ],
     [
-      'are refused before the first offset',
+      'are refused if they start before the first known UTC offset',
       'energy-1',
       { energy: { startMs: Date.UTC(2020, 0, 1), intervalMinutes: 15, energyWattHour: [1] } },
       `the offset from UTC before ${Date.UTC(2025, 9, 26, 1)} is unknown`,

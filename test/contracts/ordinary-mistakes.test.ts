@@ -87,11 +87,11 @@ describe('a promise created by a contract', () => {
     ctx.refuse('probe/no', 'too late')
   }
   const mistakes: Record<string, [(ctx: never) => unknown, string]> = {
-    'a returned one': [later, 'runtime/contract-fault'],
-    'a rejected one': [() => Promise.reject(new Error('no')), 'runtime/contract-fault'],
-    'one in the result': [(ctx) => ({ done: later(ctx) }), 'runtime/contract-fault'],
-    'one in forEach': [(ctx) => [ctx, ctx].forEach(later), ''],
-    'one that another one leaves behind': [(ctx) => void Promise.resolve().then(() => void later(ctx)), ''],
+    'a promise that the handler returns': [later, 'runtime/contract-fault'],
+    'a rejected promise': [() => Promise.reject(new Error('no')), 'runtime/contract-fault'],
+    'a promise inside the result': [(ctx) => ({ done: later(ctx) }), 'runtime/contract-fault'],
+    'a promise from a forEach callback': [(ctx) => [ctx, ctx].forEach(later), ''],
+    'a promise created by another promise': [(ctx) => void Promise.resolve().then(() => void later(ctx)), ''],
   }
 
   /** Vitest fails the run for an unhandled rejection too, but only at its end. */
@@ -155,19 +155,19 @@ describe('a method that depends on more than the ledger', () => {
     'Date.now': [() => Date.now(), 'the clock'],
     'new Date, stored': [(ctx) => ctx.state.set('year', new Date().getUTCFullYear()), 'the clock'],
     'a deadline that has passed': [(ctx) => (Date.now() > 1e12 ? ctx.refuse('probe/late', 'late') : null), 'the clock'],
-    'a period that runs': [() => Math.abs(Date.now() - startMs) < ONE_DAY_MS, 'the clock'],
+    'a check whether a period is still running': [() => Math.abs(Date.now() - startMs) < ONE_DAY_MS, 'the clock'],
     'performance.now in an event': [(ctx) => ctx.emit('probe/at', Math.trunc(performance.now() / 1e9)), 'the clock'],
     'process.hrtime': [() => Number(process.hrtime.bigint() / 10n ** 15n), 'the clock'],
     'process.uptime': [() => Math.trunc(process.uptime() / 1e6), 'the clock'],
-    'a rare chance': [() => Math.random() < 1e-9, 'random numbers'],
+    'a rarely true test of Math.random': [() => Math.random() < 1e-9, 'random numbers'],
     'a random id': [() => randomUUID(), 'random bytes'],
     'local time': [(ctx) => new Date(ctx.timeMs + ONE_DAY_MS / 2).getDate(), 'the time zone'],
     'local midnight': [(ctx) => new Date(ctx.timeMs).setHours(0, 0, 0, 0), 'the time zone'],
     'a local date': [() => new Date(2026, 0, 1).getTime(), 'the time zone'],
-    'the offset of the zone': [(ctx) => new Date(ctx.timeMs).getTimezoneOffset() > 0, 'the time zone'],
+    'the time zone offset': [(ctx) => new Date(ctx.timeMs).getTimezoneOffset() > 0, 'the time zone'],
     'the environment': [() => process.env.PROBE_RATE ?? 'default', 'a variable of the environment'],
-    'a counter of the module': [() => ++counter, 'a variable of its module'],
-    'a set of the module': [
+    'a module-level counter': [() => ++counter, 'a variable of its module'],
+    'a module-level set': [
       (ctx, { n }) => (seen.has(n) ? ctx.refuse('probe/seen', 'seen') : void seen.add(n)),
       'a variable',
     ],

@@ -164,13 +164,13 @@ describe('a meter exchange', () => {
   })
 })
 
-describe('corrections', () => {
+describe('corrections to an instrument', () => {
   const found = async (chain: LifeChain, serial: string, page = {}) => {
     const answer = await chain.ask('pki.bySerial', { serial, ...page })
     return (answer as never as { value: { instrument: string }[] }).value.map(({ instrument }) => instrument)
   }
 
-  it('change the serial number for records and for the search', async () => {
+  it('change the serial number that is used to check records and to search', async () => {
     const chain = new LifeChain()
     chain.register('twin', two, { serial: 'M-1' })
     chain.register('longer', three, { serial: 'M-1/2' })
@@ -185,7 +185,7 @@ describe('corrections', () => {
     expect(chain.stored().history.at(-1)).toMatchObject({ event: 'corrected', serial: 'M-7', previousSerial: 'M-1' })
   })
 
-  it('add an instrument registered by an earlier version to the index at its next event', async () => {
+  it('include adding it to the serial number index at its next event, if an earlier version registered it', async () => {
     const chain = new LifeChain('2.1.0')
     chain.switchTo('2.2.0')
     expect(await found(chain, 'M-1')).toEqual([])

@@ -305,7 +305,7 @@ describe('batches', () => {
   })
 })
 
-it('no record can make the contract fault', () => {
+it('randomly mangled records do not make the contract fault', () => {
   const chain = new ModernChain()
   chain.enliven('meter', one, { operator: 'grid' })
   const [{ record }] = JSON.parse(readFileSync('test/vectors/ocmf/openssl.json', 'utf8')) as [{ record: string }]

@@ -20,7 +20,7 @@ const key = p256Key(1)
 const stranger = p256Key(2)
 
 describe('keys and signatures from fabpki clients', () => {
-  it.each(VECTORS)('are verified for $message', ({ pem, message, signature }) => {
+  it.each(VECTORS)('are verified for the message $message', ({ pem, message, signature }) => {
     const parsed = parsePublicKey(pem)
     if ('problem' in parsed) throw new Error(parsed.problem)
     for (const suite of [nativeSuite, nobleSuite]) {

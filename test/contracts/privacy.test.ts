@@ -26,10 +26,10 @@ describe('a Paillier key', () => {
   })
 
   it.each<[string, object]>([
-    ['upper case', { n: PUBLIC.n.toUpperCase() }],
-    ['a missing digit', { n: PUBLIC.n.slice(1) }],
+    ['a modulus in upper case', { n: PUBLIC.n.toUpperCase() }],
+    ['a modulus with a missing digit', { n: PUBLIC.n.slice(1) }],
     ['missing roots', { roots: [] }],
-    ['no hexadecimal number', { n: 'g'.repeat(512) }],
+    ['a modulus that is not hexadecimal', { n: 'g'.repeat(512) }],
   ])('is refused: %s', (_, args) => {
     expect(new Privacy(new Chain()).registerKey(args).code).toBe('runtime/invalid-arguments')
   })
@@ -75,7 +75,7 @@ describe('a sum', () => {
     expect(await ask('meter-9')).toMatchObject({ value: null })
   })
 
-  it.each(['-1', '01', '1.0', '', '1e3'])('cannot be %j', (sum) => {
+  it.each(['-1', '01', '1.0', '', '1e3'])('cannot be published as the malformed number %j', (sum) => {
     const it = new Privacy(new Chain()).filled()
     it.close()
     expect(it.open({ sum }).code).toBe('runtime/invalid-arguments')
@@ -115,8 +115,8 @@ describe('a confidential document', () => {
   })
 
   it.each([
-    ['one', '01'.padEnd(64, '0')],
-    ['the prime', `${'ed'.padEnd(62, 'f')}7f`],
+    ['the point u = 1', '01'.padEnd(64, '0')],
+    ['the field prime', `${'ed'.padEnd(62, 'f')}7f`],
     ['a key with its highest bit set', 'ff'.repeat(32)],
     // RFC 7748 and its errata: points of order eight.
     ['a point of order eight', 'e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800'],

@@ -439,7 +439,7 @@ describe('queries', () => {
     expect(chain.faults).toHaveLength(1)
   })
 
-  it('refuse invalid arguments', async () => {
+  it('report a refusal, an unknown contract or invalid arguments by its code', async () => {
     const chain = asking((ctx) => ctx.refuse('trial/no', 'no'))
     expect(await chain.ask('trial.ask')).toEqual({ ok: false, code: 'trial/no', detail: 'no' })
     expect(await chain.ask('nothing.ask')).toMatchObject({ code: 'runtime/unknown-contract' })

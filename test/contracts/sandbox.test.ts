@@ -96,7 +96,7 @@ describe('the host', () => {
     ['for (let n = 0; ; n++) host(JSON.stringify(["set", "k" + n, n]))', 'at most 256 keys'],
     ['host()', 'crashed'],
     ['throw { toString() { throw 1 } }', 'cannot be shown'],
-  ])('validates everything that the sandbox returns: %s', (body, detail) => {
+  ])('turns invalid output from the sandbox into a fault: %s', (body, detail) => {
     const receipt = callOf(handWritten(body))()
     expect(receipt).toMatchObject({
       code: 'runtime/contract-fault',

@@ -107,7 +107,7 @@ describe("a contract's settings", () => {
 })
 
 describe('the code of a contract', () => {
-  it('has a hash for every built-in contract', () => {
+  it('has a distinct hash for every version of every built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
     const later = [
       'pki@2.1.0',

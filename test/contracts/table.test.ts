@@ -41,7 +41,7 @@ const text = fc.oneof(word, fc.constantFrom('a/b', 'a%2Fb', '/', '', '%'))
 const number = fc.constantFrom(0, 1, 2, 9, 10, 100, 4_096)
 type Parts = readonly (string | number)[]
 
-describe('paging', () => {
+describe('paging through a table', () => {
   it.each<[string, fc.Arbitrary<Parts>, ((id: never) => string) | undefined]>([
     ['no format', fc.tuple(word, number, text), undefined],
     ['a padded last part', fc.tuple(word, number), (id: Parts) => `${id[0]}/${pad(id[1])}`],
@@ -55,7 +55,7 @@ describe('paging', () => {
       fc.tuple(number, number, word),
       ([a, b, c]: [number, number, string]) => `${pad(a.toFixed())}/${pad(b.toFixed())}/${c.padEnd(4, '_')}`,
     ],
-  ])('matches a sorted array with %s', async (_, id, format) => {
+  ])('gives the same records as a sorted array, for keys with %s', async (_, id, format) => {
     const check = async (ids: Parts[], some: Parts, depth: number, limit: number, asArrays: boolean) => {
       const { rows, ctx, sorted, list } = filled(ids, format as (id: Parts) => string)
       const group = some.slice(0, depth % some.length)

@@ -122,7 +122,7 @@ describe('the next version of a contract', () => {
     ])
   })
 
-  it('must have a higher number', () => {
+  it('must have a higher version number', () => {
     for (const version of ['1.9.0', '1.8.9', 'two'])
       expect(() => nextVersion(FIRST, { version })).toThrow('above 1.9.0')
   })
@@ -134,7 +134,7 @@ describe('the next version of a contract', () => {
   })
 })
 
-describe('arguments', () => {
+describe('call arguments', () => {
   it('are validated the same way if a module has extended Object.prototype', () => {
     const send = () =>
       start([]).send('logbook.append', { from: 'grid', client: 'c', args: { extra: 1 } }).receipt.detail
@@ -192,7 +192,7 @@ describe('the versions in a genesis', () => {
     [{ dial: '1.10.0' }, 'dial 1.10.0'],
     [{ pki: '99.0.0' }, 'pki 99.0.0'],
     [{ constructor: '1.0.0' }, 'constructor 1.0.0'],
-  ])('must exist in this release: %j', (named, missing) => {
+  ])('are rejected if this release lacks them: %j', (named, missing) => {
     const error = { code: 'runtime/contract-missing', message: expect.stringContaining(missing) }
     expect(() => start([FIRST], named)).toThrow(expect.objectContaining(error))
   })
@@ -236,10 +236,13 @@ describe('the versions in a genesis', () => {
     })
   })
 
-  it.each([[[]], [null], [{ pki: 2 }], [{ pki: '2' }], [{ 'P K I': '2.0.0' }]])('cannot be %j', (contracts) => {
-    const replicas = [{ ...VIEW[0], peerId: `12D3KooW${'a'.repeat(44)}` }]
-    const text = (value: unknown) => JSON.stringify({ ...genesisOf(), replicas, contracts: value })
-    expect(parseGenesis(text({ pki: '2.0.0' })).contracts).toEqual({ pki: '2.0.0' })
-    expect(() => parseGenesis(text(contracts))).toThrow('genesis/contracts')
-  })
+  it.each([[[]], [null], [{ pki: 2 }], [{ pki: '2' }], [{ 'P K I': '2.0.0' }]])(
+    'are rejected if they are malformed: %j',
+    (contracts) => {
+      const replicas = [{ ...VIEW[0], peerId: `12D3KooW${'a'.repeat(44)}` }]
+      const text = (value: unknown) => JSON.stringify({ ...genesisOf(), replicas, contracts: value })
+      expect(parseGenesis(text({ pki: '2.0.0' })).contracts).toEqual({ pki: '2.0.0' })
+      expect(() => parseGenesis(text(contracts))).toThrow('genesis/contracts')
+    },
+  )
 })

@@ -43,7 +43,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
   it.each([
     ['{"differenceMinKelvin":3}', 'priceMicro'],
     ['{"differenceMinKelvin":3,"priceMicro":1,"volumePpm":"20"}', 'volumePpm'],
-  ])('rejects the parameters %s instead of ignoring one', (parameters, name) => {
+  ])('rejects the parameters %s instead of ignoring a missing or non-integer value', (parameters, name) => {
     expect(run(`${HEADER}5,70,30`, parameters).rejected).toContain(`expected the integer parameter ${name}`)
   })
 
@@ -61,7 +61,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     [`${HEADER}5,70,30,1`, 'line 2: expected three numbers'],
     [`${HEADER}nan,70,30`, 'line 2: the volume'],
     [`${HEADER}5,30,70`, 'line 2: expected 0 <= return'],
-  ])('rejects %j', (text, reason) => {
+  ])('rejects the malformed raw data %j', (text, reason) => {
     expect(run(text).rejected).toContain(reason)
   })
 })

@@ -99,7 +99,7 @@ describe('H5: a damage mark', () => {
 })
 
 it.each(['missing', 'outdated', 'revived'])(
-  'H6: nothing is executed after a state row turns out to be %s',
+  'H6: the ledger refuses to stage changes after a state row turns out to be %s',
   async (how) => {
     const { database, ledger } = await written(1)
     const key = stateKey('height/1')

@@ -64,7 +64,7 @@ describe('a run of blocks', () => {
     expect(await problemsOf(database)).toEqual([])
   })
 
-  it("is either complete or absent when LevelDB's file is truncated at any byte", () =>
+  it("is either complete or absent when LevelDB's log is truncated at various points", () =>
     inFolder(async (folder) => {
       const path = `${folder}/ledger`
       const ledger = await openWith({ path })
@@ -101,8 +101,8 @@ describe('a run of blocks', () => {
   })
 })
 
-describe('every write', () => {
-  it("is synced, throughout a ledger's lifetime", async () => {
+describe('every ledger write', () => {
+  it('is synced during appends, pruning, repair and snapshot adoption', async () => {
     const writes: AskedWrite[] = []
     const watch = (database: Database) => watched(database, (write) => writes.push(write))
     const [database, other] = [memoryDatabase(), memoryDatabase()]

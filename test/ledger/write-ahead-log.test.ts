@@ -188,7 +188,7 @@ test('the write-ahead log combines syncs that are requested during a running syn
   expect(texts((await open(disk)).records())).toEqual(['0', '1', '2', '3'])
 })
 
-test('a sync of the write-ahead log makes all previously appended records durable, in every interleaving', () =>
+test('a sync of the write-ahead log makes all previously appended records durable, in random interleavings', () =>
   fc.assert(
     fc.asyncProperty(fc.array(fc.constantFrom('append', 'sync', 'turn'), { maxLength: 40 }), async (steps) => {
       const disk = new MemoryDisk()
@@ -278,7 +278,7 @@ test('the write-ahead log keeps a rewrite in order with appends and syncs', asyn
   expect(texts((await open(disk)).records())).toEqual(['newer'])
 })
 
-test('the write-ahead log refuses records that are empty or too long, and any use after close', async () => {
+test('the write-ahead log refuses records that are empty or too long, and appends or rewrites after it is closed', async () => {
   const log = await open(new MemoryDisk())
   expect(() => log.append(new Uint8Array())).toThrow(AssertionFailed)
   expect(() => log.append(new Uint8Array(LOG_RECORD_BYTES_MAX + 1))).toThrow(AssertionFailed)

@@ -92,7 +92,7 @@ describe('an error with its remedy as the third argument', () => {
 })
 
 describe('the deprecated `certificate` field', () => {
-  it('is part of every receipt that the client returns, and of a final block', async () => {
+  it('is present in receipts from submit(), a receipt file and a channel, and in a final block', async () => {
     const blocks: etalon.FinalBlock[] = []
     onTestFinished(node.replica.onFinal((block) => blocks.push(block)))
     const { proven, file } = await maker.submit('logbook', 'append', ENTRY)
@@ -153,7 +153,7 @@ describe('an embedded node', () => {
 })
 
 describe('the metric etalon_events_total', () => {
-  it('has the same counts as the dedicated metrics', async () => {
+  it('has the same submission count as etalon_submissions_total', async () => {
     await maker.submit('logbook', 'append', ENTRY)
     const text = await (await fetch(`${node.url}/metrics`)).text()
     const [, count] = /^etalon_submissions_total (\d+)$/m.exec(text) ?? []
@@ -191,7 +191,7 @@ describe('`etalon org propose rotate-replica`', () => {
     [[], 'no new key given'],
     [['--consensus-key', 'abc'], 'invalid --consensus-key "abc"'],
     [['key.json', '--consensus-key', consensusKey], 'the new key is given twice'],
-  ])('refuses %j', async (args, text) => {
+  ])('refuses the arguments %j', async (args, text) => {
     expect(await propose(...args)).toEqual({ exit: 2, output: expect.stringContaining(text) })
   })
 })

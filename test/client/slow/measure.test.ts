@@ -132,10 +132,10 @@ it('the client retries with the same voters, and reports no dissent, if a recali
 })
 
 it.each([
-  ['its time limit', {}, 630_000],
-  ['its queue', { waiting: 3 }, 1_530_000],
-  ['the highest limit if it is of 0.6.0', { timeMsMax: undefined }, 1_230_000],
-  ['an hour at most', { waiting: 1e9 }, 3_600_000],
+  ['its time limit for one run', {}, 630_000],
+  ['its queue length', { waiting: 3 }, 1_530_000],
+  ['no time limit (as in 0.6.0), so the highest limit is assumed', { timeMsMax: undefined }, 1_230_000],
+  ['a huge queue, so the timeout is capped at one hour', { waiting: 1e9 }, 3_600_000],
 ])(
   "the client's attestation timeout for a replica depends on what that replica reports: %s",
   async (_, claim, expectedMs) => {

@@ -109,6 +109,6 @@ it.each([
   [3, 25],
   [4, 60],
   [7, 10],
-])('n = %i: final chains always agree, and the cluster recovers after %i histories', (n, seeds) => {
+])('with n = %i, final chains agree and the cluster recovers in each of %i random fault histories', (n, seeds) => {
   playAll(n, seeds)
 })

@@ -76,7 +76,7 @@ describe('L4: the leader pace check', () => {
     expect(serve(new OneReplica(2), { turn, heights: 1_000 })).toBeUndefined()
   })
 
-  it('permits lateness for at most a sixth of the time, regardless of the mix of proposals', () => {
+  it('replaces a leader that is late with every third proposal', () => {
     const turn = (height: number) => (height % 3 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 200 })).toBeDefined()
   })
@@ -148,7 +148,7 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
   }
 
   it.each([1, 5])(
-    'is replaced within seconds, and waiting for %i batches of one proposal counts as a single delay',
+    'is replaced within seconds, with one delay counted per proposal (batches per proposal: %i)',
     (batches) => {
       const ms = withhold(new OneReplica(2), { batches })
       expect(ms).toBeGreaterThanOrEqual(lateMsMax)
@@ -161,10 +161,10 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
   })
 
   it.each([
-    ['it answers first, although late', { from: 3, tries: 3 }],
+    ['the leader is the first to deliver the batch, although late', { from: 3, tries: 3 }],
     ["the author's copy was merely slow", { from: 1, tries: 3 }],
-    ['a peer that was not asked overtakes its answer', { from: 0, tries: 1 }],
-    ['it happens rarely', { idleMs: 600 }],
+    ['another peer delivers the batch before the leader responds', { from: 0, tries: 1 }],
+    ['batches are rarely late', { idleMs: 600 }],
   ])('is not replaced if the delay is excusable: %s', (_, delivery) => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })

@@ -187,7 +187,7 @@ describe('L5: an author that sends only to the leader', () => {
     expect(regencies).toEqual([1, 1, 1, 1])
   })
 
-  it.each([1, 2, 3])('never causes a correct leader to be replaced, however many blocks follow (seed %i)', (seed) => {
+  it.each([1, 2, 3])('does not cause a correct leader to be replaced during more than 300 blocks (seed %i)', (seed) => {
     const cluster = new Cluster(4, seed, { window: 8, bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const { unserved, regencies } = serve(cluster, 120, 40, 15)
     expect(cluster.chain(0).length).toBeGreaterThan(300)

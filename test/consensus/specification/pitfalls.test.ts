@@ -76,7 +76,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
   it.each<[string, Certificate]>([
     ['kind', { ...good, kind: 'accept', header: digestOf('h') }],
     ['height', { ...good, cid: 2 }],
-    ['epoch', { ...good, regency: 3 }],
+    ['regency', { ...good, regency: 3 }],
     ['value', { ...good, digest: digestOf('b') }],
   ])('a certificate for a different %s proves nothing', (_, proof) => {
     const locked = stopDataOf(REGENCY, { locks: [claimed] })
@@ -86,11 +86,11 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
   })
 
   it.each<[string, Lock, string]>([
-    ['height, too low', lock(2, 4), 'ascending'],
-    ['height, beyond the window', lock(2 + WINDOW + 1, 1), 'window'],
-    ['epoch, that of the change itself', lock(3, REGENCY), `regency ${REGENCY}`],
-    ['epoch, none', lock(3, 0), 'regency 0'],
-  ])('a lock for a different %s does not count', (_, wrong, words) => {
+    ['a height at the base', lock(2, 4), 'ascending'],
+    ['a height beyond the window', lock(2 + WINDOW + 1, 1), 'window'],
+    ['the regency that is being installed', lock(3, REGENCY), `regency ${REGENCY}`],
+    ['regency 0', lock(3, 0), 'regency 0'],
+  ])('a lock for %s makes the STOPDATA invalid', (_, wrong, words) => {
     const base = baseAt(2)
     expect(problem(stopDataOf(REGENCY, { base, locks: [wrong] }))).toContain(words)
     expect(problem(stopDataOf(REGENCY, { base, locks: [claimed] }))).toBeUndefined()

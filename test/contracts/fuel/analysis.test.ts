@@ -110,7 +110,7 @@ describe('analyse', () => {
     expect((await field.verdict('d8')).cusumMilli).toBeLessThan(2_000)
   })
 
-  it('ignores reference dispensers whose inspection has expired, so no dispenser is a suspect for lack of an anchor', async () => {
+  it('ignores reference dispensers whose inspection has expired, and marks no dispenser as suspect without an anchor', async () => {
     const field = analysed({ d7: -83_382 })
     field.timeMs += SETTINGS.anchorMs
     expect(field.analyse().value).toMatchObject({ anchors: 0, suspects: 0 })

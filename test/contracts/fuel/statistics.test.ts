@@ -66,7 +66,7 @@ describe('integer arithmetic', () => {
     [95, 100, -51_293],
     [Number.MAX_SAFE_INTEGER, 1, 36_736_801],
     [1, Number.MAX_SAFE_INTEGER, -36_736_801],
-  ])('ln(%d / %d) = %d ppm', (a, b, ppm) => {
+  ])('lnRatioPpm computes ln(%d / %d) as %d ppm', (a, b, ppm) => {
     expect(lnRatioPpm(a, b)).toBe(ppm)
   })
 

@@ -52,7 +52,7 @@ describe('the verdict on a station', () => {
     })
   })
 
-  it('remains a lead and names the sole accuser, however often that organization reports', async () => {
+  it('remains a lead and names the sole accuser, even if that organization reports repeatedly', async () => {
     const chain = accused(['bus', 'bus', 'bus'], { deviationPpm: -1_000_000, uncertaintyPpm: 1 })
     chain.report('bus', [result('a', -50, { product: 'gasoline' }), result('a', -50, { product: 'ethanol' })])
     const { stationVerdict, finding, results } = await chain.verdict('a')

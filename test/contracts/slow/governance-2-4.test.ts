@@ -193,7 +193,7 @@ describe('deployed code', () => {
   })
 
   it.each(['["invalid",""]', '["refused","probe/no",""]'])(
-    'does not halt the block if its initial state is %s',
+    'does not halt the block if its genesis function returns %s',
     (answer) => {
       expect(() => start(handWritten(`return '${answer}'`, { genesis: true }))).toThrow('its genesis failed')
     },

@@ -272,7 +272,7 @@ describe('contract versions', () => {
 
   it.each<[string, readonly Contract[], object]>([
     ['missing in this release', [OLD], {}],
-    ['with other code in this release', [OLD, NEW], { code: '0'.repeat(64) }],
+    ['implemented by different code in this release', [OLD, NEW], { code: '0'.repeat(64) }],
   ])('stop a replica exactly at their activation height if they are %s', (_, contracts, changes) => {
     const chain = start(...contracts)
     decide(chain, { ...approval(NEW), ...changes })
@@ -323,7 +323,7 @@ describe('the proposal limit', () => {
     return chain.send('governance.propose', { from, args, authentication }).code
   }
 
-  it('reserves capacity for voting organizations, however many proposals the other organizations open', () => {
+  it('reserves capacity for voting organizations, even after the other organizations have used up theirs', () => {
     const chain = admitted(8)
     const roles = [{ kind: 'roles', organization: 'grid', roles: ['utility'] }]
     const four = (from: string) => Array.from({ length: 4 }, () => propose(chain, from, roles))

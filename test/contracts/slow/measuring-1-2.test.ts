@@ -16,7 +16,7 @@ import { hashOf } from '../support.js'
 const MIB = 1024 * 1024
 const OTHER = hashOf('other')
 
-describe('the statements', () => {
+describe('the signed statements for attestations and raw data', () => {
   it('match docs/reference/proofs.md', () => {
     const about = { network: 'n', system: 's', inputHash: 'i' }
     expect(inputHashStatement({ ...about, instrument: 'm', counter: 5 })).toBe(
@@ -61,13 +61,13 @@ describe('an attested result', () => {
     ['no signatures', (it) => it.attested([]), '0 of 2 required'],
     ['one signer twice', (it) => it.attested([1, 1]), 'signed twice'],
     ['one signer twice among enough others', (it) => it.attested([0, 1, 1]), 'signed twice'],
-    ['a wrong signature among enough others', (it) => it.attested([0, 1, 9]), 'replica 9 does not vote'],
-    ['another network', (it) => it.attested([0, 1], { network: OTHER }), 'did not sign'],
-    ['another system', (it) => it.attested([0, 1], { system: 'metered' }), 'did not sign'],
-    ['another version', (it) => it.attested([0, 1], { version: '2.0.0' }), 'did not sign'],
-    ['a counter that the call lacks', (it) => it.attested([0, 1], { counter: 0 }), 'did not sign'],
-    ['another program', (it) => it.attested([0, 1], { codeHash: OTHER }), 'did not sign'],
-    ['other parameters', (it) => it.attested([0, 1], { parametersHash: OTHER }), 'did not sign'],
+    ['a signature by a non-voter among enough valid ones', (it) => it.attested([0, 1, 9]), 'replica 9 does not vote'],
+    ['signatures for another network', (it) => it.attested([0, 1], { network: OTHER }), 'did not sign'],
+    ['signatures for another system', (it) => it.attested([0, 1], { system: 'metered' }), 'did not sign'],
+    ['signatures for another version', (it) => it.attested([0, 1], { version: '2.0.0' }), 'did not sign'],
+    ['signatures over a counter that the call lacks', (it) => it.attested([0, 1], { counter: 0 }), 'did not sign'],
+    ['signatures for another program', (it) => it.attested([0, 1], { codeHash: OTHER }), 'did not sign'],
+    ['signatures for other parameters', (it) => it.attested([0, 1], { parametersHash: OTHER }), 'did not sign'],
     ['changed raw data', (it) => it.attested([0, 1], { inputHash: OTHER }), 'did not sign'],
     ['a changed result', (it) => ({ ...it.attested(), result: resultWith(8) }), 'did not sign'],
     ['signatures of another view', (it) => ({ ...it.attested([0, 1], { view: 1 }), view: 0 }), 'did not sign'],

@@ -24,11 +24,16 @@ const session = (at: number, from: string, to: string): Given[] => [
 
 describe('findings within a record', () => {
   it.each<[string, readonly Given[], readonly string[], readonly string[]]>([
-    ['a further register at the end', [BEGIN, END, ...of('1-0:1.9.0', END)], ['register-changed'], []],
+    ['an additional register in the end reading', [BEGIN, END, ...of('1-0:1.9.0', END)], ['register-changed'], []],
     ['readings listed register by register', [BEGIN, END, ...of('1-0:2.8.0', BEGIN, END)], ['time-backwards'], []],
-    ['an end listed before its begin', [END, BEGIN], ['time-backwards', 'value-decreasing', 'begin-missing'], []],
     [
-      'an end whose time is relative to the begin',
+      'an end reading listed before its start reading',
+      [END, BEGIN],
+      ['time-backwards', 'value-decreasing', 'begin-missing'],
+      [],
+    ],
+    [
+      'an end reading whose time is relative to the start reading',
       [
         { ...BEGIN, clock: 'I' },
         { ...END, clock: 'R' },
@@ -42,12 +47,7 @@ describe('findings within a record', () => {
       ['register-changed', 'unit-unknown'],
       [],
     ],
-    [
-      'a decrease without the name of the register',
-      of(undefined, BEGIN, { ...END, value: '99' }),
-      [],
-      ['value-decreasing'],
-    ],
+    ['a decrease in an unnamed register', of(undefined, BEGIN, { ...END, value: '99' }), [], ['value-decreasing']],
     ['two registers without names', of(undefined, BEGIN, END, { ...END, value: '1.0' }), [], []],
     [
       'a decrease in the second of two registers',
@@ -61,7 +61,12 @@ describe('findings within a record', () => {
       ['time-backwards'],
       ['time-backwards'],
     ],
-    ['an end before a begin that has no value', [{ at: 180 }, END], ['time-backwards'], ['time-backwards']],
+    [
+      'an end reading dated before a start reading that has no value',
+      [{ at: 180 }, END],
+      ['time-backwards'],
+      ['time-backwards'],
+    ],
   ])('are as expected in 2.0.0 and 2.1.0 for %s', (_, readings, released, current) => {
     expect(new StationChain('2.0.0').findings('T1', readings)).toEqual(released)
     expect(new StationChain('2.1.0').findings('T1', readings)).toEqual(current)

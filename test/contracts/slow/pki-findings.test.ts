@@ -8,10 +8,10 @@ const VERSIONS = ['2.0.0', '2.1.0']
 describe.each(VERSIONS)('within a record, pki %s', (version) => {
   it.each<[string, readonly Given[], object, readonly string[]]>([
     ['nothing about a regular transaction', [BEGIN, END], {}, []],
-    ['an end before the begin', [{ ...BEGIN, at: 180 }, END], {}, ['time-backwards']],
+    ['an end reading that is dated before the start reading', [{ ...BEGIN, at: 180 }, END], {}, ['time-backwards']],
     ['a value that decreases', [BEGIN, { ...END, value: '99.9' }], {}, ['value-decreasing']],
     [
-      'a value that decreases behind a change of the unit',
+      'a decrease that is masked by a change of unit',
       [
         { ...BEGIN, value: '100500', more: { RU: 'Wh' } },
         { ...END, value: '99.00' },
@@ -20,23 +20,28 @@ describe.each(VERSIONS)('within a record, pki %s', (version) => {
       ['value-decreasing', 'register-changed'],
     ],
     [
-      'any register that only counts up',
+      'a decrease in another kind of cumulative register',
       [BEGIN, { ...END, value: '99' }].map((it) => ({ ...it, more: { RI: '1-0:98.8.0*255' } })),
       {},
       ['value-decreasing'],
     ],
     [
-      'nothing about a difference of registers that decreases',
+      'nothing about a decrease in a net register',
       [BEGIN, { ...END, value: '99' }].map((it) => ({ ...it, more: { RI: '1-0:16.8.0*255' } })),
       {},
       [],
     ],
-    ['another register at the end', [BEGIN, { ...END, more: { RI: '1-0:2.8.0' } }], {}, ['register-changed']],
-    ['an end without its begin', [END], {}, ['begin-missing']],
+    [
+      'a different register in the end reading',
+      [BEGIN, { ...END, more: { RI: '1-0:2.8.0' } }],
+      {},
+      ['register-changed'],
+    ],
+    ['an end reading without a start reading', [END], {}, ['begin-missing']],
     ['a clock that was set in between', [{ ...BEGIN, clock: 'R' }, END], {}, ['clock-changed']],
-    ['no serial number', [BEGIN], { MS: undefined }, ['serial-missing']],
-    ['another serial number', [BEGIN], { MS: 'M-2' }, ['serial-differs']],
-    ['another major version', [BEGIN], { FV: '9.0' }, ['version-unknown']],
+    ['a missing serial number', [BEGIN], { MS: undefined }, ['serial-missing']],
+    ['a different serial number', [BEGIN], { MS: 'M-2' }, ['serial-differs']],
+    ['an unknown major format version', [BEGIN], { FV: '9.0' }, ['version-unknown']],
     ['an unknown reason', [{ ...BEGIN, reason: 'Z' }], {}, ['partly-unreadable']],
     ['an unknown state of the meter', [{ ...BEGIN, more: { ST: 'Z' } }], {}, ['meter-not-good', 'partly-unreadable']],
     ['unknown error flags', [{ ...BEGIN, more: { EF: 'Z' } }], {}, ['meter-not-good', 'partly-unreadable']],

@@ -252,7 +252,7 @@ describe('seals', () => {
   })
 })
 
-describe('a full history', () => {
+describe("an instrument's full history", () => {
   it('reserves room for revocations', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
@@ -291,7 +291,7 @@ it('a proposed key can be retired, and can then never become active', async () =
   expect(await statuses(chain)).toEqual(['retired', 'proposed'])
 })
 
-it('even the largest record fits into one state value', () => {
+it('even the largest instrument record fits into one state value', () => {
   const [name, text] = ['o'.repeat(64), '\u{1f50f}'.repeat(128)]
   const many = <T>(count: number, value: T): readonly T[] => Array.from({ length: count }, () => value)
   const last = Number.MAX_SAFE_INTEGER

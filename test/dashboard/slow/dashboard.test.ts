@@ -627,50 +627,56 @@ test.skipIf(!isInstalled)('a table applies a filter that is typed while it is lo
   await close(page)
 })
 
-test.skipIf(!isInstalled)('no page shows a green status while its replica is not responding', async () => {
-  const page = await open('overview')
-  const green = () =>
-    page.evaluate(() => {
-      const probe = document.body.appendChild(Object.assign(document.createElement('i'), { className: 'mark good' }))
-      const colour = getComputedStyle(probe).backgroundColor
-      probe.remove()
-      const styles = Array.from(document.querySelectorAll('main *'), (element) => getComputedStyle(element))
-      return styles.filter((style) => [style.backgroundColor, style.borderLeftColor].includes(colour)).length
+test.skipIf(!isInstalled)(
+  'the dashboard stops showing a green status while its replica is not responding',
+  async () => {
+    const page = await open('overview')
+    const green = () =>
+      page.evaluate(() => {
+        const probe = document.body.appendChild(Object.assign(document.createElement('i'), { className: 'mark good' }))
+        const colour = getComputedStyle(probe).backgroundColor
+        probe.remove()
+        const styles = Array.from(document.querySelectorAll('main *'), (element) => getComputedStyle(element))
+        return styles.filter((style) => [style.backgroundColor, style.borderLeftColor].includes(colour)).length
+      })
+    await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
+    expect(await green()).toBeGreaterThan(0)
+    // A replica that hangs, for a page whose time-outs pass at once.
+    await page.route('**/v1/status', () => undefined)
+    await page.evaluate(() => {
+      const { timeout } = AbortSignal
+      AbortSignal.timeout = (ms) => timeout.call(AbortSignal, ms / 100)
     })
-  await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
-  expect(await green()).toBeGreaterThan(0)
-  // A replica that hangs, for a page whose time-outs pass at once.
-  await page.route('**/v1/status', () => undefined)
-  await page.evaluate(() => {
-    const { timeout } = AbortSignal
-    AbortSignal.timeout = (ms) => timeout.call(AbortSignal, ms / 100)
-  })
-  const alert = page.getByRole('alert').filter({ hasText: 'This replica is not responding' })
-  await alert.waitFor()
-  expect(await green()).toBe(0)
-  expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain('nmiunknown')
-  await page.getByRole('link', { name: 'Governance', exact: true }).click()
-  await page.getByRole('cell', { name: 'approved' }).first().waitFor()
-  expect([await alert.count(), await green()]).toEqual([1, 0])
-  await close(page)
-})
+    const alert = page.getByRole('alert').filter({ hasText: 'This replica is not responding' })
+    await alert.waitFor()
+    expect(await green()).toBe(0)
+    expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain('nmiunknown')
+    await page.getByRole('link', { name: 'Governance', exact: true }).click()
+    await page.getByRole('cell', { name: 'approved' }).first().waitFor()
+    expect([await alert.count(), await green()]).toEqual([1, 0])
+    await close(page)
+  },
+)
 
-test.skipIf(!isInstalled)('the header is one row at any width, and its menu leads to every page', async () => {
-  const page = await open('')
-  await page.getByText('As reported by the nmi replica').waitFor()
-  for (const width of [1_440, 1_024, 700, 320]) {
-    await page.setViewportSize({ width, height: 800 })
-    const header = await page.locator('header').evaluate((it) => [it.clientHeight < 64, it.scrollWidth])
-    expect(header).toEqual([true, width])
-  }
-  await page.getByRole('button', { name: 'Menu' }).click()
-  const links = page.getByRole('navigation', { name: 'Menu' }).getByRole('link')
-  expect(await links.count()).toBe(11)
-  await links.getByText('Organizations').click()
-  await page.getByRole('heading', { name: 'Organizations' }).waitFor()
-  expect(await links.count()).toBe(0)
-  await close(page)
-})
+test.skipIf(!isInstalled)(
+  'the header stays one row high from 320 to 1,440 pixels wide, and its menu has 11 page links',
+  async () => {
+    const page = await open('')
+    await page.getByText('As reported by the nmi replica').waitFor()
+    for (const width of [1_440, 1_024, 700, 320]) {
+      await page.setViewportSize({ width, height: 800 })
+      const header = await page.locator('header').evaluate((it) => [it.clientHeight < 64, it.scrollWidth])
+      expect(header).toEqual([true, width])
+    }
+    await page.getByRole('button', { name: 'Menu' }).click()
+    const links = page.getByRole('navigation', { name: 'Menu' }).getByRole('link')
+    expect(await links.count()).toBe(11)
+    await links.getByText('Organizations').click()
+    await page.getByRole('heading', { name: 'Organizations' }).waitFor()
+    expect(await links.count()).toBe(0)
+    await close(page)
+  },
+)
 
 /** Lets the replica answer as a member of a larger network, in which the last member has been silent for an hour. */
 async function pretendMembers(page: Page, count: number): Promise<void> {

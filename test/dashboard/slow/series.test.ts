@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
-  it('fits a phone screen on the page that `verify --page` writes', async () => {
+  it('fits a phone screen on the page written by `verify --page`', async () => {
     await open(withGap())
     await verify('--billed', '30 kWh', '--page', at('page.html'))
     await page.goto(pathToFileURL(at('page.html')).href)

@@ -144,13 +144,16 @@ test.skipIf(!isInstalled)('a standalone page shows whether its receipt is valid'
   expect(await page.getByRole('alert').count()).toBe(1)
 })
 
-test.skipIf(!isInstalled)('the standalone page has no dead links, on screen or in print', async () => {
-  await openAlone(files.reading)
-  await says(/^Valid: .* key was entitled/)
-  await page.getByText('The key may have been revoked after height').waitFor()
-  expect(await page.getByRole('link', { name: METER }).count()).toBe(0)
-  expect(await page.locator('.codes img').getAttribute('alt')).toBe('Proof')
-})
+test.skipIf(!isInstalled)(
+  'the standalone page does not link to the instrument, and its QR code is the proof',
+  async () => {
+    await openAlone(files.reading)
+    await says(/^Valid: .* key was entitled/)
+    await page.getByText('The key may have been revoked after height').waitFor()
+    expect(await page.getByRole('link', { name: METER }).count()).toBe(0)
+    expect(await page.locator('.codes img').getAttribute('alt')).toBe('Proof')
+  },
+)
 
 test.skipIf(!isInstalled)('a page with a newer proof shows that the key was revoked', async () => {
   await openAlone(files.reading, files.newer)
@@ -231,7 +234,7 @@ test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked l
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
 
 test.skipIf(!isInstalled)(
-  'the verification page names the network and the signers for every kind of file',
+  'the verification page names the network and the signers for receipts, batch records and state proofs',
   async () => {
     const { network, replicas } = processes.cluster.genesis
     const id = JSON.parse(files.reading).network

@@ -157,7 +157,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     ['database.url=folder', 'pattern'],
     ['database.url=postgres://a:b@db/a', 'contains a password'],
     ['service=null', '--reset-then-reuse-values'],
-  ])('refuses gateway.%s', (value, advice) => {
+  ])('refuses the setting gateway.%s', (value, advice) => {
     const { status, stderr } = helm('template', CHART, ...Object.values(REQUIRED), GATEWAYS, `--set=gateway.${value}`)
     expect([status, stderr]).toEqual([1, expect.stringContaining(advice)])
   })

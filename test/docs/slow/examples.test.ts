@@ -48,7 +48,7 @@ describe('worked examples', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it.for([...HOW_TOS, ...pages.map((page) => join(PAGES, page))])('%s', async (page, { skip }) => {
+  it.for([...HOW_TOS, ...pages.map((page) => join(PAGES, page))])('in %s run as shown', async (page, { skip }) => {
     skip(page === IN_C && !hasClang, 'clang-19 is not installed')
     const cwd = join(folder, page)
     mkdirSync(join(cwd, '.etalon'), { recursive: true })

@@ -20,7 +20,7 @@ if (!hasPromtool) console.warn('skipped: promtool (Debian package prometheus) is
 const promtool = (...args: readonly string[]) => execFileSync('promtool', args, { cwd: FOLDER, stdio: 'pipe' })
 
 describe('the Prometheus rules and dashboard', () => {
-  it('use only metrics that a replica exports', () => {
+  it('use only process metrics and those listed in the metrics reference', () => {
     const known = [...readFileSync('docs/reference/metrics.md', 'utf8').matchAll(/`(etalon_\w+)`/g)].map(([, it]) => it)
     const used = [read('alerts.yml'), ...expressions].flatMap((text) => text.match(/\betalon_\w+/g) ?? [])
     expect(new Set(used).size).toBeGreaterThan(15)

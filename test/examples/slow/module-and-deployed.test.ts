@@ -149,7 +149,7 @@ it('every file that defines an example contract is covered by these tests', () =
 })
 
 it.each(Object.entries(EXAMPLES))(
-  'the contract in %s gives the same results as a module and as deployed code',
+  'the contract in %s gives the same results whether it runs as a module or as deployed code',
   async (path, example) => {
     const { module, file } = await example.load(path)
     const { name, methods, queries } = module

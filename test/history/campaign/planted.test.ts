@@ -43,13 +43,23 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   ['a refusal text', 'identity@2.0.0', ['is the last admin of', 'is the only admin of'], 'detail differs'],
   ['a refusal text of a later version', 'pki@2.1.0', ['} anchored it`', '} has anchored it`'], 'detail differs'],
   ['a parser of a later version', 'pki@2.1.0', ['[1, 2, 16, 26, 30, 31]', '[1, 2, 16, 26, 30]'], 'query pki.verify'],
-  ['the room for events', 'pki@2.2.0', ['ENTRY_LENGTH = 460', 'ENTRY_LENGTH = 470'], 'pki.correctSerial'],
-  ['the times of OCMF', 'pki@2.2.0', ['[.,](\\d{1,9})', '[.,](\\d{1,8})'], 'pki.anchor'],
-  ['an admission', 'governance@2.3.0', ['admins: record.admins - 1', 'admins: record.admins'], 'governance.vote'],
+  [
+    'the space reserved for instrument events',
+    'pki@2.2.0',
+    ['ENTRY_LENGTH = 460', 'ENTRY_LENGTH = 470'],
+    'pki.correctSerial',
+  ],
+  ['the parsing of OCMF times', 'pki@2.2.0', ['[.,](\\d{1,9})', '[.,](\\d{1,8})'], 'pki.anchor'],
+  [
+    'the admin count in an admission',
+    'governance@2.3.0',
+    ['admins: record.admins - 1', 'admins: record.admins'],
+    'governance.vote',
+  ],
   ['a declared cost', 'logbook@2.0.0', ['DCC_COST = 32', 'DCC_COST = 33'], 'contractSet differs'],
   ['the default cost', 'runtime@1e5742b', ['definition.cost ?? 1', 'definition.cost ?? 2'], 'cost differs'],
-  ['a rounding', 'measuring@1.0.0', ['quotient % 2n === 1n', 'quotient % 2n === 0n'], 'measuring.measure'],
-  ['the statistics', 'fuel@1.0.0', ['PRIOR_READINGS = 100', 'PRIOR_READINGS = 101'], 'fuel.analyse'],
+  ['a rounding rule', 'measuring@1.0.0', ['quotient % 2n === 1n', 'quotient % 2n === 0n'], 'measuring.measure'],
+  ['the fuel statistics', 'fuel@1.0.0', ['PRIOR_READINGS = 100', 'PRIOR_READINGS = 101'], 'fuel.analyse'],
   [
     'the evidence of a result',
     'fuel@1.1.0',
@@ -57,18 +67,18 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
     'fuel.reportSurvey',
   ],
   [
-    'the odds of a suspect',
+    'the odds threshold for a suspect',
     'fuel@1.1.0',
     ['measuredMilli >= oddsMilli', 'measuredMilli > oddsMilli'],
     'fuel.reportSurvey',
   ],
   [
-    'the odds of a lead',
+    'the odds threshold for a lead',
     'fuel@1.1.0',
     ['it.evidenceMilli >= oddsMilli', 'it.evidenceMilli > oddsMilli'],
     'fuel.reportSurvey',
   ],
-  ['the accusers that are left out', 'fuel@1.1.0', ['i < leftOut', 'i < 1'], 'fuel.reportSurvey'],
+  ['the number of accusers that are left out', 'fuel@1.1.0', ['i < leftOut', 'i < 1'], 'fuel.reportSurvey'],
   [
     'the median of results',
     'fuel@1.1.0',
@@ -100,7 +110,7 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
     'fuel.stationRanking',
   ],
   ['the weight of recent months', 'fuel@1.2.0', ['lnMilli(1, 4)', 'lnMilli(1, 2)'], 'fuel.reportSurvey'],
-  ['the months of a former owner', 'fuel@1.2.0', ['> former.fromMs', '> 0'], 'fuel.reportSurvey'],
+  ['the months attributed to a former owner', 'fuel@1.2.0', ['> former.fromMs', '> 0'], 'fuel.reportSurvey'],
   [
     'the past results of expelled organizations',
     'fuel@1.2.0',
@@ -112,21 +122,21 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   ['the fuel of an algorithm', 'measuring@1.1.0', ['FUEL = 9_800_000', 'FUEL = 9_801_000'], 'measuring.measureCode'],
   ['the limit on observers', 'governance@2.5.0', ['OBSERVERS_MAX = 64', 'OBSERVERS_MAX = 65'], 'governance.propose'],
   [
-    'the smallest budget',
+    'the smallest daily budget',
     'governance@2.5.0',
     ['DAILY_BYTES_MIN = 65_536', 'DAILY_BYTES_MIN = 65_535'],
     'contractSet differs',
   ],
   [
-    'a repeated attester',
+    'the check for a repeated attester',
     'measuring@1.2.0',
     ['signers.size < signatures.length', 'false'],
     'measuring.measureAttested',
   ],
-  ['the window of counters', 'measuring@1.3.0', ['counter > COUNTER_', 'counter >= COUNTER_'], 'measureAttested'],
+  ['the counter window', 'measuring@1.3.0', ['counter > COUNTER_', 'counter >= COUNTER_'], 'measureAttested'],
   ['the range of a device value', 'measuring@1.3.0', ['value < range.min', 'value <= range.min'], 'calibrate'],
-  ['a rule of a parser', 'pki@2.0.0', ['offsetHours > 14', 'offsetHours > 13'], 'pki.anchor'],
-  ['a rule of units', 'logbook@2.0.0', ['UNIT_FACTORS_MAX = 16', 'UNIT_FACTORS_MAX = 17'], 'logbook.record'],
+  ['a parser rule', 'pki@2.0.0', ['offsetHours > 14', 'offsetHours > 13'], 'pki.anchor'],
+  ['a rule for units', 'logbook@2.0.0', ['UNIT_FACTORS_MAX = 16', 'UNIT_FACTORS_MAX = 17'], 'logbook.record'],
   ['a limit of the engine', 'runtime@1e5742b', ['EVENTS_MAX = 64', 'EVENTS_MAX = 65'], 'runtime/contract-fault'],
   [
     'canonical JSON',
@@ -135,10 +145,10 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
     'result differs',
   ],
   ['a field of an event', 'identity@2.0.0', ['replaced: member.publicKey', 'old: member.publicKey'], 'events differs'],
-  ['a key of the state', 'logbook@2.0.0', ["('dcc-issuers')", "('issuers')"], 'logbook/dcc-issuers/'],
+  ['a state key', 'logbook@2.0.0', ["('dcc-issuers')", "('issuers')"], 'logbook/dcc-issuers/'],
   ['a default setting', 'privacy@1.0.0', ['cohortSizeMin: 5', 'cohortSizeMin: 6'], 'contractSet differs'],
   ['a bound of a query', 'identity@2.0.0', ['maximum: 9_999_999_999', 'maximum: 999_999_999'], 'query identity.audit'],
-  ['a rule of signatures', 'pki@2.0.0', ['if (first >= 0x80) return undefined', ''], 'pki.anchor'],
+  ['a signature encoding rule', 'pki@2.0.0', ['if (first >= 0x80) return undefined', ''], 'pki.anchor'],
   ['a deadline', 'governance@2.2.0', ['ready.timeMs <= READY_MS', 'ready.timeMs < READY_MS'], 'waitsFor'],
   ['a code hash', 'measuring@1.0.0', ['80a1ff6ad382d3eb', '00a1ff6ad382d3eb'], 'result differs'],
   ['the encoding of receipts', 'runtime@1e5742b', ["'done' ? 0 : 1", "'done' ? 1 : 0"], 'receiptRoot differs'],
@@ -154,7 +164,7 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
 const CONTROLS = ['runtime@1e5742b', 'measuring@1.0.0']
 const UNCHANGED = `no difference\n${codeHashes(THIS_BUILD)}`
 
-describe('the replay', () => {
+describe('the replay of recorded histories', () => {
   it.each(PLANTS)('detects a change to %s', async (_, history, edit, report) => {
     const printed = await replayWith([edit], [history])
     expect(printed).toMatch(/^step \d+ /)

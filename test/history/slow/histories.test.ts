@@ -95,7 +95,7 @@ describe.each(historyNames())('the history of %s', (name) => {
   })
 })
 
-describe('the histories', () => {
+describe('the recorded histories', () => {
   const eventsOf = (name: string, event: string): Record<string, unknown>[] =>
     entriesOf(name)
       .flatMap(([, { transactions = [] }]) => transactions.flatMap((it) => ('events' in it ? it.events : [])))
@@ -108,7 +108,7 @@ describe('the histories', () => {
     return new Set(values.flatMap(([, value]) => [...(value ?? '').matchAll(pattern)].map(([, found = '']) => found)))
   }
 
-  it('anchor records of every format and curve, with every finding', () => {
+  it('anchor pki 2.0.0 records in 5 formats and on 10 curves, with 19 kinds of finding', () => {
     const anchored = eventsOf('pki@2.0.0', 'pki/anchored')
     const valuesOf = (member: string) => new Set(anchored.flatMap((event) => event[member]))
     expect(valuesOf('format')).toEqual(new Set(['etalon-1', 'etalon-2', 'fabpki', 'ocmf', 'jws']))
@@ -127,7 +127,7 @@ describe('the histories', () => {
     expect(eventsOf('pki@2.2.0', 'pki/anchored').flatMap(({ findings }) => findings)).toContain('verification-expired')
   })
 
-  it('measure with every algorithm', () => {
+  it('measure with every built-in algorithm', () => {
     const results = entriesOf('measuring@1.0.0').flatMap(([, { transactions = [] }]) => transactions)
     const used = results.flatMap((it) => ('result' in it ? (/"algorithm":"([^"]+)"/.exec(it.result)?.[1] ?? []) : []))
     expect(new Set(used)).toEqual(new Set(['brake-1', 'brake-2', 'energy-1', 'speed-1']))
@@ -141,7 +141,7 @@ describe('the histories', () => {
     expect(new Set(eventsOf('fuel@1.0.0', 'fuel/refuelled').map(({ counting }) => counting)).size).toBe(10)
   })
 
-  it('cover every station verdict and result standing, including `before-inspection`', () => {
+  it('cover every station verdict in fuel 1.1.0, and the standings `counts`, `before-inspection` and `station-full`', () => {
     const valuesOf = (event: string, member: string) => new Set(eventsOf('fuel@1.1.0', event).map((it) => it[member]))
     expect(valuesOf('fuel/station-judged', 'stationVerdict')).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
     expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))
@@ -212,7 +212,7 @@ it('a history has the same outcomes on a build that also has a newer version', a
   expect(await replay(build, entriesOf('identity@2.0.0'))).toBeUndefined()
 })
 
-describe('the recorder', () => {
+describe('the history recorder', () => {
   const recording = { build: THIS_BUILD, release: '1e5742b', folder: 'test/fixtures/histories', captured: () => '' }
 
   it('refuses to record a history again', async () => {

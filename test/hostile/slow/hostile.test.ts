@@ -33,10 +33,15 @@ if (isLong) describe('the search detects a faulty sandbox that', plantedFaults)
 
 function plantedFaults() {
   it.each([
-    ['does not mark what the host writes', 'this.#marks.fill(1,', 'void (1,', 'differs from its image'],
+    ['does not track the memory that the host writes', 'this.#marks.fill(1,', 'void (1,', 'differs from its image'],
     ['keeps the stack of an earlier call', 'this.#engine.stack.value = this.#stackTop', '', 'another outcome'],
-    ['shows the zone', '36, new Uint8Array(4)', '36, Uint8Array.of(new Date().getTimezoneOffset())', 'another outcome'],
-    ['lets a refusal leave a block', "'invalid' && ctx !== undefined", "'invalid'", 'has ended'],
+    [
+      'exposes the host time zone',
+      '36, new Uint8Array(4)',
+      '36, Uint8Array.of(new Date().getTimezoneOffset())',
+      'another outcome',
+    ],
+    ['lets a refusal escape from block execution', "'invalid' && ctx !== undefined", "'invalid'", 'has ended'],
     ['lets code write any key', 'set(this.#prefix + key,', "set(key[0] === 'k' ? key : this.#prefix + key,", 'written'],
   ])('%s', async (_, from, to, problem) => {
     await expect(search(200, [from, to])).rejects.toThrow(new RegExp(problem))

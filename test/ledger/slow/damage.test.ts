@@ -85,7 +85,7 @@ for (const space of LEDGER_SPACES) {
     else await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   })
 
-  test(`the ledger detects a missing ${space} row`, async () => {
+  test(`ledger verification reports a missing ${space} row, unless the row is redundant`, async () => {
     const database = await written()
     for (const [key] of await database.iterator(spaceRange(space)).all()) {
       const copy = await copyOf(database)
@@ -238,7 +238,7 @@ test("the ledger refuses another network's data folder and does not modify it", 
     await (await openWith({ path })).close()
   }))
 
-test('the ledger keeps every acknowledged block, and no partial block, if the process is killed at any moment', () =>
+test('the ledger keeps every acknowledged block, and no partial block, if the process is killed during or after a write', () =>
   inFolder(async (folder) => {
     const path = `${folder}/ledger`
     const ledger = await openWith({ path })

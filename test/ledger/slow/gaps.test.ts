@@ -219,7 +219,7 @@ describe('rule H2: filling a gap', () => {
     expect(await problemsOf(database)).toMatchObject([{ code: 'ledger/wrong-index' }])
   })
 
-  it('lets the last block below a gap be repaired', async () => {
+  it('is not needed to repair the last block below the gap', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await database.del(heightKey('content', 5))

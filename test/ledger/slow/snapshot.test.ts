@@ -160,7 +160,7 @@ describe('forged snapshot data', () => {
 })
 
 describe('an adopted snapshot', () => {
-  it('is identical to the source ledger, bit for bit', async () => {
+  it('has the tip of the source ledger, produces the same next block, and passes verification', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
@@ -258,7 +258,7 @@ describe('a failed disk write', () => {
 
   it.each<[string, (ledger: LevelLedger) => Promise<unknown>]>([
     ['storing', ({ staging }) => staging.putBlock(2, utf8('block'))],
-    ['sorting out', ({ staging }) => staging.missing([])],
+    ['checking', ({ staging }) => staging.missing([])],
     ['removing', ({ staging }) => staging.clear()],
   ])('stops all further writes if it occurs while %s fetched snapshot parts', async (_, write) => {
     const database = memoryDatabase()

@@ -70,7 +70,7 @@ describe('JSON messages', () => {
       [{ ...record, format: '', publicKey: undefined }],
     ],
     [
-      'OCPP 1.6 after the application note',
+      'OCPP 1.6 with the layout of the application note',
       { format: 'SignedData', value: JSON.stringify(signedMeterValue) },
       [record],
     ],
@@ -91,7 +91,7 @@ describe('JSON messages', () => {
       },
       [alfen, alfen].map((text) => ({ format: 'alfen eichrecht', text, publicKey: undefined })),
     ],
-  ])('from %s contain records', (_, message, records) => {
+  ])('from %s are searched for signed records', (_, message, records) => {
     expect(readContainer(JSON.stringify(message))).toEqual(records)
   })
 

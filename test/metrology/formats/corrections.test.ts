@@ -16,20 +16,23 @@ it.each([
   ['2026-03-01T00:01:00.123999+0000 S', TIME_MS + 123],
   ['2026-03-01T00:01:00,000 S', null],
   ['2026-03-01T00:01:00,000+15:00 S', null],
-])('the time %s is read offline and in pki 2.2.0, but not in 2.0.0 or 2.1.0', async (TM, timeMs) => {
-  const message = recordAt(TM)
-  expect(await verifyEvidence(message, { publicKey: key.key })).toMatchObject({
-    records: [{ cryptographic: { verdict: 'good' }, quality: { timeMs } }],
-  })
-  expect(readAnyRecord('p256', { instrument: '', format: 'ocmf', message })).toMatchObject({ timeMs: undefined })
-  for (const version of ['2.0.0', '2.1.0', '2.2.0']) {
-    const chain = new StationChain(version)
-    const args = { instrument: 'station', format: 'ocmf', message }
-    const isRead = version === '2.2.0' && timeMs !== null
-    expect(await chain.ask('pki.verify', args)).toMatchObject({
-      value: { quality: { time: isRead ? 'signed' : 'not-stated' } },
+])(
+  'the time %s is ignored by pki 2.0.0 and 2.1.0, and is read offline and by 2.2.0 only if it has a valid zone',
+  async (TM, timeMs) => {
+    const message = recordAt(TM)
+    expect(await verifyEvidence(message, { publicKey: key.key })).toMatchObject({
+      records: [{ cryptographic: { verdict: 'good' }, quality: { timeMs } }],
     })
-    const findings = chain.findings('T1', [{ at: 0, value: 1, more: { TM } }])
-    expect(findings.includes('time-not-signed')).toBe(!isRead)
-  }
-})
+    expect(readAnyRecord('p256', { instrument: '', format: 'ocmf', message })).toMatchObject({ timeMs: undefined })
+    for (const version of ['2.0.0', '2.1.0', '2.2.0']) {
+      const chain = new StationChain(version)
+      const args = { instrument: 'station', format: 'ocmf', message }
+      const isRead = version === '2.2.0' && timeMs !== null
+      expect(await chain.ask('pki.verify', args)).toMatchObject({
+        value: { quality: { time: isRead ? 'signed' : 'not-stated' } },
+      })
+      const findings = chain.findings('T1', [{ at: 0, value: 1, more: { TM } }])
+      expect(findings.includes('time-not-signed')).toBe(!isRead)
+    }
+  },
+)

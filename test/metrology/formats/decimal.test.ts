@@ -84,7 +84,7 @@ describe('the decimal library', () => {
     ['half-up', ['2', '3', '4', '-2', '-3', '3', '-3']],
     ['up', ['2', '3', '4', '-2', '-3', '3', '-3']],
     ['down', ['1', '2', '3', '-1', '-2', '2', '-2']],
-  ] as const)('rounds %s', (rounding, expected) => {
+  ] as const)('rounds in the mode "%s"', (rounding, expected) => {
     const given = ['1.5', '2.5', '3.5', '-1.5', '-2.5', '2.51', '-2.51']
     expect(given.map((text) => formatDecimal(roundDecimal(read(text), 0, rounding)))).toEqual(expected)
   })

@@ -60,8 +60,8 @@ describe('a file of records', () => {
   it.each<[string, string]>([
     ['one after another', both.join('')],
     ['with titles and remarks', `Export (2026) [draft\n\nBegin: ${first} ok\nEnd: "${second}"\n\u001a`],
-    ['in cells of CSV', `id;record\n${each((it) => `7;"${it.replaceAll('"', '""')}";x`)}`],
-    ['in strings of JSON', each((it) => `record=${JSON.stringify(it)}`)],
+    ['in CSV cells', `id;record\n${each((it) => `7;"${it.replaceAll('"', '""')}";x`)}`],
+    ['in JSON strings', each((it) => `record=${JSON.stringify(it)}`)],
     ['in base64, one per line', each(base64)],
     ['in base64url, one per line', each((it) => Buffer.from(it).toString('base64url'))],
     ['in wrapped blocks of base64', each((it) => wrapped(base64(it)), '\r\n\r\n')],
@@ -73,16 +73,25 @@ describe('a file of records', () => {
     ['in a log whose lines begin with an arrow', each((it) => `<< ${ocpp(it)}`)],
     ['in a coloured log', each((it) => `\u001b[32mINFO\u001b[0m ${ocpp(it)}`)],
     ['in a log with indented messages', each((it) => `received:\n${ocpp(it, 2)}`)],
-    ['in a log of JSON with messages as text', each((it) => JSON.stringify({ level: 30, msg: `in ${ocpp(it)}` }))],
-    ['in a log of Python', each((it) => `{'signed_meter_data': '${base64(it)}'}`)],
+    ['in a JSON log with messages as strings', each((it) => JSON.stringify({ level: 30, msg: `in ${ocpp(it)}` }))],
+    ['in a Python log', each((it) => `{'signed_meter_data': '${base64(it)}'}`)],
     ['in a log beside an access token', `Bearer eyJ${'a'.repeat(70)}.b.c sent\n${each(ocpp)}`],
-    ['in any JSON', JSON.stringify({ id: 'a'.repeat(300), start: first, session: { stop: [base64(second)] } })],
-    ['in lines of a batch', each((message) => JSON.stringify({ instrument: 'm', format: 'ocmf', message }))],
-    ['in any XML', `<s:Envelope>${each((it) => `<value format="SignedData">${it}</value>`)}</s:Envelope>`],
-    ['in two documents of XML', each((it) => values(it))],
+    [
+      'in JSON with an unknown structure',
+      JSON.stringify({ id: 'a'.repeat(300), start: first, session: { stop: [base64(second)] } }),
+    ],
+    ['in the lines of a batch file', each((message) => JSON.stringify({ instrument: 'm', format: 'ocmf', message }))],
+    [
+      'in XML with an unknown structure',
+      `<s:Envelope>${each((it) => `<value format="SignedData">${it}</value>`)}</s:Envelope>`,
+    ],
+    ['in two XML documents', each((it) => values(it))],
     ['in XML below a title', `Receipt\n${values(...both)}`],
-    ['in XML in base64 in OCPP', ocpp(JSON.stringify({ signedMeterData: base64(values(...both.map(base64))) }))],
-    ['in one element of XML', values(both.join('\n'))],
+    [
+      'in base64-encoded XML inside an OCPP message',
+      ocpp(JSON.stringify({ signedMeterData: base64(values(...both.map(base64))) })),
+    ],
+    ['in a single XML element', values(both.join('\n'))],
   ])('may contain records %s', (_, file) => {
     expect(textsOf(file)).toEqual(both)
   })
@@ -122,10 +131,10 @@ describe('a file of records', () => {
 
 describe('a damaged record next to a valid one', () => {
   it.each<[string, string]>([
-    ['cut off', `${second.slice(0, 25)}\n${first}`],
-    ['cut off in base64', `${base64(alfenRecord(weak)).slice(0, 101)}\n\n${base64(first)}`],
-    ['with a changed beginning in base64', `AAAA${base64(second).slice(4)}\n\n${base64(first)}`],
-    ['with a changed beginning', `${alfenRecord(weak).toLowerCase()}\n${first}`],
+    ['a truncated record', `${second.slice(0, 25)}\n${first}`],
+    ['a truncated base64 record', `${base64(alfenRecord(weak)).slice(0, 101)}\n\n${base64(first)}`],
+    ['a base64 record whose start was changed', `AAAA${base64(second).slice(4)}\n\n${base64(first)}`],
+    ['a record whose start was changed', `${alfenRecord(weak).toLowerCase()}\n${first}`],
   ])('gets a verdict of its own: %s', (_, file) => {
     expect(verdictsOf(file)).toHaveLength(2)
     expect(textsOf(file)).toEqual([expect.not.stringContaining(second), first])
@@ -192,11 +201,11 @@ describe('the limits of a container', () => {
 describe('recordFileText', () => {
   const little = (text: string): Buffer => Buffer.from(text, 'utf16le')
   it.each<[string, Uint8Array]>([
-    ['UTF-8 with a mark', utf8(`\uFEFF${first}`)],
+    ['UTF-8 with a byte order mark', utf8(`\uFEFF${first}`)],
     ['UTF-16LE', little(first)],
-    ['UTF-16LE with a mark', little(`\uFEFF${first}`)],
+    ['UTF-16LE with a byte order mark', little(`\uFEFF${first}`)],
     ['UTF-16BE', little(first).swap16()],
-    ['UTF-16BE with a mark', little(`\uFEFF${first}`).swap16()],
+    ['UTF-16BE with a byte order mark', little(`\uFEFF${first}`).swap16()],
     ['Windows-1252', Buffer.from(first, 'latin1')],
   ])('decodes %s', (_, bytes) => {
     expect(recordFileText(bytes)).toBe(first)
@@ -218,13 +227,13 @@ describe('parseKeyText', () => {
   it.each<[string, string]>([
     ['with colons', separated(':').replaceAll(/.{45}/g, '$&\n    ')],
     ['with hyphens', separated('-')],
-    ['with spaces that do not break', separated('\u00a0')],
+    ['with non-breaking spaces', separated('\u00a0')],
     ['as a list of bytes', `0x${separated(', 0x')}`],
     ['after a label', `Public key: ${spki}`],
     ['in quotes', `"${spki}"\r\n`],
     ['as hexadecimal in base64', base64(spki)],
     ['as PEM in base64', base64(pem)],
-    ['as PEM in a string of JSON', JSON.stringify(pem)],
+    ['as PEM in a JSON string', JSON.stringify(pem)],
     ['as PEM below a title', `Meter 7\n${pem}`],
   ])('reads a key %s', (_, text) => {
     expect(parseKeyText(text)).toMatchObject({ curve: 'p256', key: strong.key })

@@ -115,7 +115,7 @@ describe('OCMF times', () => {
     '2024-01-10T00:00:00,000+1500',
     '2024-01-10T00:00:00,000+0160',
     '2024-01-10 00:00:00,000+0100',
-  ])('are refused: %s', (text) => expect(parseOcmfTime(text)).toHaveProperty('problem'))
+  ])('are refused if they are invalid: %s', (text) => expect(parseOcmfTime(text)).toHaveProperty('problem'))
 })
 
 describe('the JWS parser', () => {
@@ -170,20 +170,20 @@ describe('the JWS parser', () => {
   const encode = (text: string) => toBase64Url(utf8(text))
   const jwsOf = (header: string, payload = 'x', signature = 'AA') => `${encode(header)}.${encode(payload)}.${signature}`
   it.each<[string, string]>([
-    ['nothing', ''],
-    ['two parts', 'a.b'],
-    ['four parts', 'a.b.c.d'],
-    ['no algorithm', jwsOf('{}')],
+    ['an empty string', ''],
+    ['a token with two parts', 'a.b'],
+    ['a token with four parts', 'a.b.c.d'],
+    ['a header without an algorithm', jwsOf('{}')],
     ['the algorithm none', jwsOf('{"alg":"none"}')],
     ['a MAC', jwsOf('{"alg":"HS256"}')],
-    ['an inherited name', jwsOf('{"alg":"toString"}')],
+    ['the inherited property name toString as the algorithm', jwsOf('{"alg":"toString"}')],
     ['critical extensions', jwsOf('{"alg":"ES256","crit":["exp"]}')],
     ['a payload that is not encoded', jwsOf('{"alg":"ES256","b64":false}')],
-    ['a header twice', jwsOf('{"alg":"ES256","alg":"EdDSA"}')],
+    ['a duplicate header field', jwsOf('{"alg":"ES256","alg":"EdDSA"}')],
     ['a header that is not JSON', jwsOf('alg')],
     ['a header that is too long', jwsOf(`{"alg":"ES256","x":"${'x'.repeat(2_000)}"}`)],
-    ['padding', `${jwsOf('{"alg":"ES256"}')}==`],
-    ['loose bits', jwsOf('{"alg":"ES256"}', 'x', 'AB')],
+    ['base64 padding', `${jwsOf('{"alg":"ES256"}')}==`],
+    ['base64url with non-zero trailing bits', jwsOf('{"alg":"ES256"}', 'x', 'AB')],
     ['a payload that is not text', `${encode('{"alg":"ES256"}')}.${toBase64Url(Uint8Array.of(0xff))}.AA`],
   ])('refuses %s', (_, text) => {
     expect(parseJws(text)).toHaveProperty('problem')
@@ -191,13 +191,13 @@ describe('the JWS parser', () => {
 
   it.each([
     ['broken JSON', '{"counter":1'],
-    ['a counter that is a text', '{"counter":"1"}'],
+    ['a counter that is a string', '{"counter":"1"}'],
     ['a counter that is negative', '{"counter":-1}'],
     ['a counter with decimals', '{"counter":1.5}'],
     ['a counter beyond 2^53', '{"counter":9999999999999999}'],
-    ['a counter twice', '{"counter":1,"counter":2}'],
-    ['a time out of reach', '{"iat":99999999999999}'],
-  ])('notes %s, which does not affect the signature', (_, payload) => {
+    ['a duplicate counter', '{"counter":1,"counter":2}'],
+    ['a time that is out of range', '{"iat":99999999999999}'],
+  ])('accepts a payload with %s, and adds a note', (_, payload) => {
     const read = parseJws(jwsOf('{"alg":"ES256"}', payload))
     expect(read).toMatchObject({ payload, counter: undefined, timeMs: undefined, notes: [expect.any(String)] })
   })
@@ -211,7 +211,7 @@ describe('the JWS parser', () => {
     expect(parseJws(jwsOf('{"alg":"ES256"}', `{"iat":${iat}}`))).toMatchObject({ timeMs, notes: [] })
   })
 
-  it('never throws', () => {
+  it('does not throw on randomly mutated input', () => {
     const [{ jws }] = vectors as [Vector]
     fc.assert(
       fc.property(fc.nat(jws.length), fc.string({ unit: 'binary', maxLength: 6 }), (at, text) => {

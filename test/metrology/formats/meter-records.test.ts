@@ -140,7 +140,7 @@ describe('compensated meters', () => {
   })
 })
 
-describe('a changed value', () => {
+describe('a changed meter value', () => {
   it('invalidates the signature, because readings are taken from the signed bytes', () => {
     const shown = { value: 999_999 }
     const changed = read(edl40Sml(weak, {}, shown))

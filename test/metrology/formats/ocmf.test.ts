@@ -125,23 +125,23 @@ describe('the OCMF parser', () => {
   })
 
   it.each<[string, string]>([
-    ['nothing', ''],
+    ['an empty string', ''],
     ['another header', build('{}').replace('OCMF', 'OCMG')],
     ['one section', 'OCMF|{}'],
     ['an unknown curve', build(`{"PG":"T1","RD":[${READING}]}`, '{"SA":"ECDSA-secp112r1-SHA256","SD":"00"}')],
     [
-      'an inherited name as the curve',
+      'an inherited property name as the curve',
       build(`{"PG":"T1","RD":[${READING}]}`, '{"SA":"ECDSA-constructor-SHA256","SD":"00"}'),
     ],
     ['an unknown hash', build(`{"PG":"T1","RD":[${READING}]}`, '{"SA":"ECDSA-secp256r1-MD5","SD":"00"}')],
     ['an unknown encoding', build(`{"PG":"T1","RD":[${READING}]}`, '{"SE":"base58","SD":"00"}')],
-    ['an unknown type', build(`{"PG":"T1","RD":[${READING}]}`, '{"SM":"text/plain","SD":"00"}')],
+    ['an unknown signature MIME type', build(`{"PG":"T1","RD":[${READING}]}`, '{"SM":"text/plain","SD":"00"}')],
     ['no signature', build(`{"PG":"T1","RD":[${READING}]}`, '{}')],
     ['a signature section that is a list', build('{}', '[]')],
-    ['a signature section with a name twice', build('{}', '{"SD":"00","SD":"01"}')],
+    ['a signature section with a duplicate field', build('{}', '{"SD":"00","SD":"01"}')],
     ['a signature that is not hexadecimal', build(`{"PG":"T1","RD":[${READING}]}`, '{"SD":"0g"}')],
     ['a signature that is not base64', build(`{"PG":"T1","RD":[${READING}]}`, '{"SE":"base64","SD":"?"}')],
-    ['too long', build(`{"PG":"T1","X":"${'x'.repeat(RECORD_LENGTH_MAX)}","RD":[${READING}]}`)],
+    ['a record that is too long', build(`{"PG":"T1","X":"${'x'.repeat(RECORD_LENGTH_MAX)}","RD":[${READING}]}`)],
   ])('rejects invalid input: %s', (_, text) => {
     expect(parseOcmf(text)).toHaveProperty('problem')
   })
@@ -161,8 +161,8 @@ describe('an OCMF record with fields that cannot be interpreted', () => {
   it.each<[string, string, string]>([
     ['a payload that is not JSON', build('{PG}'), 'the payload cannot be read'],
     ['a payload that is a list', build('[]'), 'the payload cannot be read'],
-    ['a name twice', build(`{"PG":"T1","PG":"T2","RD":[${READING}]}`), 'PG occurs twice'],
-    ['a name twice in a reading', changed('"TX":"B"', '"TX":"B","TX":"E"'), 'TX occurs twice'],
+    ['a duplicate field', build(`{"PG":"T1","PG":"T2","RD":[${READING}]}`), 'PG occurs twice'],
+    ['a duplicate field in a reading', changed('"TX":"B"', '"TX":"B","TX":"E"'), 'TX occurs twice'],
     ['a payload nested too deep', build(`{"X":${'['.repeat(20)}${']'.repeat(20)}}`), 'levels'],
     ['half of a surrogate pair', build(`{"PG":"T1","X":"\\ud800","RD":[${READING}]}`), 'surrogate'],
     ['no pagination', build(`{"RD":[${READING}]}`), 'PG'],
@@ -172,22 +172,22 @@ describe('an OCMF record with fields that cannot be interpreted', () => {
     ['a pagination that is a number', build(`{"PG":1,"RD":[${READING}]}`), 'PG'],
     ['no readings', build('{"PG":"T1"}'), 'RD'],
     ['an empty list of readings', build('{"PG":"T1","RD":[]}'), 'RD'],
-    ['a reading that is a text', withReading('"x"'), 'reading 1: it is not an object'],
-    ['a time with a point', changed(',000+', '.000+'), 'TM'],
+    ['a reading that is a string', withReading('"x"'), 'reading 1: it is not an object'],
+    ['a time with a decimal point instead of a comma', changed(',000+', '.000+'), 'TM'],
     ['a time without milliseconds', changed(',000', ''), 'TM'],
     ['a time with a colon in the zone', changed('+0200', '+02:00'), 'TM'],
-    ['a time without its state', changed('+0200 S', '+0200'), 'TM'],
-    ['a time with an unknown state', changed('+0200 S', '+0200 Q'), 'TM'],
+    ['a time without its clock state', changed('+0200 S', '+0200'), 'TM'],
+    ['a time with an unknown clock state', changed('+0200 S', '+0200 Q'), 'TM'],
     ['a day that does not exist', changed('07-24', '02-30'), 'TM'],
-    ['a 29th of February of a common year', changed('2018-07-24', '2018-02-29'), 'TM'],
+    ['29 February in a non-leap year', changed('2018-07-24', '2018-02-29'), 'TM'],
     ['an hour of 24', changed('T13', 'T24'), 'TM'],
     ['a second of 60', changed(':04', ':60'), 'TM'],
     ['an unknown reason', changed('"TX":"B"', '"TX":"Q"'), 'TX Q'],
     ['an unknown state of the meter', changed('"ST":"G"', '"ST":"Q"'), 'ST Q'],
     ['no state of the meter', changed(',"ST":"G"', ''), 'ST'],
     ['unknown error flags', changed('"ST":"G"', '"ST":"G","EF":"x"'), 'EF x'],
-    ['a value that is no number', changed('1.5', '"many"'), 'RV'],
-    ['an OBIS code that is none', changed('1-0:1.8.0', '1.8.0'), 'RI 1.8.0'],
+    ['a value that is not a number', changed('1.5', '"many"'), 'RV'],
+    ['an invalid OBIS code', changed('1-0:1.8.0', '1.8.0'), 'RI 1.8.0'],
   ])('is still read, with a note: %s', (_, text, note) => {
     const { notes, payload } = read(text)
     expect(notes).toEqual([expect.stringContaining(note)])
@@ -202,10 +202,14 @@ describe('an OCMF record with fields that cannot be interpreted', () => {
   })
 })
 
-describe('rare but valid input', () => {
+describe('rare but valid OCMF input', () => {
   it.each<[string, string, object]>([
     ['a value with an exponent', changed('1.5', '1.5e3'), { value: '1.5e3' }],
-    ['a time before 1970 of a clock that was never set', changed('2018-07-24', '1969-12-31'), { timeMs: -45_476_000 }],
+    [
+      'a time before 1970 from a clock that was never set',
+      changed('2018-07-24', '1969-12-31'),
+      { timeMs: -45_476_000 },
+    ],
     ['a register as six bytes', changed('1-0:1.8.0', '0100010800FF'), { obis: '1-0:1.8.0*255', accumulating: true }],
   ])('is accepted: %s', (_, text, reading) => {
     expect(read(text)).toMatchObject({ notes: [], readings: [reading] })
@@ -235,10 +239,10 @@ describe('signatures that are not strict DER', () => {
     read(`OCMF|${payload}|${JSON.stringify({ SA: algorithmOf(record), SD: signature })}`)
 
   it.each([
-    ['missing zeros', encoded(r, s)],
-    ['additional zeros', encoded(Uint8Array.of(0, 0, ...r), Uint8Array.of(0, ...s))],
-    ['r || s', toHex(compact)],
-  ])('are read with %s, and marked', (_, signature) => {
+    ['missing leading zeros', encoded(r, s)],
+    ['additional leading zeros', encoded(Uint8Array.of(0, 0, ...r), Uint8Array.of(0, ...s))],
+    ['the raw r || s encoding', toHex(compact)],
+  ])('are read with %s, and marked as not DER', (_, signature) => {
     expect(readWith(signature)).toMatchObject({ signature: compact, isDer: false, scheme: { encoding: 'compact' } })
   })
 
@@ -247,7 +251,7 @@ describe('signatures that are not strict DER', () => {
     ['one integer', encoded(r)],
     ['three integers', encoded(r, s, s)],
     ['an integer that is too long', encoded(Uint8Array.of(1, ...r), s)],
-    ['zero', encoded(Uint8Array.of(0), s)],
+    ['an integer that is zero', encoded(Uint8Array.of(0), s)],
     ['a wrong length', encoded(r, s).replace(/^30../, '3001')],
   ])('are not read with %s', (_, signature) => {
     const { scheme: read, signature: bytes } = readWith(signature)
@@ -297,7 +301,7 @@ describe('the JSON parser that preserves number literals', () => {
   })
 })
 
-describe('the cost of inheriting fields', () => {
+describe('the cost of inheriting fields between OCMF readings', () => {
   it('does not depend on unknown fields', () => {
     const first = new Map([
       ['ST', 'G'],

@@ -92,13 +92,13 @@ describe('SubjectPublicKeyInfo', () => {
   const lines = pem.trim().split('\n')
   const body = lines.slice(1, -1)
   it.each<[string, string]>([
-    ['as it is', pem],
+    ['unchanged PEM', pem],
     ['no line break at the end', pem.trim()],
-    ['Windows line ends', pem.replaceAll('\n', '\r\n')],
+    ['Windows line endings', pem.replaceAll('\n', '\r\n')],
     ['no line breaks', lines.join('')],
     ['no BEGIN and END lines', body.join('\n')],
-    ['neither', body.join('')],
-    ['blanks around', `  \n${pem}\n  `],
+    ['no line breaks and no BEGIN and END lines', body.join('')],
+    ['surrounding white space', `  \n${pem}\n  `],
     ['short lines', `${lines[0]}\n${body.join('').replaceAll(/(.{10})/g, '$1\n')}\n${lines.at(-1)}`],
   ])('is parsed in the form that fabpki clients send: %s', (_, text) => {
     expect(read(text)).toEqual(read(pem))
@@ -111,24 +111,24 @@ describe('SubjectPublicKeyInfo', () => {
     return copy.toString('base64')
   }
   it.each<[string, string]>([
-    ['nothing', ' '],
-    ['text', 'hello world'],
+    ['blank input', ' '],
+    ['plain text', 'hello world'],
     ['base64 of something else', 'aGVsbG8='],
-    ['another label', pem.replaceAll('PUBLIC KEY', 'PRIVATE KEY')],
+    ['a PRIVATE KEY label', pem.replaceAll('PUBLIC KEY', 'PRIVATE KEY')],
     ['a BEGIN line alone', `${lines[0]}\n${body.join('')}`],
     ['an END line alone', `${body.join('')}\n${lines.at(-1)}`],
     ['two keys', pem + pem],
     ['words before the key', `my key: ${pem}`],
     ['base64 without its padding', body.join('').replaceAll('=', '')],
-    ['base64 with loose bits', body.join('').replace(/A==$/, 'B==')],
+    ['base64 with non-zero trailing bits', body.join('').replace(/A==$/, 'B==')],
     ['a literal backslash n', lines.join('\\n')],
     ['bytes after the end', Buffer.concat([der, Buffer.of(0)]).toString('base64')],
     ['bytes missing', der.subarray(0, -1).toString('base64')],
     ['another curve', changed(22, 0x06)],
     ['a hybrid point', changed(26, 0x06)],
-    ['infinity', changed(26, 0x00)],
+    ['the point at infinity', changed(26, 0x00)],
     ['a point that is not on the curve', changed(90, (der[90] ?? 0) ^ 1)],
-    ['far too much', pem.padEnd(1_600, '\n')],
+    ['input that is too long', pem.padEnd(1_600, '\n')],
     ['half of a surrogate pair', '\ud800'],
     ['an RSA key of 512 bits', '305c300d06092a864886f70d0101010500034b003048024100'.padEnd(188, '7')],
     ['an Ed25519 key of small order', `302a300506032b6570032100${'0'.repeat(64)}`],

@@ -157,7 +157,7 @@ describe('executed transactions are known after a state transfer', () => {
 })
 
 describe('N2: a paused replica catches up with bounded memory', () => {
-  it('a replica keeps at most two windows of instances open, however many heights and regencies it receives votes for', () => {
+  it('a replica keeps at most two windows of instances open after votes for 500 heights and 200 regencies', () => {
     const replica = new OneReplica(2)
     for (let height = 1; height <= 500; height++) {
       const { digest } = replica.value(height)
@@ -253,7 +253,7 @@ describe('L6: two links that lose every WRITE', () => {
 })
 
 describe('L4: timeouts back off, and reads delay nothing', () => {
-  it('each failed regency doubles the timeouts up to the maximum, and a decision halves them', () => {
+  it('consecutive failed regencies double the timeouts up to the maximum, and a block can still become final', () => {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
     const patience: number[] = []

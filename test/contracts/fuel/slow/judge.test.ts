@@ -161,7 +161,7 @@ describe('organizations that collude', () => {
         row.dispenser === 12 && row.organization === 0 ? { ...row, logRatioPpm: row.logRatioPpm + by } : row,
       )
 
-  it("barely move a dispenser's result, however far their readings deviate from all others", () => {
+  it("move a dispenser's result by less than 0.8 %, even if their readings are off by 16 %", () => {
     const truth = judged(rows).findings[12]?.errorPpm ?? 0
     const moved = (by: number) => Math.abs((judged(lies(by)).findings[12]?.errorPpm ?? 0) - truth)
     expect(moved(-80_000)).toBeLessThan(8_000)
@@ -202,14 +202,17 @@ describe('the fuel analysis', () => {
   it.each<[string, readonly Row[]]>([
     ['no readings', []],
     ['one reading', [{ vehicle: 0, organization: 0, dispenser: 0, logRatioPpm: 0 }]],
-    ['all zero', crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: 0 }))],
-    ['all at the limit', crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: -300_000 }))],
+    ['readings that are all zero', crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: 0 }))],
     [
-      'both limits',
+      'readings that are all at the lower limit',
+      crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: -300_000 })),
+    ],
+    [
+      'readings that alternate between both limits',
       crowd(1, DISPENSERS, 50).map((row, i) => ({ ...row, logRatioPpm: i % 2 === 0 ? 300_000 : -300_000 })),
     ],
-    ['one vehicle only', crowd(1, DISPENSERS, 200).map((row) => ({ ...row, vehicle: 0 }))],
-    ['minus one everywhere', crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: -1 }))],
+    ['readings from a single vehicle', crowd(1, DISPENSERS, 200).map((row) => ({ ...row, vehicle: 0 }))],
+    ['readings that are all -1 ppm', crowd(1, DISPENSERS, 50).map((row) => ({ ...row, logRatioPpm: -1 }))],
   ])('produces safe integers for %s', (_, rows) => {
     expect(() => encodeCanonical(judged(rows) as never)).not.toThrow()
   })

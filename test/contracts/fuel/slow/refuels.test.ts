@@ -27,7 +27,7 @@ describe('a refuel that is committed, declared and revealed', () => {
     expect(await field.ask('fuel.dispenser', { dispenser: 'd1' })).toMatchObject({ ok: true, value: { counted: 1 } })
   })
 
-  it('changes at most three keys per call, regardless of the number of readings', () => {
+  it('changes at most four keys per call as readings accumulate', () => {
     const field = new Forecourt(['d1'])
     for (let i = 0; i < 40; i++) {
       field.enrol(`car-${i}`)
@@ -163,8 +163,8 @@ describe('a refuel step', () => {
   it.each<[string, unknown]>([
     ['a negative volume', { volumeMicrolitre: -1 }],
     ['a fraction', { volumeMicrolitre: 1.5 }],
-    ['a text', { volumeMicrolitre: '1' }],
-    ['more than any tank', { volumeMicrolitre: 1e12 }],
+    ['a string', { volumeMicrolitre: '1' }],
+    ['a volume larger than any tank', { volumeMicrolitre: 1e12 }],
   ])('is refused for invalid arguments: %s', (_, changes) => {
     const field = ready()
     const { commit, declare } = field.plan(open)
@@ -279,7 +279,7 @@ describe('dispensers', () => {
     expect(field.do('registerVehicle', 'taxi', car).code).toBe('fuel/already-registered')
   })
 
-  it('are limited per region, and the largest analysis stays within the limits of a transaction', () => {
+  it('are limited per region, and analysing a full region without readings changes fewer than 20 keys', () => {
     const field = new Forecourt(Array.from({ length: REGION_DISPENSERS_MAX }, (_, i) => `d${i}`))
     expect(field.do('registerDispenser', 'oil', { dispenser: 'more', station: 's1' }).code).toBe('fuel/region-full')
     expect(field.analyse().value).toMatchObject({ dispensers: REGION_DISPENSERS_MAX, readings: 0 })

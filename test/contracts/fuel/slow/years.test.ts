@@ -227,7 +227,7 @@ describe("a fleet's additional result", () => {
     },
   )
 
-  it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused with the period %j', (period) => {
+  it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused if its period is overridden with %j', (period) => {
     const chain = accused([])
     expect(chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', 0, period)])).code).toBe('fuel/bad-period')
   })

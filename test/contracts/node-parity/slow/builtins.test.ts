@@ -53,7 +53,7 @@ function membersToCompare(sandbox: Sandbox): Member[] {
   return node.members(names).filter(({ key }) => key !== '"constructor"')
 }
 
-describe('a file with all built-in replacements', () => {
+describe('the sandbox', () => {
   let sandbox: Sandbox
   beforeAll(async () => {
     sandbox = sandboxWith(
@@ -61,7 +61,7 @@ describe('a file with all built-in replacements', () => {
     )
   })
 
-  it('agrees with Node on every global and every method, or throws', () => {
+  it('agrees with Node on generated calls to its globals and their methods, or throws, apart from documented differences', () => {
     const members = membersToCompare(sandbox)
     const { undocumented, agreed } = compare(sandbox, callsOf(members, CALLS_PER_MEMBER))
     expect(undocumented).toEqual([])
@@ -82,7 +82,7 @@ describe('a file with all built-in replacements', () => {
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 
-  it('has no built-in that silently differs from Node when it is accessed through a computed name', async () => {
+  it('does not silently differ from Node if a computed name accesses a built-in whose replacement was not bundled', async () => {
     const bare = sandboxWith(await built(contract))
     const isReplaced = /Date|Locale|locale|[sS]ort|"escape"|WeakRef|Text|Clone|"grow"/
     const members = membersToCompare(sandbox).filter((it) => it.isFunction && isReplaced.test(nameOf(it)))

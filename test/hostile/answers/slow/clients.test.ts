@@ -115,8 +115,8 @@ describe.each(Object.entries(CALLS))('%s gives the correct result even if one vo
   })
 
   it.each([
-    ['every request', /./],
-    ['the view links', /views\?after=\d$/],
+    ['on every request', /./],
+    ['on requests for view links', /views\?after=\d$/],
   ])('stalls %s', (_, route) => {
     const { clock, staller } = stalling()
     return call(clientWith(except(route, staller, live(3)), { clock }))

@@ -106,13 +106,16 @@ describe('a voter that is up to date', () => {
 
   const noParts = { manifest: new Uint8Array(), chunks: [] }
   it.each<[string, Frame]>([
-    ['a recovery', { kind: 'recovery', link: denseLinks }],
+    ['a recovery link', { kind: 'recovery', link: denseLinks }],
     ['evidence', { kind: 'evidence', first: junk(BYTES / 2), second: junk(BYTES / 2) }],
-    ['an installation', { kind: 'installation', stops: Array(64).fill(junk(BYTES / 64)) }],
-    ['a comparison', { kind: 'compared', block: { height: 1, header: junk(BYTES), receipts: [], changes: [] } }],
-    ['a repair', { kind: 'snapshot-reply', reply: { ...noParts, height: 0, blocks: [denseBlock] } }],
+    ['the STOPs of a regency change', { kind: 'installation', stops: Array(64).fill(junk(BYTES / 64)) }],
+    [
+      'a block for header comparison',
+      { kind: 'compared', block: { height: 1, header: junk(BYTES), receipts: [], changes: [] } },
+    ],
+    ['a block for a repair', { kind: 'snapshot-reply', reply: { ...noParts, height: 0, blocks: [denseBlock] } }],
     ['a snapshot', { kind: 'snapshot-reply', reply: { ...noParts, height: 1, blocks: [denseBlock] } }],
-    ['backfill', { kind: 'snapshot-reply', reply: { ...noParts, height: HUGE, blocks: [denseBlock] } }],
+    ['a block for backfilling', { kind: 'snapshot-reply', reply: { ...noParts, height: HUGE, blocks: [denseBlock] } }],
   ])('P3: charges a peer for junk that it sends as %s, and parses no JSON in it', async (_, frame) => {
     const { replica, counters } = await site.start()
     const charge = vi.spyOn(replica.peerTime, 'charge')

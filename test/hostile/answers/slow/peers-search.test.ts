@@ -49,11 +49,11 @@ const hinting = (addresses: readonly string[]) => (after: number) => ({ ...truth
 
 describe('V5: the search for voters', () => {
   it.each<[string, Answer]>([
-    ['forges links', (after) => ({ links: truth(after).links.map((link) => ({ ...link, replicas: [] })) })],
+    ['forges view links', (after) => ({ links: truth(after).links.map((link) => ({ ...link, replicas: [] })) })],
     ['hides the later views', () => ({ links: [] })],
     ['never answers', () => undefined],
     [
-      'drips its links',
+      'sends its view links slowly, one at a time',
       (after) => sim.scheduler.pause(ANSWER_MS_MAX / 2).then(() => ({ links: truth(after).links.slice(0, 1) })),
     ],
     ['names addresses that stall', hinting(many(HINTS_MAX))],

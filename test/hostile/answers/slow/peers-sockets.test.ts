@@ -50,7 +50,7 @@ async function pair(options: Partial<Libp2pTransportOptions> = {}) {
   return { a, b, relay, dead: await listen((socket) => socket.destroy()) }
 }
 
-describe('V5: a link', () => {
+describe('V5: a connection to a peer', () => {
   it("uses no hint while the peer's own address works", async () => {
     const { a, b, relay } = await pair()
     a.transport.setPeers([{ ...b.info, hints: [relay.address] }])
@@ -75,7 +75,7 @@ describe('V5: a link', () => {
     expect(a.node.count('routes.improved')).toBe(1)
   })
 
-  it('eventually tries a good hint, however many new hints a lying peer supplies', () => {
+  it('tries a good address hint on its second attempt, even if a lying peer keeps supplying new hints', () => {
     const queue = new HintQueue()
     expect([1, 2].map((i) => queue.next([`relay ${i}`, `other relay ${i}`, 'good']))).toEqual(['relay 1', 'good'])
   })
@@ -90,7 +90,7 @@ describe('P4: a request for view links', () => {
     return { a, b, ask }
   }
 
-  it('gets a full page', async () => {
+  it('receives a 1.5 MiB response in full', async () => {
     const { ask } = await asking(() => 'x'.repeat(1.5 * MIB))
     expect((await ask())?.length).toBe(1.5 * MIB + 1)
   })
