@@ -49,7 +49,7 @@ const files = FOLDERS.flatMap((folder) =>
 )
 
 describe('pure folders', () => {
-  it('use no clock, randomness, timers, I/O or platform', () => {
+  it('use no clock, randomness, timers, I/O or platform API, apart from base/crypto and the listed exceptions', () => {
     expect(files.length).toBeGreaterThan(50)
     const found = files.flatMap((file) =>
       violations(readFileSync(join('src', file), 'utf8')).map((what) => `${file}: ${what}`),

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest'
 import { isAnnounced, isClientSlower, isMedianWithin } from '../../bench/report/check.js'
 
 it.each([
-  ['accepts 10 % more', [110, 110, 110, 110, 110], false],
+  ['accepts an increase of 10 %', [110, 110, 110, 110, 110], false],
   ['ignores two pairs that noise may have spoiled', [150, 700, 101, 99, 105], false],
   ['reports a high median although some pairs are good', [90, 100, 111, 130, 112], true],
   ['does not accept a cost that was not measured', [100, 100, 0, Number.NaN, 0], true],
-])('%s', async (_, client, expected) => {
+])("the performance check of the client's CPU cost %s", async (_, client, expected) => {
   let pairs = 0
   expect(await isClientSlower(async () => (client[pairs++] ?? 100) / 100)).toBe(expected)
   expect(pairs).toBe(client.length)

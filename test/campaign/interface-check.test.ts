@@ -16,14 +16,14 @@ const END = /$/
 const CLIENT_OPTIONS = 'export interface ClientOptions extends Environment {'
 
 const CHANGES: Readonly<Record<string, Plant>> = {
-  'a lost type': ['index.d.ts', /\bLogFields,/, '', 'types etalon LogFields: is missing'],
-  'a lost value': [
+  'a removed type': ['index.d.ts', /\bLogFields,/, '', 'types etalon LogFields: is missing'],
+  'a removed value': [
     'client/index.js',
     /\bparseReceiptCode\b/,
     'parseReceiptCode as parseCode',
     'values etalon/client functions: has lost .parseReceiptCode',
   ],
-  'a lost method': [
+  'a removed method': [
     'client/client.d.ts',
     / quorumState\(/,
     ' newestState(',
@@ -47,27 +47,27 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     'readMemberKey(text: Uint8Array',
     'types readMemberKey(text): has lost string',
   ],
-  'a member that may be absent': [
+  'a member that became optional': [
     'replica/interface.d.ts',
     'readonly waiting:',
     'readonly waiting?:',
     'types ReplicaStatus.waiting: may now be absent',
   ],
-  'a result that may be null': [
+  'a result that became nullable': [
     'node/interface.d.ts',
     'readonly url: string',
     '$& | null',
     'types Node.url: may now be null',
   ],
-  'a lost case': ['client/channel.d.ts', "'lost'", "'gone'", "types Submitted: has lost kind: 'lost'"],
+  'a removed union member': ['client/channel.d.ts', "'lost'", "'gone'", "types Submitted: has lost kind: 'lost'"],
   'a new required argument of a contract call': [
     'contracts/generated/calls.d.ts',
     /readonly approve: boolean;/,
     '$& readonly why: string;',
     'types GovernanceMethods.vote(args).why: is now required',
   ],
-  'a lost command': ['cli/program.js', /^ {8}why: \{/m, 'explain: {', 'commands etalon why: is missing'],
-  'a lost flag': [
+  'a removed command': ['cli/program.js', /^ {8}why: \{/m, 'explain: {', 'commands etalon why: is missing'],
+  'a removed flag': [
     'cli/commands/org/propose.js',
     "'--with-replica'",
     "'--replica'",
@@ -79,13 +79,13 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     ".requiredOption('--cost-max",
     'commands etalon org propose bounds: now demands required(--cost-max)',
   ],
-  'another default': [
+  'a changed default': [
     'cli/commands/org/propose.js',
     "'7d'",
     "'6d'",
     'commands etalon org propose expel: has lost default(--expires)=7d',
   ],
-  'a lost route': [
+  'a removed route': [
     'node/api/operations.js',
     "app.get('/v1/snapshots'",
     "void ('/v1/snapshots'",
@@ -97,55 +97,55 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     'KEY_LENGTH_MAX = 256',
     'openapi GET /v1/entries query=prefix: now demands maxLength=256',
   ],
-  'another type in a described answer': [
+  'a changed type in an OpenAPI response': [
     'node/api/generated/schemas.js',
     /(Health: .*?"healthy": \{[^}]*"type": )"boolean"/,
     '$1"string"',
     'openapi GET /v1/health 200=application/json .healthy: has lost boolean',
   ],
-  'a lost member of an answer': [
+  'a removed response field': [
     'node/api/health.js',
     'connected: connected.length',
     'peers: connected.length',
     'answers GET /v1/health: has lost .connected=number',
   ],
-  'a lost member of the output of --json': [
+  'a removed member of the output of --json': [
     'cli/commands/status.js',
     /\{ healthy,/,
     '{ fine: healthy,',
     'answers etalon status: has lost .healthy=boolean',
   ],
-  'a lost config field': [
+  'a removed config field': [
     'node/config/config.js',
     /\bretainBlocks: Type/,
     'keepBlocks: Type',
     'config config .retainBlocks: is missing',
   ],
-  'a lower bound of a config field': [
+  'a lowered maximum of a config field': [
     'node/config/config.js',
     'maximum: 64 ',
     'maximum: 32 ',
     'config config .verifyWorkers: now demands maximum=32',
   ],
-  'a lost error code': [
+  'a removed error code': [
     'base/error-catalogue.js',
     "'keys/too-open':",
     "'keys/readable':",
     'errors keys/too-open: is missing',
   ],
-  'another status of an error': [
+  'a changed HTTP status of an error': [
     'base/error-catalogue.js',
     'status: 410',
     'status: 404',
     'errors block/pruned: has lost status=410',
   ],
-  'a lost metric': [
+  'a removed metric': [
     'node/api/metrics.js',
     "'pending_batches'",
     "'batches'",
     'metrics etalon_pending_batches: is missing',
   ],
-  'a lost label': [
+  'a removed label': [
     'node/api/metrics.js',
     "labelNames: ['certificate']",
     "labelNames: ['file']",
@@ -155,25 +155,25 @@ const CHANGES: Readonly<Record<string, Plant>> = {
 
 /** Changes of what release 0.2.0 added. */
 const LATER_CHANGES: Readonly<Record<string, Plant>> = {
-  'a lost route of the gateway': [
+  'a removed route of the gateway': [
     'apps/gateway/http/aside.js',
     'app.delete(',
     'app.put(',
     'gateway route DELETE /v1/aside/{}: is missing',
   ],
-  "a lost member of the gateway's answer": [
+  'a removed field in a gateway response': [
     'apps/gateway/http/records.js',
     /\breceived:/,
     'arrived:',
     'gateway answer GET /v1/records/ID: has lost .received=string',
   ],
-  'a lost metric of the gateway': [
+  'a removed metric of the gateway': [
     'apps/gateway/metrics.js',
     "'etalon_gateway_backlog'",
     "'etalon_gateway_waiting'",
     'gateway etalon_gateway_backlog: is missing',
   ],
-  'a lost column': [
+  'a removed column': [
     'apps/export/tables/schema.js',
     "text('state_root'",
     "text('root'",
@@ -191,7 +191,7 @@ const LATER_CHANGES: Readonly<Record<string, Plant>> = {
     "text('first', 'data.first', ''), $&",
     'tables certificates .issuer: has lost position=6',
   ],
-  'a lost metric of the feed': [
+  'a removed metric of the feed': [
     'apps/export/feed/metrics.js',
     "'etalon_feed_height'",
     "'etalon_feed_tip'",
@@ -201,19 +201,19 @@ const LATER_CHANGES: Readonly<Record<string, Plant>> = {
 
 /** Changes of what release 0.4.0 added. */
 const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
-  'a lost member of a survey': [
+  'a removed member of a survey': [
     'cli/commands/fuel/survey.js',
     'detectable: sensitivityOf',
     'sensitivity: sensitivityOf',
     'answers etalon fuel survey: has lost .detectable=object',
   ],
-  'a lost column of a benchmark': [
+  'a removed column of a benchmark': [
     'apps/benchmark/result-folder.js',
     'repetition tps ',
     'repetition perSecond ',
     'answers results.csv of etalon bench run: has lost column16=tps',
   ],
-  "a lost operation in the gateway's OpenAPI": [
+  "a removed operation in the gateway's OpenAPI": [
     'apps/gateway/http/openapi.js',
     "'discardEntry'",
     "'dropEntry'",
@@ -222,13 +222,13 @@ const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
 }
 
 const CHANGES_OF_0_5: Readonly<Record<string, Plant>> = {
-  'a lost export for algorithms': [
+  'a removed export for algorithms': [
     'contracts/index.js',
     /\brunAlgorithm\b/,
     'runAlgorithm as tryAlgorithm',
     'values etalon/contracts functions: has lost .runAlgorithm',
   ],
-  'a lost member of the status': [
+  'a removed member of the status': [
     'node/api/node-status.js',
     'added: added?.()',
     'grown: added?.()',
@@ -240,7 +240,7 @@ const CHANGES_OF_0_5: Readonly<Record<string, Plant>> = {
 const PYTHON = '../../clients/python/src/etalon'
 
 const PYTHON_CHANGES: Readonly<Record<string, Plant>> = {
-  'a lost name': [`${PYTHON}/__init__.py`, '"remedy_of",', '', 'etalon remedy_of: is missing'],
+  'a removed name': [`${PYTHON}/__init__.py`, '"remedy_of",', '', 'etalon remedy_of: is missing'],
   'a renamed argument': [
     `${PYTHON}/client.py`,
     'def state(self, key',
@@ -259,20 +259,20 @@ const PYTHON_CHANGES: Readonly<Record<string, Plant>> = {
     'instrument: str, organization: str',
     'etalon.statements possession (organization): has lost position=1',
   ],
-  'an argument that accepts less': [
+  'a narrowed argument type': [
     `${PYTHON}/verify/verifier.py`,
     'def receipt(self, text: str | bytes',
     'def receipt(self, text: str',
     'etalon Verifier .receipt (text): now demands accepts=str',
   ],
-  'a lost field': [`${PYTHON}/events.py`, ' time_ms: int', ' at_ms: int', 'etalon LedgerEvent .time_ms: is missing'],
-  'a further value of a verdict': [
+  'a removed field': [`${PYTHON}/events.py`, ' time_ms: int', ' at_ms: int', 'etalon LedgerEvent .time_ms: is missing'],
+  'an additional verdict value': [
     `${PYTHON}/verify/records.py`,
     'Outcome = Literal[',
     '$&"doubtful", ',
     "etalon.verify RecordVerdict .outcome: has lost type='invalid'|'not-checked'|'undecided'|'valid'",
   ],
-  'a lost call of a contract': [
+  'a removed call of a contract': [
     `${PYTHON}/generated/contracts.py`,
     'def anchor_records(',
     'def anchor_many(',

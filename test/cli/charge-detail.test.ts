@@ -171,12 +171,15 @@ describe('a charge detail record', () => {
     [START_MS, 'matches'],
     [Date.UTC(2019, 5), 'undecided'],
     [Date.UTC(2000, 0), 'matches'],
-  ])('from a meter whose unsynchronized clock shows %i gets the verdict "%s"', async (dayMs, verdict) => {
-    const values = ['B', 'E'].map((TX, i) =>
-      record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
-    )
-    expect((await verdictOf(cdr('11.75', values))).chargeDetails[0].verdict).toBe(verdict)
-  })
+  ])(
+    'from a meter whose unsynchronized clock shows the Unix time %i ms gets the verdict "%s"',
+    async (dayMs, verdict) => {
+      const values = ['B', 'E'].map((TX, i) =>
+        record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
+      )
+      expect((await verdictOf(cdr('11.75', values))).chargeDetails[0].verdict).toBe(verdict)
+    },
+  )
 
   it.each([
     [START_MS, { end_date_time: '2026-03-11T11:00:00Z' }, 'undecided'],
@@ -186,7 +189,7 @@ describe('a charge detail record', () => {
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
   ])(
-    'gets a verdict despite an unsynchronized meter clock that shows %i: the overstated times %j give "%s"',
+    'whose meter has an unsynchronized clock at the Unix time %i ms, and that overstates its times as %j, gets the verdict "%s"',
     async (dayMs, times, verdict) => {
       const values = ['B', 'E'].map((TX, i) =>
         record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
@@ -218,15 +221,18 @@ describe('a charge detail record', () => {
     ['11.75', { credit_reference_id: 'C-9' }, 1],
     ['11.75', { party_id: 'XYZ' }, 1],
     ['11.75', { credit: false }, 1],
-  ])('for %s kWh is cancelled only by a full credit that refers to it: %j', async (energy, change, exit) => {
-    const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
-    const list = [
-      cdr(energy, undefined, { total_cost: { excl_vat: 5 } }),
-      cdr(energy, undefined, credit),
-      cdr('11.75', undefined, { id: 'C-2' }),
-    ]
-    expect((await verify(`[${list}]`, '--strict')).exit).toBe(exit)
-  })
+  ])(
+    'for %s kWh is cancelled only by a full credit that refers to it (credit fields: %j)',
+    async (energy, change, exit) => {
+      const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
+      const list = [
+        cdr(energy, undefined, { total_cost: { excl_vat: 5 } }),
+        cdr(energy, undefined, credit),
+        cdr('11.75', undefined, { id: 'C-2' }),
+      ]
+      expect((await verify(`[${list}]`, '--strict')).exit).toBe(exit)
+    },
+  )
 
   it('is compared with its own signed values, even in a list, in a log, or in base64', async () => {
     const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))

@@ -20,7 +20,7 @@ it.each([
   [['tx', 'submit', '--ge'], ['--genesis']],
   [['tx', 'submit', 'logbook', 'append', '--organ'], ['--organization']],
   [['verify', 'receipt.j'], ['']],
-])('bash completes %j', (words, expected) => {
+])('bash completes the words %j to %j', (words, expected) => {
   expect(completed(...words)).toEqual(expected)
 })
 

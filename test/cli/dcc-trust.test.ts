@@ -157,7 +157,7 @@ describe('a signed container (.p7m)', () => {
     }
   })
 
-  it('is invalid after any change of the content or its attributes', () => {
+  it('is invalid after a change to its content or its signing time', () => {
     const der = signedContainer(laboratory, unsignedDcc(), NOW_MS)
     const changed = (from: string, to: string): Buffer =>
       Buffer.from(der.toString('latin1').replace(from, to), 'latin1')

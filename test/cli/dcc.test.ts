@@ -54,7 +54,7 @@ describe('readCertificate', () => {
     expect(readCertificate(file('dcc-3.3.0-substitute')).replaces).toBe('CLN-2026-330')
   })
 
-  it('hashes all bytes of the file', () => {
+  it('returns a different hash if a measured value changes', () => {
     const { hash } = readCertificate(file('dcc-3.3.0'))
     expect(readCertificate(changed('dcc-3.3.0', '10.05', '10.06')).hash).not.toBe(hash)
   })
@@ -65,20 +65,28 @@ describe('readCertificate', () => {
   })
 
   it.each<[string, Buffer, string]>([
-    ['a version before 2.1', changed('dcc-2.4.0', '"2.4.0"', '"2.0.0"'), 'dcc/other-version'],
-    ['a version after 3.4', changed('dcc-3.3.0', '"3.3.0"', '"3.5.0"'), 'dcc/other-version'],
-    ['no version', changed('dcc-3.3.0', ' schemaVersion="3.3.0"', ''), 'dcc/other-version'],
-    ['another namespace', changed('dcc-3.3.0', 'https://ptb.de/dcc', 'https://example.org/dcc'), 'dcc/not-a-dcc'],
-    ['no identifier', changed('dcc-3.3.0', /<dcc:uniqueIdentifier>.*<\/dcc:uniqueIdentifier>/, ''), 'dcc/incomplete'],
+    ['a certificate with a version before 2.1', changed('dcc-2.4.0', '"2.4.0"', '"2.0.0"'), 'dcc/other-version'],
+    ['a certificate with a version after 3.4', changed('dcc-3.3.0', '"3.3.0"', '"3.5.0"'), 'dcc/other-version'],
+    ['a certificate without a version', changed('dcc-3.3.0', ' schemaVersion="3.3.0"', ''), 'dcc/other-version'],
     [
-      'two identifiers',
+      'a certificate in another namespace',
+      changed('dcc-3.3.0', 'https://ptb.de/dcc', 'https://example.org/dcc'),
+      'dcc/not-a-dcc',
+    ],
+    [
+      'a certificate without an identifier',
+      changed('dcc-3.3.0', /<dcc:uniqueIdentifier>.*<\/dcc:uniqueIdentifier>/, ''),
+      'dcc/incomplete',
+    ],
+    [
+      'a certificate with two identifiers',
       changed('dcc-3.3.0', /(<dcc:uniqueIdentifier>.*<\/dcc:uniqueIdentifier>)/, '$1$1'),
       'dcc/incomplete',
     ],
-    ['no items', changed('dcc-3.3.0', /<dcc:item>[\s\S]*<\/dcc:item>/, ''), 'dcc/incomplete'],
-    ['no date', changed('dcc-3.3.0', '2026-03-04', 'yesterday'), 'dcc/incomplete'],
+    ['a certificate without items', changed('dcc-3.3.0', /<dcc:item>[\s\S]*<\/dcc:item>/, ''), 'dcc/incomplete'],
+    ['a certificate without a valid date', changed('dcc-3.3.0', '2026-03-04', 'yesterday'), 'dcc/incomplete'],
     [
-      'no laboratory',
+      'a certificate without a laboratory',
       changed('dcc-3.3.0', /<dcc:calibrationLaboratory>[\s\S]*<\/dcc:calibrationLaboratory>/, ''),
       'dcc/incomplete',
     ],
@@ -108,9 +116,13 @@ describe('the certificate XML parser', () => {
     ['an undeclared entity', '<a>&b;</a>', 'dcc/not-xml'],
     ['an unclosed tag', '<a><b></a>', 'dcc/not-xml'],
     ['an undeclared prefix', '<x:a/>', 'dcc/not-xml'],
-    ['nothing', '', 'dcc/not-xml'],
-    ['text', 'hello', 'dcc/not-xml'],
-    ['another encoding', '<?xml version="1.0" encoding="UTF-16"?><a/>', 'dcc/not-utf8'],
+    ['an empty file', '', 'dcc/not-xml'],
+    ['plain text', 'hello', 'dcc/not-xml'],
+    [
+      'a declared encoding that does not match the bytes',
+      '<?xml version="1.0" encoding="UTF-16"?><a/>',
+      'dcc/not-utf8',
+    ],
   ])('rejects %s', (_, xml, code) => {
     expect(problem(xml)).toBe(code)
   })
@@ -175,7 +187,7 @@ describe('checkSignature', () => {
 
   it.each<[string, Buffer, string]>([
     [
-      'an algorithm with SHA-1',
+      'a signature that uses SHA-1',
       changed(
         'signed-rsa',
         'http://www.w3.org/2001/04/xmldsig-more#rsa-sha256',
@@ -184,7 +196,7 @@ describe('checkSignature', () => {
       'rsa-sha1',
     ],
     [
-      'a symmetric key',
+      'an HMAC signature',
       changed(
         'signed-rsa',
         'http://www.w3.org/2001/04/xmldsig-more#rsa-sha256',
@@ -193,12 +205,12 @@ describe('checkSignature', () => {
       'hmac-sha1',
     ],
     [
-      'no certificate of the signer',
+      "a signature without the signer's certificate",
       changed('signed-rsa', /<ds:X509Certificate>[^<]*<\/ds:X509Certificate>/, ''),
       'no X.509 certificate',
     ],
     [
-      'two signatures',
+      'a file with two signatures',
       changed('signed-rsa', /(<ds:Signature [\s\S]*<\/ds:Signature>)/, '$1$1'),
       'more than one signature',
     ],

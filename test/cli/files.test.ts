@@ -58,7 +58,7 @@ describe('a file on the command line', () => {
     ['meter check-record', GENESIS],
     ['log verify-export', GENESIS],
     ['genesis', []],
-  ])('is rejected as too large at 1 GiB: %s', async (command, options) => {
+  ])('of 1 GiB is rejected as too large by etalon %s', async (command, options) => {
     writeFileSync(at('large'), '')
     truncateSync(at('large'), 2 ** 30)
     const outcome = await inProcess(...command.split(' '), at('large'), ...options, '--json')

@@ -31,8 +31,8 @@ async function commit(levels: string, opening = at('opening.json')) {
 
 describe('etalon fuel', () => {
   it.each([
-    ['no lists', '{}'],
-    ['a text among the levels', '{"before":[1,2],"after":[3,"4"]}'],
+    ['no before and after lists', '{}'],
+    ['a string among the numbers', '{"before":[1,2],"after":[3,"4"]}'],
     ['fractions', '{"before":[0.5],"after":[1]}'],
   ])('rejects levels with %s, and writes no opening file', async (_, levels) => {
     const refused = await commit(levels)

@@ -163,8 +163,12 @@ describe('etalon init genesis', () => {
   })
 
   it.each([
-    ['another file', () => at('ptb', 'config.json'), 'init/bad-founder'],
-    ['an unknown field', () => forged('f1', 'b', (it) => Object.assign(it, { seed: '00' })), 'init/bad-founder'],
+    ['a file that is not a founder file', () => at('ptb', 'config.json'), 'init/bad-founder'],
+    [
+      'a founder file with an unknown field',
+      () => forged('f1', 'b', (it) => Object.assign(it, { seed: '00' })),
+      'init/bad-founder',
+    ],
     [
       'an invalid key',
       () => forged('f2', 'b', (it) => Object.assign(it.replica, { consensusKey: 'ff'.repeat(32) })),

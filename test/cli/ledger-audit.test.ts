@@ -91,7 +91,7 @@ describe('LedgerAudit', () => {
     }
   })
 
-  it('reports a genesis mismatch in every certificate and in the first block', () => {
+  it('reports a genesis mismatch both in the first block and in its certificate', () => {
     const problems = problemsIn(auditOf(testGenesis(4, { endorsements: 2 })), first)
     expect(problems).toHaveLength(2)
     expect(problems[1]).toContain('the chain begins with block')
@@ -124,7 +124,7 @@ describe('LedgerAudit', () => {
     expect(judge(encodeBlockBody(body.value, other))).toBe('batch 0 is not the one that was decided')
   })
 
-  it('reports missing client and replica signatures', async () => {
+  it('reports invalid client and replica signatures', async () => {
     const signed = await network.encode(network.identity(0), 'logbook', 'append', ARGS)
     const vouched = await network.encode({ organization: 'org1', client: 'reader' }, 'logbook', 'append', ARGS)
     const spoiled = signed.bytes.map((byte, i) => (i === signed.bytes.length - 1 ? byte ^ 1 : byte))

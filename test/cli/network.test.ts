@@ -111,8 +111,8 @@ describe('etalon tx submit', () => {
     ['arguments that do not match the method', ['logbook', 'append', '{}'], 1, 'runtime/invalid-arguments'],
     ['a missing role', ['pki', 'propose', PROPOSAL], 1, 'identity/not-authorized'],
     ['arguments that are not JSON', ['logbook', 'append', '{category: "note"}'], 2, 'cli/bad-arguments'],
-    ['a list of arguments', ['logbook', 'append', '[]'], 2, 'cli/bad-arguments'],
-    ['a missing file of arguments', ['logbook', 'append', '@nowhere.json'], 2, 'cli/unreadable'],
+    ['arguments that are a JSON array', ['logbook', 'append', '[]'], 2, 'cli/bad-arguments'],
+    ['a missing arguments file', ['logbook', 'append', '@nowhere.json'], 2, 'cli/unreadable'],
   ])('refuses %s', async (_, call, exit, code) => {
     const refused = await submit(...call, '--up', up, '--key', key, '--json')
     expect(refused.exit).toBe(exit)

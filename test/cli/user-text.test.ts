@@ -43,7 +43,7 @@ describe.each(CODES)('a string containing U+%s', (code) => {
   })
 })
 
-it('escaping preserves the letters of all scripts', () => {
+it('escaping preserves accented, Chinese and Arabic letters, and emoji', () => {
   expect(columns([['Zähler °C 電表 عداد 🔌']])).toBe('Zähler °C 電表 عداد 🔌')
 })
 

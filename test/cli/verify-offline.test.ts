@@ -56,7 +56,7 @@ describe('verification with only a public key', () => {
   })
 })
 
-describe('containers', () => {
+describe('containers of signed records', () => {
   const meterData = { signedMeterData: base64(record), encodingMethod: 'OCMF', signingMethod: '', publicKey: '' }
   const message = { meterValue: [{ sampledValue: [{ value: 1, signedMeterValue: meterData }] }] }
   const ocpi = {

@@ -11,7 +11,7 @@ it.each([
   [{ by: 'subject' }],
   ['meter-18'],
   [undefined],
-])('the client refuses to list the log by %j', async (chain) => {
+])('listLog refuses the invalid chain selector %j', async (chain) => {
   const entries = listLog({} as EtalonClient, chain as unknown as LogChain)
   const remedy = expect.stringContaining("{ by: 'subject', name: 'scale-1' }")
   await expect(entries.next()).rejects.toMatchObject({ code: BAD, remedy })

@@ -11,15 +11,15 @@ const failedFetch = (code?: string) => new TypeError('fetch failed', { cause: Ob
 describe('a failed submission', () => {
   it.each([
     ['a refused connection', attempt('client/unreachable', { cause: failedFetch('ECONNREFUSED') }), false],
-    ['an unknown name', attempt('client/unreachable', { cause: failedFetch('ENOTFOUND') }), false],
-    ['a port that fetch refuses', attempt('client/unreachable', { cause: failedFetch() }), false],
+    ['an unknown host name', attempt('client/unreachable', { cause: failedFetch('ENOTFOUND') }), false],
+    ['a port that fetch blocks', attempt('client/unreachable', { cause: failedFetch() }), false],
     ['a connection that broke', attempt('client/unreachable', { cause: failedFetch('ECONNRESET') }), true],
     ['a timeout', attempt('client/unreachable', { cause: new DOMException('late', 'TimeoutError') }), true],
     ['a replica that stops', attempt('replica/stopping'), true],
     ['a replica that halts', attempt('replica/halted'), true],
     ['a replica that fails to answer', attempt('api/internal'), true],
-    ['a proxy without its replica', attempt('client/unexpected-answer'), true],
-    ['another server', attempt('client/unexpected-answer', { elsewhere: false }), false],
+    ['a proxy whose replica is down', attempt('client/unexpected-answer'), true],
+    ['a server that is not a replica', attempt('client/unexpected-answer', { elsewhere: false }), false],
     ['a refusal', attempt('transaction/expired', { elsewhere: false }), false],
   ])('is classified by whether it may have reached a replica: %s', (_, failed, expected) => {
     expect(mayHaveArrived(failed)).toBe(expected)

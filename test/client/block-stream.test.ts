@@ -61,10 +61,14 @@ describe('client.blocks', () => {
 
   it.each([
     ['one replica has the blocks', [pruned, pruned, away, whole], [1, 2, 3]],
-    ['all have pruned', [pruned, pruned], ['block/pruned']],
-    ['one is away, and all others have pruned', [away, pruned, pruned, pruned], ['client/unreachable']],
-    ['the rate is limited for a while', [atFirst(9, limited), pruned], [1, 2, 3]],
-    ['the rate is limited for ever', [limited], ['api/too-many-requests']],
+    ['all replicas have pruned the blocks', [pruned, pruned], ['block/pruned']],
+    [
+      'one replica is offline, and all others have pruned the blocks',
+      [away, pruned, pruned, pruned],
+      ['client/unreachable'],
+    ],
+    ['requests are rate-limited for a while', [atFirst(9, limited), pruned], [1, 2, 3]],
+    ['requests are always rate-limited', [limited], ['api/too-many-requests']],
     ['the last block is not final', [(url: string) => recordedAnswer(url, 1, 2)], [1, 2, 'read/behind']],
   ])('gives the expected blocks or error if %s', async (_, replicas, expected) => {
     expect(await read(clientOf(...replicas).blocks({ from: 1, to: 3 }))).toEqual(expected)
@@ -100,9 +104,12 @@ describe('client.blocks', () => {
     expect(await read(clientOf(silent).blocks({ from: 1, to: 9, signal: stop.signal }))).toEqual([])
   })
 
-  it.each([{ from: 0 }, { to: 1.5 }, { ahead: 0 }, { ahead: 65 }])('refuses %j', async (options) => {
-    expect(await read(clientOf(whole).blocks(options))).toEqual(['client/bad-arguments'])
-  })
+  it.each([{ from: 0 }, { to: 1.5 }, { ahead: 0 }, { ahead: 65 }])(
+    'refuses the invalid options %j',
+    async (options) => {
+      expect(await read(clientOf(whole).blocks(options))).toEqual(['client/bad-arguments'])
+    },
+  )
 
   it('when called with positional arguments, waits through an outage, unless all but one of the addresses report the block as pruned', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])

@@ -96,7 +96,7 @@ describe('a disclosure', () => {
     ['another name', { name: 'uncertainty' }],
     ['another salt', { salt: '0'.repeat(64) }],
     ['a salt of another length', { salt: '' }],
-    ['another place', { index: 0 }],
+    ['another field index', { index: 0 }],
     ['a shorter path', { path: [] }],
     ['a damaged path', { path: ['x'] }],
     ['a line break moved between name and value', { name: 'error\n0.050', value: '\\degreecelsius' }],

@@ -44,13 +44,13 @@ describe('eventsOfChain', () => {
   })
 
   it.each<[string, EtalonClient]>([
-    ['an event left out', clientOf({ c: [event(3, 'a')] })],
+    ['a skipped event', clientOf({ c: [event(3, 'a')] })],
     ['a chain that ends early', clientOf({ b: [event(2, null)] })],
     ['a receipt without the event', clientOf({ b: [] })],
     ['an event of another chain', clientOf({ b: [event(2, 'a', 'other')] })],
-    ['an end that names an older event', clientOf({}, { counter: 3, last: 'b' })],
+    ['a chain head that points to an older event', clientOf({}, { counter: 3, last: 'b' })],
     [
-      'a place that is malformed',
+      'a malformed event counter',
       clientOf({ b: [{ name: 'measuring/measured', data: { system: 's', counter: '2', previous: 'a' } }] }),
     ],
   ])('detects %s', async (_, client) => {

@@ -53,7 +53,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
   const key = stand.memberKey('late')
   it.each<[string, Read]>([
     ['query', (client, options) => client.query('identity', 'member', memberArgs('late'), options)],
-    ['a handle', (client, options) => client.contract(identity).member(memberArgs('late'), options)],
+    ['a contract handle', (client, options) => client.contract(identity).member(memberArgs('late'), options)],
     [
       'confirmedQuery',
       (client, options) => client.confirmedQuery('identity', 'members', { organization: 'org0' }, options),

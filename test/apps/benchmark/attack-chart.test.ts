@@ -55,7 +55,7 @@ describe('the attack chart', () => {
     expect(bars.map(({ caption }) => caption)).toEqual(['0 %', '-', '-', '7 ms (r)'])
   })
 
-  it('is absent without attacks', () => {
+  it('is omitted if no run has an attack', () => {
     expect(attackChartOf([run({ byzantine: undefined }, load(1, 2))])).toEqual([])
   })
 })

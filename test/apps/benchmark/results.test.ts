@@ -22,7 +22,7 @@ describe('the figures of a run', () => {
     expect(timeline).toEqual([100, 0])
   })
 
-  it("include the observers' lag, unless it was unknown too often", () => {
+  it("include the observers' p99 lag, unless more than 1 % of the samples are unknown", () => {
     const lagOf = (observerLags) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
       const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, observerLags }
@@ -51,7 +51,7 @@ describe('the figures of a run', () => {
     expect([{ replicas: 4 }, { replicas: 16 }, { replicas: 5, dead: 1 }].map(lettersOf)).toEqual([[], ['w'], []])
   })
 
-  it('are marked in every plot if the cost per transaction fell during the run, or if the ledgers were in memory', () => {
+  it('are marked in the plots if the ledgers were in memory, or if the cost per transaction fell during the warm-up or a fault-free run', () => {
     const falling = [100, 190, 270, 320].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const lettersOf = (settings, more, inMemory = false) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, inMemory }]
@@ -131,7 +131,7 @@ describe('a folder of results', () => {
     ['results.json', '{"cut', 'not a result file from etalon bench run'],
     ['results.json', 'null', 'not a result file from etalon bench run'],
     ['results.json', '{"format":"etalon-benchmark-2"}', 'newer release'],
-  ])('does not overwrite an unrelated %s: %s', (name, text, cause) => {
+  ])('does not overwrite an existing %s that contains %s', (name, text, cause) => {
     const file = join(temporary(), name)
     writeFileSync(file, text)
     expect(() => new ResultFolder(join(file, '..'), HERE)).toThrow(cause)

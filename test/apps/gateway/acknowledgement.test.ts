@@ -113,10 +113,10 @@ async function mqttSender(): Promise<Sender> {
 }
 
 describe.each([
-  ['the PUBACK of MQTT', mqttSender],
-  ['the success of an HTTP request', () => httpSender('/v1/records')],
-  ['the success of an HTTP request that does not wait for outcomes', () => httpSender('/v1/records?wait=false')],
-  ['the move of a file', folderSender],
+  ['an MQTT PUBACK', mqttSender],
+  ['an HTTP success response', () => httpSender('/v1/records')],
+  ['an HTTP success response with wait=false', () => httpSender('/v1/records?wait=false')],
+  ['the acknowledgement of a file (moving it to taken/)', folderSender],
 ])('%s', (_, newSender: () => Sender | Promise<Sender>) => {
   /** Delivers the text, and ends its write once the gateway has had the chance to acknowledge too early. */
   async function deliver(error?: Error) {
@@ -133,12 +133,12 @@ describe.each([
     return { sender, gateway }
   }
 
-  it('is sent after the delivery has been synced to disk', async () => {
+  it('is issued after the delivery has been synced to disk', async () => {
     const { sender } = await deliver()
     await eventually(sender.isAcknowledged, 'the acknowledgement')
   })
 
-  it('is not sent if writing the delivery fails', async () => {
+  it('is not issued if writing the delivery fails', async () => {
     const { sender, gateway } = await deliver(new Error('no space left on device'))
     await gateway.stop()
     await sender.ended()

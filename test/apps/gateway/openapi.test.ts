@@ -45,7 +45,7 @@ describe("a gateway's OpenAPI document", () => {
     expect(new Set([...operations.values()].map((it) => it.operationId)).size).toBe(operations.size)
   })
 
-  it('documents every parameter, status and response field of each route', async () => {
+  it('matches the parameters, statuses and response fields of sample calls to every route', async () => {
     const meter = await world.enrol()
     const gateway = await world.startArchive()
     const operations = await operationsOf(gateway)

@@ -29,7 +29,7 @@ describe('an expected result', () => {
       },
       2,
     ],
-  ])('matches %j', (document, compared) => {
+  ])('given as %j matches the actual result', (document, compared) => {
     expect(compare(document)).toBe(compared)
   })
 
@@ -42,7 +42,7 @@ describe('an expected result', () => {
     [{ checks: [{ rule: 'limit', holds: false }] }, 'limit has holds true'],
     [{ amounts: [{ name: 'heat', amount: '72.038' }] }, 'heat is missing'],
     [{ values: Array(8).fill({ name: 'x', value: 1 }) }, 'x is missing; and 3 more'],
-  ])('differs from %j', (document, message) => {
+  ])('given as %j is reported as differing from the actual result', (document, message) => {
     const error = { code: 'measure/vector-differs', message: expect.stringContaining(message) }
     expect(() => compare(document)).toThrow(expect.objectContaining(error))
   })

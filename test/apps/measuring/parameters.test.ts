@@ -30,9 +30,9 @@ it.each([
   ['a missing field', {}, /^in the parameters, .*tare/],
   ['an unknown field', { tare: 1, tara: 1 }, /^in the parameters, .*tara/],
   ['a value out of range', { tare: -1 }, /^in the parameters, .*tare/],
-  ['a mismatch that is too long for a receipt', { tare: 1, code: 'x' }, /^in the parameters, .{256}/],
+  ['a value whose validation error is too long for a receipt', { tare: 1, code: 'x' }, /^in the parameters, .{256}/],
   ['a fraction', { tare: 0.5 }, /^the parameters contain a number that is not an integer/],
-  ['a check that never ends', { tare: 1, word: `${'a'.repeat(90)}b` }, /ran out of fuel/],
+  ['a value whose validation runs out of fuel', { tare: 1, word: `${'a'.repeat(90)}b` }, /ran out of fuel/],
 ])('checkParameters rejects %s', (_, parameters, message) => {
   for (const file of files) {
     expect(() => checkParameters(file, parameters)).toThrow(

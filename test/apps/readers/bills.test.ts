@@ -40,7 +40,7 @@ it.each([
     'Connector;Start;Start-Tag;Start-Meter;Stop;Stop-Tag;Stop-Meter;Charged\nCP1:2;3/2/2026 10:00:00 AM;04A1A1A1;100;3/2/2026 11:00:00 AM;;118.436;18.436000000000007',
   ],
   [
-    'the same in German',
+    "OCPP.Core's connector in German",
     'Anschluss;Beginn;RFID-Karte;Beginn-Zähler;Ende;RFID-Karte;Ende-Zähler;Geladen\nGarage;02.03.2026 10:00:00;04A1A1A1;100;02.03.2026 11:00:00;;118,436;18,436',
   ],
   [
@@ -71,9 +71,12 @@ it.each([
   ['CP1,2', 'CP3,1', { problem: expect.stringContaining('may be the meter m4 or m5') }],
   ['118436', '9', { problem: 'the stop value is below the start value' }],
   ['2026-03-02T11:00:00.000Z,118436', '"",""', { problem: 'the session has not ended' }],
-])('the bill reader reads a SteVe row in which %s is %s', async (from, to, bill) => {
-  expect(await billsOf(STEVE.replace(from, to), BY_CONNECTOR)).toMatchObject([bill])
-})
+])(
+  'the bill reader returns the right meter or problem for a SteVe row in which %s is replaced by %s',
+  async (from, to, bill) => {
+    expect(await billsOf(STEVE.replace(from, to), BY_CONNECTOR)).toMatchObject([bill])
+  },
+)
 
 it('the bill reader accepts the documented names in --column, and the date order as an option', async () => {
   const [text, columns] = ['box,from,last,billed\nm,01/11/2026,01/12/2026,5', ['meter=box', 'to=last']]
@@ -87,7 +90,7 @@ it.each([
   ['1.048', '', undefined],
   ['7', paddedNote('7.00'), '950.00'],
 ])(
-  'the bill reader infers the decimal precision of an amount in a German-format list from another row: %s %s',
+  'the bill reader infers the decimal precision of an amount in a German-format list from another row with the amount %s and the note "%s"',
   async (other, note, padded) => {
     const rows = ['950;', `${other};${note}`].map((it) => `m;2026-01-01;2026-01-31;${it}`)
     expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].padded).toBe(padded)

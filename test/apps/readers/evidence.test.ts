@@ -31,12 +31,12 @@ const BOTH = pairs('Zeit;Register;Volume;Unit', 'Offtake;0,1;kWh', 'Injection;0,
 const METERS = pairs('Zeit;Meter;kWh', 'A;0,1', 'B;0,4')
 const FACTOR = day('Wandlerfaktor;40\nZeit;kWh', '0,01')
 
-describe('evidence read from interval data', () => {
+describe('the energy read from interval data', () => {
   it.each<[string, string | null, string, IntervalOptions?]>([
     ['the unit in the rows', 'import', day('Zeit;Read Value;Read Type', '400;Import (W)')],
     ['a sum without a label', null, `${day('Zeit;kWh', '0,4')}\n;9,6`],
     ['a sum in another language above the rows', null, day('Zeit;kWh\nYhteensä;9,6', '0,4')],
-    ['titles of groups', 'import', day('Zeit;Einspeisung;;Bezug;\n;kWh;Status;kWh;Status', '7;W;0,4;W')],
+    ['group headings', 'import', day('Zeit;Einspeisung;;Bezug;\n;kWh;Status;kWh;Status', '7;W;0,4;W')],
     ['the unit above the header', null, day('Anlage;4711\nEinheit;Wh\n\nZeit;Wert', '400')],
     ['a unit in words', null, day('All values in watt-hours\nTime;Value', '400')],
     [
@@ -44,7 +44,11 @@ describe('evidence read from interval data', () => {
       'import',
       day('Point;Debut;Grandeur;Unite\n1;14/01/2026;Consommation;W\nHorodate;Valeur', '400'),
     ],
-    ['harmless lines', null, day('Exported on 2026-02-01\nAddress;5 Solar St\nVertrag;30 kW\nZeit;kWh', '0,4')],
+    [
+      'irrelevant lines above the header',
+      null,
+      day('Exported on 2026-02-01\nAddress;5 Solar St\nVertrag;30 kW\nZeit;kWh', '0,4'),
+    ],
     ['an empty last column', 'import', day('Zeit;IMPORT (kWh);NOTES', '0.4')],
     ['an untitled remark', null, day('Zeit;kWh;;', (i) => (i === 20 ? '0,4;checked;' : '0,4;;'))],
     ['both directions in rows', 'export', BOTH, { direction: 'export' }],
@@ -54,7 +58,7 @@ describe('evidence read from interval data', () => {
     ['two meters', null, METERS, { where: 'meter=B' }],
     ['two tariffs', null, day('Zeit;HT kWh;NT kWh', (i) => (i < 6 ? ';0,4' : '0,4;')), { column: '2+3' }],
     [
-      'a table of days beside it',
+      'a second table of daily totals',
       null,
       table(
         'kWh;;kWh\nFROM;VALUE;FROM;VALUE',
@@ -68,7 +72,7 @@ describe('evidence read from interval data', () => {
       day('Energy usage export\nName;Anna Solar\nBusiness unit;North\nZeit;Usage kWh;Tarif', '0,4;Solar Plus'),
     ],
     ['a unit after a date', null, day('Lastgang 01.2026 Wh\nZeit;Wert', '400')],
-    ['a factor', null, FACTOR, { factor: '40' }],
+    ['a transformer factor', null, FACTOR, { factor: '40' }],
     ['a zone above the header', null, day('Zeitzone;UTC+1\nZeit;kWh', '0,4'), { zone: 'Asia/Tokyo' }],
     ['hours from 1 to 24', 'import', table('Fecha;Hora;Consumo_kWh', 24, (i) => `14/01/2026;${i + 1};0,4`)],
     [
@@ -77,14 +81,14 @@ describe('evidence read from interval data', () => {
       `Unit;kWh\nDate;${list(24, (i) => `${i + 1}:00`).join(';')};Total\n2026-01-14${';0,4'.repeat(24)};9,6`,
     ],
     ['Unix times and steps of 5 minutes', null, table('timestamp,W', 288, (i) => `${MIDNIGHT + i * 300},400`)],
-  ])('gives 9.6 kWh with %s', async (_, direction, text, options) => {
+  ])('totals 9.6 kWh for a file with %s', async (_, direction, text, options) => {
     expect(await outcome(text, options)).toBe(`01-13T23:00 9600 ${direction}`)
   })
 
   it.each([
     ['kWh', (i: number) => (i === 9 ? 1_200 : 1 + (i % 2)), 1_234_000],
     ['Zählerstand kWh', (i: number) => 50 + i + (i < 9 ? 0 : 1_200), 1_223_000],
-  ])('accepts a single genuine peak in the column %s, and adds a note', async (title, value, total) => {
+  ])('includes a single genuine peak in the column %s, with a note', async (title, value, total) => {
     const { energy, notes } = await read(day(`Zeit;${title}`, value))
     expect(energy.energyWattHour.reduce((a, b) => a + b)).toBe(total)
     expect(notes).toContainEqual(expect.stringContaining('line 11: the jump'))
@@ -126,7 +130,7 @@ describe('evidence read from interval data', () => {
     [/line 2: a number seems to continue/, day('Zeit,kWh,Notes', '0,4').replaceAll(';', ',')],
     [/line 5: "#REF!" is not a number/, day('Zeit;kWh', (i) => (i === 3 ? '#REF!' : '0,4'))],
     [/end at .*23:20:00Z, within an interval of 15/, table('start,Wh', 4, (i) => `${MIDNIGHT + i * 300},7`)],
-  ])('is refused with %s', async (cause, text, options) => {
+  ])('is refused with an error that matches %s', async (cause, text, options) => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
@@ -146,13 +150,13 @@ describe('evidence read from interval data', () => {
     },
   )
 
-  it('puts the repeated daylight saving hour in the right order if the table is sorted by local time', async () => {
+  it('has the repeated daylight saving hour in the right order if the table is sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
     const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
     expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])
   })
 
-  it('reports the values that are not marked as measured', async () => {
+  it('comes with a report of the values that are not marked as measured', async () => {
     const marks = ['Ersatzwert', 'E', 'Fehlender Wert', 'Q9']
     const { marked, notes } = await read(day('Zeit;kWh;Status', (i) => `0,4;${marks[i] ?? 'Wahrer Wert'}`))
     expect(marked).toEqual([

@@ -66,9 +66,12 @@ describe('a register of stations', () => {
     expect((await read('id;name;address', '12.345.678/0001-90;A;x')).rows).toEqual(['12345678000190|A|x|||'])
   })
 
-  it.each(['1,23457E+13', '1.23457E+13', '12345700000000'])('is refused with the tax number %s', async (taxId) => {
-    await expect(read('id;name;address;CNPJ', `1;A;x;${taxId}`)).rejects.toThrow('a spreadsheet has rounded')
-  })
+  it.each(['1,23457E+13', '1.23457E+13', '12345700000000'])(
+    'is refused if a spreadsheet has rounded a tax number to %s',
+    async (taxId) => {
+      await expect(read('id;name;address;CNPJ', `1;A;x;${taxId}`)).rejects.toThrow('a spreadsheet has rounded')
+    },
+  )
 
   it('reports the rows that it skips, and truncates long strings', async () => {
     expect(
@@ -124,18 +127,21 @@ it.each([
   [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
   [{ name: 'Posto Terra' }, '', true],
   [{ address: 'Rua Nova 3' }, '', true],
-])('the change %j to a station with the tax number "%s" counts as a change of owner: %s', (changes, taxId, isNew) => {
-  const before = {
-    station: 'r/1',
-    name: 'POSTO LUA',
-    address: 'AVENIDA DO MAR, 12',
-    city: '',
-    area: '',
-    taxId,
-    closed: false,
-  }
-  expect(hasNewOwner(before, { ...before, ...changes })).toBe(isNew)
-})
+])(
+  'whether the change %j to a station with the tax number "%s" counts as a change of owner is %s',
+  (changes, taxId, isNew) => {
+    const before = {
+      station: 'r/1',
+      name: 'POSTO LUA',
+      address: 'AVENIDA DO MAR, 12',
+      city: '',
+      area: '',
+      taxId,
+      closed: false,
+    }
+    expect(hasNewOwner(before, { ...before, ...changes })).toBe(isNew)
+  },
+)
 
 it.each([
   ['ÓLEO DIESEL S500', 'diesel'],

@@ -32,40 +32,58 @@ describe('interval data', () => {
   it.each<[string, string, IntervalOptions?]>([
     ['one column of times', plain],
     ['a unit in two words', plain.replace('kWh', 'kW h')],
-    ['a prefix apart from its unit', plain.replace('Energy (kWh)', 'energy_k_wh')],
-    ['offsets', table('timestamp,energy_kwh', (at, it) => `2026-03-13T${at}:00+01:00,${it}`), { zone: 'Asia/Tokyo' }],
-    ['short offsets', table('timestamp,kWh', (at, it) => `2026-03-13 ${at}:00+01,${it}`), { zone: undefined }],
+    ['a unit written as k_wh', plain.replace('Energy (kWh)', 'energy_k_wh')],
+    [
+      'UTC offsets',
+      table('timestamp,energy_kwh', (at, it) => `2026-03-13T${at}:00+01:00,${it}`),
+      { zone: 'Asia/Tokyo' },
+    ],
+    [
+      'UTC offsets without minutes',
+      table('timestamp,kWh', (at, it) => `2026-03-13 ${at}:00+01,${it}`),
+      { zone: undefined },
+    ],
     ['an offset in the title', table('Time (UTC+1),kWh', (at, it) => `2026-03-13 ${at},${it}`), { zone: undefined }],
     [
       'title rows and a sum',
       `Zähler;4711\nZeitraum;13.03.2026\n\n${table('Datum;von;bis;Bezug [kWh];Status', (at, it, end) => `13.03.2026;${at};${end};${comma(it)};W`)}Summe;;;1,325;`,
     ],
-    ['ends', table('Ende;Verbrauch in kWh', (_, it, end) => `13.03.2026 ${end};${comma(it)}`)],
-    ['ends by option', table('Zeit;kWh', (_, it, end) => `13.03.2026 ${end};${comma(it)}`), { times: 'end' }],
-    ['ranges', table('Zeit;kWh', (at, it, end) => `13.03.2026 ${at}-${end};${comma(it)}`)],
-    ['ranges beside a date', table('Tag;Zeit;kWh', (at, it, end) => `13.03.2026;${at} – ${end};${comma(it)}`)],
+    ['interval end times', table('Ende;Verbrauch in kWh', (_, it, end) => `13.03.2026 ${end};${comma(it)}`)],
+    [
+      'times that an option declares as end times',
+      table('Zeit;kWh', (_, it, end) => `13.03.2026 ${end};${comma(it)}`),
+      { times: 'end' },
+    ],
+    ['time ranges', table('Zeit;kWh', (at, it, end) => `13.03.2026 ${at}-${end};${comma(it)}`)],
+    [
+      'time ranges beside a date column',
+      table('Tag;Zeit;kWh', (at, it, end) => `13.03.2026;${at} – ${end};${comma(it)}`),
+    ],
     ['Brazilian dates', table('Data;Hora;Consumo;Unidade', (at, it) => `13/03/2026;${at};${comma(it)};kWh`)],
     ['a date with midnight', table('Date,Time,kWh', (at, it) => `2026-03-13 00:00:00,${at},${it}`)],
     ['US dates', table('Start time,Usage', (at, it) => `3/13/2026 12${at.slice(2)} AM,${it} kWh`)],
     [
-      'ends a minute early',
+      'end times that are one minute early',
       table(
         'TYPE,DATE,START TIME,END TIME,USAGE,UNITS,COST',
         (at, it, _, i) => `Electric usage,2026-03-13,${at},00:${14 + i * 15},${it},kWh,$0.05`,
       ),
     ],
     ['a row of units', table('Zeit;Wert\n;kWh', (at, it) => `13.03.2026 ${at};${comma(it)}`)],
-    ['feed-in', table('Start,Export (kWh),Import (kWh),Demand (kW)', (at, it) => `2026-03-13 ${at},7,${it},9`)],
+    [
+      'an additional feed-in column',
+      table('Start,Export (kWh),Import (kWh),Demand (kW)', (at, it) => `2026-03-13 ${at},7,${it},9`),
+    ],
     ['mean power', table('Beginn;Leistung (kW)', (at, _, __, i) => `13.03.2026 ${at};${['1', '4,02', '0,28'][i]}`)],
     [
-      'thousands',
+      'thousands separators',
       table('Beginn;Wh', (at, _, __, i) => `13.03.2026 ${at};${['250', '1.005', '70'][i]}`),
       { decimal: 'comma' },
     ],
     ['no header', lines(...plain.trim().split('\n').slice(1)), { unit: 'kwh' }],
     ['the newest row first', lines('Start,kWh', ...plain.trim().split('\n').slice(1).reverse())],
     [
-      'a register',
+      'cumulative register readings',
       `${table('Zeit;Zählerstand (kWh)', (at, _, __, i) => `13.03.2026 ${at};${['100', '100,25', '101,255'][i]}`)}13.03.2026 00:45;101,325`,
     ],
     [
@@ -73,7 +91,11 @@ describe('interval data', () => {
       `${plain}2026-03-13 00:45,-\n2026-03-13 01:15,1`,
       { from: '2026-03-13', until: '2026-03-13T00:45' },
     ],
-    ['rounding', table('Start,Wh', (at, _, __, i) => `2026-03-13 ${at},${[250.4, 1004.4, 70.4][i]}`), { round: true }],
+    [
+      'fractional Wh and the rounding option',
+      table('Start,Wh', (at, _, __, i) => `2026-03-13 ${at},${[250.4, 1004.4, 70.4][i]}`),
+      { round: true },
+    ],
   ])('is read with %s', (_, text, options = {}) => {
     expect(outcome(text, { ...BERLIN, ...options })).toBe('2026-03-12T23:00 15 250,1005,70')
   })
@@ -135,7 +157,7 @@ describe('interval data', () => {
       table('Start,End,kWh', (at, it, end, i) => `2026-03-13 ${at},${i === 2 ? '00:43' : end},${it}`),
     ],
     [/line 2: no column has a time of day/, lines('Date,kWh', '2026-03-13,5', '2026-03-14,6')],
-  ])('is refused with %s', (cause, text, options = {}) => {
+  ])('is refused with an error that matches %s', (cause, text, options = {}) => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
@@ -156,7 +178,7 @@ describe('interval data', () => {
     expect(outcome(lines('Start,Wh', ...rows), {})).toMatch(/line 2982: .* 2981 intervals.*--from/)
   })
 
-  it('round-trips through any export in local time on daylight saving changeover days', () => {
+  it('round-trips through generated exports in local time on daylight saving changeover days', () => {
     const changes = fc.constantFrom(
       ...([
         ['Europe/Berlin', '2026-03-29T01:00Z', 'de-DE', 'dmy'],

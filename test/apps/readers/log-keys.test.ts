@@ -54,7 +54,10 @@ it.each([
   ["Python's ocpp", (station, frame) => `INFO:ocpp:${station}: receive message ${JSON.stringify(frame)}`],
   ['JSON lines', (chargePointId, frame) => JSON.stringify({ message: JSON.stringify(frame), chargePointId })],
   ['an indented log', (station, frame) => `10:00 [DEBUG] ${station} received ${JSON.stringify(frame, null, 2)}`],
-  ['one with headings', (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`],
+  [
+    'a log with a heading line before each message',
+    (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`,
+  ],
 ])('the log reader traces a transaction to its connector in %s', (_, entry) => {
   const log = [
     entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),

@@ -20,7 +20,7 @@ async function streamed(text: string): Promise<Row[]> {
 }
 
 it.each([
-  ['whole rows on each line', `id;a;b\n${MANY}`],
+  ['no line breaks within cells', `id;a;b\n${MANY}`],
   ['a late cell with line breaks', `id;a;b\n${MANY}\n6;"one\n\ntwo";e\n${ROWS.join('\n')}\n`],
   ['an early cell with line breaks', `id;a;b\n6;"one\ntwo";e\n${MANY}`],
 ])('streaming a large file yields the same rows and line numbers as parsing its full text: %s', async (_, text) => {

@@ -86,7 +86,7 @@ describe('the table reader', () => {
     ['March 4, 2026 1:00 PM', '2026-03-04T13:00:00'],
     ['Wed Mar 04 10:00:10 GMT-03:00 2026', '2026-03-04T10:00:10-03:00'],
     ['30.02.2026', undefined],
-  ])('reads the date %s', (cell, iso) => {
+  ])('reads the date %s as %s', (cell, iso) => {
     expect(readDate(cell, 'dmy')?.iso).toBe(iso)
   })
 

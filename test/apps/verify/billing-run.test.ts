@@ -35,14 +35,18 @@ describe('a billing run on a list with dates but no times', () => {
   ]
 
   it.each([
-    ['the first days', [dated(1, 11.2), dated(2, 23.5), dated(3, 8.4)], 'matches matches matches'],
-    ['the last days', [dated(2, 11.2), dated(3, 23.5), dated(4, 8.4)], 'matches matches matches'],
-    ['both days', [dated(2, 23.5, 3)], 'matches'],
+    ['the start date of each charge', [dated(1, 11.2), dated(2, 23.5), dated(3, 8.4)], 'matches matches matches'],
+    ['the end date of each charge', [dated(2, 11.2), dated(3, 23.5), dated(4, 8.4)], 'matches matches matches'],
+    ['both dates of a charge', [dated(2, 23.5, 3)], 'matches'],
     ['a wrong amount', [dated(1, 11.2), dated(2, 29.5), dated(3, 8.4)], 'matches differs matches'],
-    ['nothing that shows its dating', [dated(2, 23.5), dated(3, 8.4)], 'undecided undecided'],
+    [
+      'no row that shows whether its dates are start or end dates',
+      [dated(2, 23.5), dated(3, 8.4)],
+      'undecided undecided',
+    ],
     ['a row twice', [dated(1, 11.2), dated(1, 11.2), dated(2, 23.5)], 'undecided undecided matches'],
     [
-      'an invented row that suggests the other dating',
+      'an invented row that makes end dates look like start dates',
       [dated(2, 23.5), dated(3, 8.4), dated(4, 5.1)],
       'undecided undecided undecided',
     ],

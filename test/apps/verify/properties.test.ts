@@ -164,12 +164,12 @@ describe('a damaged file', () => {
 })
 
 it.each([
-  ['beginnings of PEM', '-----BEGIN CMS-----'],
+  ['PEM headers', '-----BEGIN CMS-----'],
   ['comments', '<!---->'],
-  ['open comments', '<!--'],
-  ['members', '{"format" '],
+  ['unclosed comments', '<!--'],
+  ['JSON object openings', '{"format" '],
   ['white space', ' '],
-])('verification takes less than quadratic time for 2 MB of %s', async (_, part) => {
+])('the verifier rejects 2 MB of %s without timing out', async (_, part) => {
   const file = Buffer.alloc(2_000_000, part)
   expect((await verdictOf(file))?.valid).not.toBe(true)
   expect(await verdictOf(files.xml, { trust: [file] })).toBeUndefined()

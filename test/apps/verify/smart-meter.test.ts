@@ -51,16 +51,25 @@ describe('the reader of smart meter exports', () => {
     ['DER', inContainer(XML)],
     ['BER in chunks', inContainer(XML, 37)],
     ['PEM', pem],
-    ['text around the XML', `preamble\n${XML}<trailer`],
+    ['XML with text around it', `preamble\n${XML}<trailer`],
     ['UTF-16', Buffer.from(`\ufeff${XML}`, 'utf16le')],
-    ['other prefixes', XML.replaceAll(/(?<=<\/?)p:|:p(?==)/g, '').replaceAll(/\be(?=[:=])(?<!-de)/g, 'ns2')],
-    ['indented', XML.replaceAll('>', '>\r\n  ').replace('<p:attributes>', '<!-- <p:column> -->$&')],
-    ['newest first, with a repetition', xmlOf([...DAY, LAST].reverse())],
-    ['capitals in the signature', xmlOf(DAY.with(END, { ...LAST, seal: LAST.seal.toUpperCase() }))],
-    ['local time', xmlOf(DAY.with(END, gateway.reading(24, { time: '2026-01-15T00:00:04.5+01:00' })))],
-    ['another scaler', xmlOf(DAY.with(END, gateway.reading(24, { value: '4135', scaler: '3' })))],
-    ['an empty placeholder', xmlOf(DAY.with(NOON, { ...LAST, status: '3', value: '', unit: '255', seal: '' }))],
-    ['a voltage', exportXml({ '0100200700ff.1abc0012345678.sm': [{ ...LAST, unit: '35' }], [IMPORT]: DAY })],
+    [
+      'XML with other namespace prefixes',
+      XML.replaceAll(/(?<=<\/?)p:|:p(?==)/g, '').replaceAll(/\be(?=[:=])(?<!-de)/g, 'ns2'),
+    ],
+    ['indented XML', XML.replaceAll('>', '>\r\n  ').replace('<p:attributes>', '<!-- <p:column> -->$&')],
+    ['entries in reverse order, with a duplicate', xmlOf([...DAY, LAST].reverse())],
+    ['a signature in upper case', xmlOf(DAY.with(END, { ...LAST, seal: LAST.seal.toUpperCase() }))],
+    ['a reading in local time', xmlOf(DAY.with(END, gateway.reading(24, { time: '2026-01-15T00:00:04.5+01:00' })))],
+    ['a reading with another scaler', xmlOf(DAY.with(END, gateway.reading(24, { value: '4135', scaler: '3' })))],
+    [
+      'an export with an empty placeholder entry',
+      xmlOf(DAY.with(NOON, { ...LAST, status: '3', value: '', unit: '255', seal: '' })),
+    ],
+    [
+      'an export that also has a voltage column',
+      exportXml({ '0100200700ff.1abc0012345678.sm': [{ ...LAST, unit: '35' }], [IMPORT]: DAY }),
+    ],
   ])('reads %s', async (_, file) => {
     expect(await check(file)).toMatchObject({ valid: true, energy: { kWh: '12' }, bill: { verdict: 'matches' } })
   })
@@ -198,7 +207,7 @@ describe("the gateway's key", () => {
   })
 })
 
-it("the command reads a container that exceeds the certificate size limit, reports the key's source, and writes a page", async () => {
+it("etalon verify reads a smart meter container that exceeds the certificate size limit, reports the key's source, and writes a page", async () => {
   writeFileSync(at('export.cms'), inContainer(XML.replace('<p:buffer>', `$&${' '.repeat(17 << 20)}`)))
   const day = ['--from', '2026-01-14', '--to', '2026-01-14', '--zone', 'Europe/Berlin']
   const page = ['--page', at('bill.html'), '--language', 'de']
@@ -294,7 +303,7 @@ it.each([
   ['3.900', 'DIFFERS', '3.9 kWh or 3900 kWh'],
   ['3.650', 'NOT DECIDED', '3.65 kWh or 3650 kWh'],
   ['3,900', 'comma', '3900 or 3.900 kWh'],
-])('the command shows both interpretations of the ambiguous amount %s kWh', async (amount, verdict, meanings) => {
+])('etalon verify shows both interpretations of the ambiguous amount %s kWh', async (amount, verdict, meanings) => {
   writeFileSync(at('year.xml'), xmlOf([gateway.reading(0), gateway.reading(7_300)]))
   const { stdout, stderr } = await inProcess('verify', at('year.xml'), '--billed', `${amount} kWh`)
   expect(stdout + stderr).toMatch(new RegExp(`${verdict}.*${meanings}`, 's'))

@@ -209,7 +209,7 @@ describe('P1: an invalid signature', () => {
 })
 
 describe('P1: correct peers', () => {
-  it('stay far below their budgets in normal operation', async () => {
+  it('are neither paused nor banned in normal operation', async () => {
     await begin()
     const sent = Array.from({ length: 900 }, (_, i) => network.append(i % 3, `${i}`))
     for (const outcome of await Promise.all(sent)) expect(outcome).toMatchObject({ kind: 'final' })

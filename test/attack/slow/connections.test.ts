@@ -42,7 +42,7 @@ it.each([
   ['an upgrade request for an unknown path', upgrade('/v1/nothing')],
   ['an upgrade request without a key', upgrade('/v1/channel').replace(/Sec-WebSocket-Key.*\r\n/, '')],
   ['an open channel', upgrade('/v1/channel')],
-  ['events', 'GET /v1/events?from=1 HTTP/1.1\r\nHost: x\r\n\r\n'],
+  ['an event stream', 'GET /v1/events?from=1 HTTP/1.1\r\nHost: x\r\n\r\n'],
   ['an incomplete submission', 'POST /v1/transactions HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n1'],
   ['a request that is not HTTP', '\0\x01\x02\r\n\r\n'],
 ])('a replica survives a client that resets its connection during %s', async (_, text) => {

@@ -179,7 +179,7 @@ describe('the data folder', () => {
     expect(await node.append(running, 'goes on')).toMatchObject({ status: 'done' })
   })
 
-  it('is refused if it is a file or is not writable', async () => {
+  it('is refused if it or its ledger folder is a file', async () => {
     writeFileSync(node.path('a-file'), 'x')
     node.configure({ data: 'a-file' })
     await expect(node.start()).rejects.toThrow()
@@ -241,7 +241,7 @@ describe('the write-ahead log', () => {
     await expectStart()
   })
 
-  it('is truncated when its last record is torn', async () => {
+  it('does not prevent a start if its last record is torn', async () => {
     const height = await grow()
     const whole = readFileSync(wal())
     for (const cut of [1, 5, 40]) {
@@ -253,7 +253,7 @@ describe('the write-ahead log', () => {
     await expectStart(height)
   })
 
-  it('is refused when its format or its records have an unknown version', async () => {
+  it('is refused if a record has an unknown format', async () => {
     await grow(1)
     const log = await openWriteAheadLog({ path: wal() })
     log.append(Uint8Array.of(0xfa, 0x01, 0x00))

@@ -62,8 +62,13 @@ it('a replica ignores an unsolicited response about its earlier votes', async ()
 })
 
 it.each([
-  ['a signature of another replica', () => attacker.sign(ACCEPT, { sender: 0 }).bytes, 'bad-signature', 0],
-  ['a vote signed by another replica', () => attacker.sign(ACCEPT, { sender: 1 }).bytes, 'unwanted-reply', 0],
+  [
+    'a vote with the signature of another replica',
+    () => attacker.sign(ACCEPT, { sender: 0 }).bytes,
+    'bad-signature',
+    0,
+  ],
+  ['a vote in the name of another replica', () => attacker.sign(ACCEPT, { sender: 1 }).bytes, 'unwanted-reply', 0],
   [
     'a WRITE with a valid signature',
     () =>
@@ -75,12 +80,12 @@ it.each([
     0,
   ],
   [
-    'a vote of another view',
+    'a vote from another view',
     () => attacker.sign(ACCEPT, { sender: 0, view: 7, signer: replicaSigner(0) }).bytes,
     'unwanted-reply',
     0,
   ],
-  ['an answer of another view', () => new Uint8Array(), 'wrong-view', 7],
+  ['a response for another view', () => new Uint8Array(), 'wrong-view', 7],
   ['bytes that are not a message', () => Uint8Array.of(1, 2, 3), 'malformed-message', 0],
 ])('a replica votes despite a false response about its earlier votes: %s', async (_, envelope, rejected, view) => {
   await restart()

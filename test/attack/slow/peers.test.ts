@@ -237,7 +237,7 @@ describe('votes', () => {
 describe('a leader', () => {
   const value = () => makeValue(sha256, Date.now(), [])
 
-  it('is the only replica whose proposals get votes in its regency', async () => {
+  it('cannot be impersonated: proposals that another replica makes in its regency get no votes', async () => {
     const height = next()
     attacker.say({ kind: 'propose', height, regency: 1, value: value() })
     attacker.say({ kind: 'propose', height, regency: 1, value: value() }, { sender: 1 })

@@ -135,7 +135,7 @@ describe('the signer', () => {
 describe('the signature', () => {
   const CODE = 'transaction/bad-signature'
 
-  it('is invalid after any bit flip (Ed25519)', async () => {
+  it('is invalid after a bit flip in any of its 64 bytes (Ed25519)', async () => {
     const outcomes = await Promise.all(
       Array.from({ length: 64 }, async (_, at) => {
         const bytes = await forge({ tamper: (signature) => signature.with(at, (signature[at] ?? 0) ^ (1 << (at % 8))) })
@@ -217,7 +217,7 @@ describe('an encoded transaction', () => {
     expect((await post(`${url}/v1/transactions`, whole)).status).toBe(200)
   })
 
-  it('is refused when any byte was changed', async () => {
+  it('is refused after a bit flip in any one byte', async () => {
     const whole = await forge()
     const random = new Random(8)
     const changed = Array.from(whole, (byte, at) => whole.with(at, byte ^ (1 << random.below(8))))

@@ -150,7 +150,7 @@ describe('the crypto suites, on forged edge cases,', () => {
     ...Array.from({ length: 19 }, (_, i) => toLittleEndian(BigInt(i))),
   ].flatMap((it) => [it, flip(it, 31, 0x80)])
 
-  it('reject an R or A that has small order or a non-canonical encoding, regardless of S', () => {
+  it('agree on an R or A with small order or a non-canonical encoding, and reject such an A with a small-order R and S = 0', () => {
     const it = signed()
     const zero = new Uint8Array(32)
     for (const point of ODD) {

@@ -46,7 +46,7 @@ describe('MerkleTree', () => {
     )
   })
 
-  it('matches the definition for every size', () => {
+  it('matches the RFC 6962 definition for 0 to 130 leaves', () => {
     for (let size = 0; size <= 130; size++) {
       expect(toHex(treeOf(size).root), `${size}`).toBe(toHex(rootByDefinition(leavesOf(size))))
     }
@@ -64,7 +64,7 @@ describe('verifyInclusion', () => {
     .integer({ min: 1, max: 200 })
     .chain((size) => fc.tuple(fc.constant(size), fc.integer({ min: 0, max: size - 1 })))
 
-  it('verifies every leaf of every small tree', () => {
+  it('verifies every leaf of trees with up to 40 leaves', () => {
     for (let size = 1; size <= 40; size++) {
       const tree = treeOf(size)
       for (let index = 0; index < size; index++) {
@@ -73,7 +73,7 @@ describe('verifyInclusion', () => {
     }
   })
 
-  it('rejects every other index and leaf', () => {
+  it('rejects a valid path if the index or the leaf is wrong', () => {
     for (let size = 1; size <= 20; size++) {
       const tree = treeOf(size)
       for (let index = 0; index < size; index++) {

@@ -153,7 +153,7 @@ describe('the crypto suites, for instruments (any key encoding, DER, low or high
   const HIGH = (1n << 255n) + 1n
 
   it.each<[string, Uint8Array]>([
-    ['nothing', new Uint8Array(0)],
+    ['no bytes', new Uint8Array(0)],
     ['a tag alone', Uint8Array.of(0x30)],
     ['an empty sequence', Uint8Array.of(0x30, 0)],
     ['garbage', utf8('this is not a signature, although it has about the right length to be one')],
@@ -177,23 +177,26 @@ describe('the crypto suites, for instruments (any key encoding, DER, low or high
     ['an empty integer', sequence(Uint8Array.of(2, 0), sBytes)],
     ['a negative r', sequence(negative(r), sBytes)],
     ['a negative s', sequence(rBytes, negative(s))],
-    ['a high integer without its zero', sequence(concatBytes(Uint8Array.of(2, 32), bigEndian(HIGH)), sBytes)],
+    [
+      'an integer with the top bit set and no leading zero',
+      sequence(concatBytes(Uint8Array.of(2, 32), bigEndian(HIGH)), sBytes),
+    ],
     ['another tag for the sequence', concatBytes(Uint8Array.of(0x31), good.subarray(1))],
     ['another tag for an integer', sequence(concatBytes(Uint8Array.of(3), rBytes.subarray(1)), sBytes)],
-    ['r of zero', derOf(0n, s)],
-    ['s of zero', derOf(r, 0n)],
-    ['r of n', derOf(ORDER, s)],
-    ['s of n', derOf(r, ORDER)],
+    ['r = 0', derOf(0n, s)],
+    ['s = 0', derOf(r, 0n)],
+    ['r = n', derOf(ORDER, s)],
+    ['s = n', derOf(r, ORDER)],
     ['r + n', derOf(r + ORDER, s)],
     ['s + n', derOf(r, s + ORDER)],
     ['r || s', compactOf(r, s)],
     ['r of 34 bytes', sequence(concatBytes(Uint8Array.of(2, 34, 1), new Uint8Array(33)), integer(1n))],
-  ])('refuse %s', (_, der) => {
+  ])('refuse a malformed DER signature: %s', (_, der) => {
     expect(signatureFromDer('p256', der)).toBeUndefined()
     expect(verdict('verifyP256Der', uncompressed, message, der)).toBe(false)
   })
 
-  it('accept both small and large values of r and s', () => {
+  it('use a DER parser that accepts both small and large values of r and s', () => {
     for (const size of [1n, 0x7fn, 0x80n, 0xffn, 0x100n, 1n << 200n, HIGH, ORDER - 1n]) {
       expect(signatureFromDer('p256', derOf(size, s))).toEqual(compactOf(size, s))
       expect(signatureFromDer('p256', derOf(r, size))).toEqual(compactOf(r, size))
@@ -230,16 +233,16 @@ describe('the crypto suites, when they decode points,', () => {
   )
 
   it.each<[string, Uint8Array]>([
-    ['hybrid, as it should be', concatBytes(Uint8Array.of(6 + parity), x, y)],
-    ['hybrid, of the wrong parity', concatBytes(Uint8Array.of(7 - parity), x, y)],
+    ['a hybrid encoding with the correct parity', concatBytes(Uint8Array.of(6 + parity), x, y)],
+    ['a hybrid encoding with the wrong parity', concatBytes(Uint8Array.of(7 - parity), x, y)],
     ['infinity', Uint8Array.of(0)],
-    ['infinity, filled up to 33 bytes', new Uint8Array(33)],
-    ['infinity, filled up to 65 bytes', new Uint8Array(65)],
+    ['infinity, padded to 33 bytes', new Uint8Array(33)],
+    ['infinity, padded to 65 bytes', new Uint8Array(65)],
     ['off the curve', concatBytes(Uint8Array.of(4), x, bigEndian(numberOf(y) ^ 1n))],
     ['x and y exchanged', concatBytes(Uint8Array.of(4), y, x)],
     ['zero', concatBytes(Uint8Array.of(4), new Uint8Array(64))],
-    ['the tag of the other form, 33 bytes', concatBytes(Uint8Array.of(4), x)],
-    ['the tag of the other form, 65 bytes', concatBytes(Uint8Array.of(2), x, y)],
+    ['the uncompressed tag on 33 bytes', concatBytes(Uint8Array.of(4), x)],
+    ['the compressed tag on 65 bytes', concatBytes(Uint8Array.of(2), x, y)],
     ['an unknown tag', concatBytes(Uint8Array.of(5), x)],
     ['an x without a point', concatBytes(Uint8Array.of(2), lonely[0] ?? x)],
     ['an x of p', concatBytes(Uint8Array.of(2), bigEndian(P))],
@@ -247,7 +250,7 @@ describe('the crypto suites, when they decode points,', () => {
     ['a y of p or more', concatBytes(Uint8Array.of(4), x, bigEndian((numberOf(y) + P) & ((1n << 256n) - 1n)))],
     ['all ones', new Uint8Array(65).fill(0xff)],
     [
-      'the SubjectPublicKeyInfo around it',
+      'a point wrapped in a SubjectPublicKeyInfo',
       concatBytes(bytes('3059301306072a8648ce3d020106082a8648ce3d030107034200'), uncompressed),
     ],
   ])('refuse an invalid point: %s', (_, key) => {

@@ -26,7 +26,7 @@ describe('the SHA-256 kernel agrees with OpenSSL', () => {
     for (let length = 0; length <= 640; length++) expectHashes(kernel, prefix, Array(5).fill(length))
   })
 
-  it('for the largest transaction, including at the end of a full call', () => {
+  it('for the largest transaction, even after other messages in the same call', () => {
     for (const before of [[0], [1, 2], [16_000, 0]]) expectHashes(kernel, 53, [...before, LIMITS.transactionBytesMax])
   })
 

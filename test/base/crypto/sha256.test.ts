@@ -10,7 +10,7 @@ import { openSslSuite } from '../../support/openssl-suite.js'
 describe('sha256', () => {
   const random = new Random(512)
 
-  it('matches FIPS 180-4', () => {
+  it('matches the FIPS 180-4 digests of "abc" and the empty string', () => {
     for (const suite of [nativeSuite, openSslSuite, nobleSuite]) {
       expect(toHex(suite.sha256(utf8('abc')))).toBe('ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad')
       expect(toHex(suite.sha256(new Uint8Array(0)))).toBe(

@@ -73,7 +73,7 @@ describe('etalon verify SERIES', () => {
     expect([other.exit, other.text]).toEqual([1, expect.stringContaining('registers: 1-0:1.8.0*255 (28.8 kWh)')])
   })
 
-  it('fails for a forged record, with or without a bill', async () => {
+  it('fails for a forged record, even if no bill is given', async () => {
     const { exit, title, text } = await verify(withForgery(), '--zone', 'UTC')
     expect([exit, title]).toEqual([1, 'NOT VALID'])
     expect(text).toContain('wrong or unreadable on 1 record (1 Mar 2026, 16:00)')
@@ -109,7 +109,7 @@ describe('etalon verify SERIES', () => {
     [/--language needs --page/, '--language', 'de'],
     [/invalid --session "noon"/, '--session', 'noon'],
     [/--curve does not apply .* a series/, '--curve', 'p256'],
-  ])('refuses invalid options: %s', async (message, ...options) => {
+  ])('refuses invalid options with an error that matches %s', async (message, ...options) => {
     const { exit, stderr } = await verify(GOOD, ...options)
     expect([exit, stderr]).toEqual([2, expect.stringMatching(message)])
   })
@@ -264,7 +264,7 @@ describe('etalon meter series', () => {
     ['proxied', /gateway\/no-answer: .* status 502/],
     ['cut', /gateway\/no-answer: /],
     ['meter-8', /series of another instrument/],
-  ])('writes no file after a refusal or an invalid response: %s', async (instrument, message) => {
+  ])('writes no file after a refusal or an invalid response (instrument "%s")', async (instrument, message) => {
     const { exit, stderr } = await save(instrument, 'none')
     expect([exit, stderr, existsSync(at('none'))]).toEqual([1, expect.stringMatching(message), false])
   })

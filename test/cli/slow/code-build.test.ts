@@ -63,7 +63,7 @@ describe('etalon code build', () => {
     expect(hashes).toEqual([hashes[0], readBuiltFile(at('built.js')).hash])
   })
 
-  it('gives the same hash in any folder, and however the source is saved', async () => {
+  it('gives the same hash in another folder, and for a source saved with CRLF or as UTF-16', async () => {
     const source = probe('/*! A licence\n in two lines */\nconst text = `Größe\nzwei`', 'handler: () => text')
     write('two/tsconfig.json', '{ "extends": "absent" }')
     const { hash } = lastJson(await build('one/index.ts', source))

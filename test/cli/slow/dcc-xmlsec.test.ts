@@ -148,7 +148,7 @@ describe('the certificate reader', () => {
     }
   }
 
-  it('reads the same names in every encoding', () => {
+  it('reads the same names in UTF-8, UTF-16 and ISO-8859-1', () => {
     const text = unsignedDcc().replace('>Laboratory<', '>Prüfstelle São Paulo<')
     const names = ENCODINGS.map((encode) => readCertificateFile(encode(text)).certificate.laboratory)
     expect(new Set(names)).toEqual(new Set(['Prüfstelle São Paulo']))
@@ -173,7 +173,7 @@ describe('the certificate reader', () => {
     expect(codeOf(file)).toBe(code)
   })
 
-  it('returns a verdict or a coded error for any damage, and never accepts altered fields', async () => {
+  it('returns a verdict or a coded error for randomly damaged files, and never accepts altered fields', async () => {
     const signed = signedDcc(await newSigner('Laboratory'))
     const { hash: _, ...fields } = readCertificateFile(Buffer.from(signed)).certificate
     const piece = fc.oneof(

@@ -22,7 +22,7 @@ async function replica(oldest?: number): Promise<string[]> {
 
 describe('an export', () => {
   it.each([[[]], [['--format', 'csv']]])(
-    'skips early blocks only if all replicas have pruned them, or with --from: %j',
+    'skips early blocks only if all replicas have pruned them, or with --from (format options: %j)',
     async (format) => {
       const [pruned, away] = [await replica(15), await replica()]
       const run = (name: string, ...more: string[]) =>

@@ -58,16 +58,19 @@ describe('a signature with a high s', () => {
     ['r || s', device],
     ['DER', deviceOf(secret, 'der')],
     ['a promise', { ...device, sign: async (statement) => device.sign(statement) }],
-  ])('in %s format is normalized to low s for transactions, reads and other statements', async (_, signer) => {
-    const client = clientOf(signer)
-    const { status, transaction } = await client.submit('logbook', 'append', NOTE)
-    expect(status).toBe('done')
-    expect(await client.content(transaction)).toMatchObject({ args: NOTE })
-    const signature = await signWith(signer, utf8('text'))
-    expect(nativeSuite.verifyP256(p256.getPublicKey(secret), utf8('text'), signature)).toBe(true)
-  })
+  ])(
+    'that the signer returns as %s is normalized to low s for transactions, reads and other statements',
+    async (_, signer) => {
+      const client = clientOf(signer)
+      const { status, transaction } = await client.submit('logbook', 'append', NOTE)
+      expect(status).toBe('done')
+      expect(await client.content(transaction)).toMatchObject({ args: NOTE })
+      const signature = await signWith(signer, utf8('text'))
+      expect(nativeSuite.verifyP256(p256.getPublicKey(secret), utf8('text'), signature)).toBe(true)
+    },
+  )
 
-  it('is still refused by a replica', async () => {
+  it('is refused by a replica if it is sent without normalization', async () => {
     const client = clientOf(device)
     const sign = vi.spyOn(device, 'sign')
     onTestFinished(() => sign.mockRestore())
@@ -121,7 +124,7 @@ describe('the ETALON_SIGNER command', () => {
     expect(stdout + stderr).not.toContain('secret')
   })
 
-  it('never runs again after a failure', async () => {
+  it('is not run again by the same process after a failure', async () => {
     for (let i = 0; i < 2; i++) expect((await submit(`echo tried >> '${at('attempts')}'; exit 1`)).exit).toBe(1)
     expect(readFileSync(at('attempts'), 'utf8')).toBe('tried\n')
   })

@@ -100,7 +100,7 @@ describe('`etalon fuel pool`', () => {
     ['Spritmonitor', SPRITMONITOR, 'diesel', 'first'],
     ['Drivvo', DRIVVO, 'gasoline', 'yes'],
     ['Drivvo in British English', DRIVVO.replaceAll(/Gas(?:oline)?/g, 'Petrol'), 'gasoline', 'yes'],
-  ])('reads %s', async (_, text, product, last) => {
+  ])('reads an export from %s', async (_, text, product, last) => {
     const { rows, stderr } = await pool({ 'a/export.csv': text })
     expect(stderr).toBe('')
     expect(
@@ -131,14 +131,14 @@ describe('`etalon fuel pool`', () => {
   it.each([
     ['44 m away', '30.0004,-40,', '1'],
     ['56 m away', '30.0005,-40,', ''],
-    ['with a neighbour', '30.0300,-40,', ''],
-    ['with a neighbour and a name', '30.0300,-40,Orbit West - Orbit West', '3'],
+    ['at a position near two stations', '30.0300,-40,', ''],
+    ['at a position near two stations, with a name', '30.0300,-40,Orbit West - Orbit West', '3'],
     ['by an alias', ',,The Cheap One', '3'],
     ['by a brand alone', ',,Falcon', ''],
     ['by a name that two share', ',,Orbit - Exampleton', ''],
     ['by name, but far away', '31,-40,Comet Mill', ''],
-    ['with the name of another in town', '30.0000,-40,Orbit East', ''],
-    ['with the name of one in another region', '30.0000,-40,Gas Point', '1'],
+    ['with the name of another station in town', '30.0000,-40,Orbit East', ''],
+    ['with the name of a station in another region', '30.0000,-40,Gas Point', '1'],
   ])('matches a station only if the match is unambiguous: %s', async (_, where, id) => {
     const { rows } = await pool({ 'a/a.csv': fuelio([`2026-01-15 08:00,1500,40,1,${where},,0,110`]) })
     expect(rows[0]['station id']).toBe(id)
@@ -180,7 +180,7 @@ describe('`etalon fuel pool`', () => {
 
   it.each([
     ['stops if half of a log', 8, 2],
-    ['accepts it if less than half of a log', 9, 0],
+    ['continues if less than half of a log', 9, 0],
   ])("%s repeats another member's days and volumes", async (_, length, exit) => {
     const shared = 4
     const log = (count, startKm, ownLitres) => {
@@ -321,7 +321,7 @@ describe("a club's survey", () => {
 
   it.each([
     ['accuse a station', 0, 0.4, 'inconclusive'],
-    ['cover for one', 0.1, -0.4, 'lead'],
+    ['cover up a shortage', 0.1, -0.4, 'lead'],
   ])('does not let a member with invented refuels %s', async (_, shortage, claimed, verdict) => {
     const honest = await resultOf(members(6, shortage))
     const found = await resultOf([...members(6, shortage), ...invented(claimed)])

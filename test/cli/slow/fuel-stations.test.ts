@@ -158,7 +158,7 @@ describe('the evidence on a station', () => {
     expect(existsSync(at('changed.html'))).toBe(false)
   })
 
-  it('can be rendered as a page, unlike other state proofs', async () => {
+  it("is not confused with a proof of the region's register, for which --page is refused", async () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
@@ -210,7 +210,7 @@ describe('the evidence on a dispenser', () => {
   })
 })
 
-describe('the commands that submit transactions', () => {
+describe('the fuel commands that submit transactions', () => {
   it('record an inspection, and keep the suspicion visible', async () => {
     const { stdout } = await by('utility', 'inspect', 'sp/short', '--failed', '--note', 'pump 2')
     expect(stdout).toMatch(/^sp\/short failed; .*the earlier verdict suspect stays visible/)

@@ -193,14 +193,14 @@ describe('the same refuels in another file', () => {
       ),
     ],
     [
-      'a program, with titles in snake case',
+      'snake_case column titles',
       table(
         'license_plate_no,purchase_date,site_number,fuel_grade,volume_liters,odometer_km',
         (it) => `${it.vehicle},${it.year}-${it.month}-${it.day} ${it.time},${it.id},Diesel,${it.litres},${it.km}`,
       ),
     ],
     [
-      'a card that gives only names',
+      'a fuel card export with station names but no ids',
       table(
         'PLACA;DATA;TERMINAL;ESTABELECIMENTO;CIDADE;PRODUTO;DISTANCIA;CONSUMO;UNIDADE;HODOMETRO;QUANTIDADE;CUPOM FISCAL',
         (it) =>
@@ -272,9 +272,9 @@ describe('several files', () => {
 
   it.each([
     ['some minutes', (i: number) => 2 + (i % 9), card()],
-    ['a zone with summer time', (i: number) => (i % 24 < 12 ? -300 : -360), card()],
-    ['a time of day', () => 0, card((it) => it.slice(0, 10))],
-  ])('join a statement with levels whose clock differs by %s', async (_, minutes, bills) => {
+    ['a time zone offset that changes with summer time', (i: number) => (i % 24 < 12 ? -300 : -360), card()],
+    ['the time of day, which the statement omits', () => 0, card((it) => it.slice(0, 10))],
+  ])('are joined even if the clocks of the statement and the level log differ by %s', async (_, minutes, bills) => {
     const found = await survey(telematics(minutes), file(bills))
     expect(figures(found)).toEqual(figures(await survey(text)))
     expect(found.files[0]?.joined).toMatchObject({ refuels: 720, partners: 720 })

@@ -178,13 +178,13 @@ describe('etalon log export', () => {
   })
 
   it.each<[string, (document: Document) => void]>([
-    ['no newest entry', ({ receipts }) => receipts.shift()],
-    ['a missing entry', ({ receipts }) => receipts.splice(1, 1)],
-    ['no oldest entry', ({ receipts }) => receipts.pop()],
-    ['no entries', ({ receipts }) => receipts.splice(0)],
+    ['its newest entry removed', ({ receipts }) => receipts.shift()],
+    ['a middle entry removed', ({ receipts }) => receipts.splice(1, 1)],
+    ['its oldest entry removed', ({ receipts }) => receipts.pop()],
+    ['all entries removed', ({ receipts }) => receipts.splice(0)],
     ['a duplicate entry', ({ receipts }) => receipts.push(receipts[2])],
     ['entries in another order', ({ receipts }) => receipts.reverse()],
-    ['no end', (document) => delete document.end],
+    ['its end proof removed', (document) => delete document.end],
     [
       'the name of another subject',
       ({ chain }) => {
@@ -197,19 +197,16 @@ describe('etalon log export', () => {
         receipts[0] = {}
       },
     ],
-    ['the end of another chain', ({ end }) => Object.assign(end ?? {}, { key: 'logbook/subjects/meter' })],
+    ['the end proof of another chain', ({ end }) => Object.assign(end ?? {}, { key: 'logbook/subjects/meter' })],
     ['a field that nothing proves', (document) => Object.assign(document, { remark: 'checked' })],
-    ['a further field in its chain', ({ chain }) => Object.assign(chain, { by2: 'nmi' })],
-    [
-      'a changed proof of the end',
-      ({ end }) => Object.assign((end as { answer: object }).answer, { value: 'bnVsbA==' }),
-    ],
+    ['an extra field in its chain', ({ chain }) => Object.assign(chain, { by2: 'nmi' })],
+    ['a changed end proof', ({ end }) => Object.assign((end as { answer: object }).answer, { value: 'bnVsbA==' })],
   ])('writes a file that becomes invalid with %s', async (_, edit) => {
     const refused = await verify(edited(await exported(), edit))
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('error log/not-proven')])
   })
 
-  it('rejects other files', async () => {
+  it('has a verify-export command that rejects files that are not exports', async () => {
     for (const text of ['', '[]', '{}', '{"format":"etalon-log-export-1","chain":{},"filter":{}}']) {
       expect((await verify(text)).stderr).toContain('error log/not-proven')
     }

@@ -295,7 +295,7 @@ describe('the withdrawal of a program version', () => {
     )
   })
 
-  it('of a pending proposal can be made by its manufacturer', async () => {
+  it('can be made by the manufacturer while the version awaits approval', async () => {
     await done('maker', ...proposal('scale', '4.0.0', 'sum.wasm', '1'))
     await done('maker', 'measure', 'withdraw', 'scale', '4.0.0')
   })

@@ -167,7 +167,7 @@ describe('meter import', () => {
     ['m-1,KEY,,03/04/2099', 'the day or the month first'],
     ['m-1,KEY', 'the row is incomplete'],
     ['m-1,KEY,,,more', 'the row has 5 cells and the header 4'],
-  ])('reports what is wrong with %s', async (row, reason) => {
+  ])('reports what is wrong with the row "%s"', async (row, reason) => {
     const list = file('instrument,public-key,serial,valid-until', row.replace('KEY', hexKey()))
     expect(await net.json('maker', 'import', list, ...TYPE, '--curve', 'p256')).toMatchObject({
       exit: 1,

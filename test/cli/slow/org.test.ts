@@ -104,7 +104,7 @@ describe('members', () => {
     await done('maker', 'enroll', 'carl', '--public', at('carl-shown.json'), '--kind', 'client')
   })
 
-  it('are rejected if the public key file is invalid or belongs to another member', async () => {
+  it('cannot be enrolled if the public key file is invalid or belongs to another member', async () => {
     const files = await member('maker', 'bert', 'bert')
     const enroll = (organization: string, name: string, path: string, kind = 'operator') =>
       by(organization, 'enroll', name, '--public', path, '--kind', kind)
@@ -175,7 +175,7 @@ describe('organizations', () => {
     expectRefused(await by('maker', 'propose', 'admit', at('up', 'genesis.json')), 1, 'init/bad-founder')
   })
 
-  it('are expelled together with their replica', async () => {
+  it('cannot be expelled if that would also remove the only replica', async () => {
     // The network has only this replica, so its removal is refused. Without the removal, the error would be
     // governance/runs-a-replica.
     expectRefused(await by('maker', 'propose', 'expel', 'nmi'), 1, 'governance/no-view')
@@ -207,7 +207,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it('can be removed or given new keys by id', async () => {
+  it('cannot be removed by name or if none would remain, and cannot be given a used key or that of another replica', async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -253,7 +253,7 @@ describe('governance proposals', () => {
 })
 
 describe('votes', () => {
-  it('are prompted by an instruction, printed with each proposal, that names the required key', async () => {
+  it('are explained when a proposal is made: the CLI prints the vote command and the key it needs', async () => {
     const { stdout } = await by('maker', 'propose', 'roles', 'maker', 'manufacturer')
     expect(stdout).toMatch(/; vote with: etalon org vote \d+ --approve --key ADMIN-KEY\n/)
   })

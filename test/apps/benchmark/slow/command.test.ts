@@ -185,7 +185,7 @@ it.each([
   ['export const other = 1', 'exports no `workload`'],
   ["export const workload = { next() { throw new Error('my bug') } }", 'the workload failed: Error: my bug'],
   ['export const workload = { next: async () => ({}) }', 'must return { contract, method, args }'],
-])('the benchmark explains what is wrong with the workload module: %s', async (text, cause) => {
+])('the benchmark explains what is wrong with a workload module that contains `%s`', async (text, cause) => {
   const module = join(folder, 'wrong.mjs')
   const contract =
     "import { defineContract } from 'etalon/contracts'\nexport default defineContract({ name: 'own', methods: {} })"

@@ -27,7 +27,7 @@ describe('Byzantine replicas', () => {
     expect(faultyOf(n)).toEqual(leaders)
   })
 
-  it('count toward the f tolerated faults, so a run needs enough replicas to finish with them', () => {
+  it('count toward the f tolerated faults when deciding whether a run can finish', () => {
     const can = (settings) => canFinish({ ...SETTINGS, byzantine: 'silent', ...settings })
     expect([can({}), can({ replicas: 7 }), can({ replicas: 7, dead: 1 }), can({ replicas: 3 })]).toEqual([
       true,
@@ -96,7 +96,7 @@ describe('a schedule of faults', () => {
     'freeze:0@4s',
     'kill:2@10s',
     'partition:0@4s-11s',
-  ])('refuses %s', (text) => {
+  ])('refuses the invalid fault %s', (text) => {
     expect(() => readFaults([text], 10_000)).toThrow(/^(invalid )?--fault /)
   })
 
@@ -106,7 +106,7 @@ describe('a schedule of faults', () => {
     [{ faults: 'restart:1@1s', byzantine: 'silent' }, 'names no correct replica'],
     [{ faults: 'kill:2@1s kill:2@2s' }, 'is down'],
     [{ faults: 'kill:0+1+2+3@1s' }, 'no replica would be running'],
-  ])('refuses %j', (settings, cause) => {
+  ])('is refused if it cannot be carried out with the settings %j', (settings, cause) => {
     expect(() => checkFaults({ ...SETTINGS, ...settings })).toThrow(cause)
   })
 

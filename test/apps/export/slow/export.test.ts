@@ -25,7 +25,7 @@ const whole = await run('whole')
 const expected = await tablesIn('whole')
 
 describe('etalon export --format', () => {
-  it('reads the ledger of release 1e5742b, with pki 2.0.0 and a view change', () => {
+  it('reads a ledger written by release 1e5742b, with pki 2.0.0 and a view change', () => {
     const rows = {
       instruments: 1,
       readings: 1,

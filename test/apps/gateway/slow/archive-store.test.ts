@@ -192,7 +192,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     return await task(opened).finally(opened.close)
   }
 
-  it("proves, in each closing, every instrument's chain or its absence, even as the tree grows to span several shares", () =>
+  it("proves, in each closing, an instrument's chain or its absence, even as the tree grows to 1,024 buckets", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       const closings = [await close(archive)]
       for (const [records, instruments] of [

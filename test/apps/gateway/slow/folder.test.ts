@@ -26,9 +26,17 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) =
 
 describe('files in the input backlog', () => {
   it.each([
-    ['whatever their times are', 1_000, (counter: number) => [`${counter}`, 100 - counter] as const],
-    ['by their times if the backlog is full', 2, (counter: number) => [`${100 - counter}`, counter] as const],
-    ['by their names if their times are equal', 2, (counter: number) => [`day-${counter}`, 1] as const],
+    ['regardless of their modification times', 1_000, (counter: number) => [`${counter}`, 100 - counter] as const],
+    [
+      'going by their modification times if the backlog is full',
+      2,
+      (counter: number) => [`${100 - counter}`, counter] as const,
+    ],
+    [
+      'going by their names if their modification times are equal',
+      2,
+      (counter: number) => [`day-${counter}`, 1] as const,
+    ],
   ])('are anchored one by one in counter order, %s', async (_, backlogMax, fileOf) => {
     const meter = await world.enrol()
     const path = folderWith(upTo(11).map((it) => [fileOf(it)[0], reading(meter, it), fileOf(it)[1]]))
@@ -135,7 +143,7 @@ describe('a large container', () => {
     ],
     ['XML', values],
     ['XML in base64', (all) => base64(values(all))],
-  ])('with 2,000 meters yields all its records: %s', (_, write) => {
+  ])('yields the records of all 2,000 meters if it is written as %s', (_, write) => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 

@@ -339,7 +339,7 @@ describe('the input folder', () => {
 })
 
 describe('a full gateway', () => {
-  it('accepts nothing while its disk is almost full', async () => {
+  it('gives low disk space as the reason if only 1 MB is free', async () => {
     const { store } = await openStore(world.newFolder(), 'aa')
     const why = await new Inbox(store, { freeBytes: async () => 1_000_000 }, 10).whyFull()
     await store.close()

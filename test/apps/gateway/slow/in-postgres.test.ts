@@ -7,7 +7,7 @@ import { World } from '../support.js'
 const FILES = ['gateway', 'erasure', ...shortOrLong([], ['series', 'recovery', 'time'])]
 
 /** Runs the tests of a single gateway again, with a schema in PostgreSQL in the place of each data folder. */
-describe.skipIf(!hasPostgres).each(FILES)('in PostgreSQL: %s', async (name) => {
+describe.skipIf(!hasPostgres).each(FILES)('the %s tests, with the archive in PostgreSQL', async (name) => {
   World.inFolders = false
   try {
     await import(/* @vite-ignore */ `${join(import.meta.dirname, name)}.test.ts?in-postgres`)

@@ -89,7 +89,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
   it.each([
     ['off', 'on'],
     ['remote_apply', 'remote_apply'],
-  ])('commits durably if synchronous_commit is %s', async (given, used) => {
+  ])('overrides synchronous_commit only if it is off: the setting %s becomes %s', async (given, used) => {
     const { url } = await newDatabase(`synchronous_commit = ${given}`)
     const { rows } = await connections(url).transaction('write', (client) => client.query('SHOW synchronous_commit'))
     expect(rows).toEqual([{ synchronous_commit: used }])

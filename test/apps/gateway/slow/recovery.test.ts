@@ -84,7 +84,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect([await anchored(), await after.aside()]).toEqual([2, []])
   })
 
-  it('provides a proof for every record, even if a record was being submitted during the recovery', async () => {
+  it('proves both a lost record and one that was being submitted during the recovery', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     let beforeSending: (() => Promise<void>) | undefined
     const client = world.client(undefined, {

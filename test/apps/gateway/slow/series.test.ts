@@ -231,7 +231,7 @@ describe('a series from a gateway', () => {
     ['series?from=1&to=2&usr=ann', 'unknown parameter usr'],
     ['series?from=1&to=2&user=a&user=b', 'repeated'],
     ['series?from=1&to=2&counters=1,x', 'whole number'],
-  ])('is refused for %s', async (query, detail) => {
+  ])('is refused for the invalid request %s', async (query, detail) => {
     expect(await (await start()).json(`/v1/instruments/a/${query}`)).toMatchObject({
       status: 400,
       detail: expect.stringContaining(detail),

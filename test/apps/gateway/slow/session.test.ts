@@ -203,8 +203,8 @@ describe('the client id', () => {
     })
   })
 
-  describe.each([true, false])('with a broker that gives the reason: %s', (givesReason) => {
-    it('is reported as the cause if two gateways share it', async () => {
+  describe.each([true, false])('(broker sends a disconnect reason: %s)', (givesReason) => {
+    it('is reported as the cause of the disconnects if two gateways share it', async () => {
       const broker = Object.assign(await Broker.start(), { givesReason })
       const pair = [await start(broker, { clientId: 'twin' }), await start(broker, { clientId: 'twin' })]
       const cause = /another client with the client id twin/

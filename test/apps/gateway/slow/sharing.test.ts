@@ -84,7 +84,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
   })
 
   it.each(MODES)(
-    'anchor a record once if both receive it at the same time, even after the leader stops: %s',
+    'anchor a record once if both receive it at the same time, and keep anchoring after the leader stops (%s mode)',
     async (mode) => {
       const [meter, anchored] = [await world.enrol(), await world.counting()]
       const [leader, other] = await pair(world, { ...newPlace(), mode })
@@ -197,29 +197,32 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await expect(paused.query('COMMIT')).rejects.toThrow()
   })
 
-  it.each(MODES)('all report the data that was lost when the database was restored from a backup: %s', async (mode) => {
-    const [meter, place] = [await world.enrol(), newPlace()]
-    const leader = await world.startArchive({ ...place, mode })
-    const other = await world.start({ ...place, mode })
-    await leader.deliver(hourly(meter, 1))
-    await leader.drained()
-    const tables = ['', ...TABLES.map((it) => `_${it}`)].map((it) => `${place.schema}.etalon_gateway${it}`)
-    const forAll = (statement: (table: string) => string) =>
-      postgres.query(`LOCK ${tables[0]}; ${tables.map(statement).join(';')}`)
-    await forAll((it) => `CREATE TABLE ${it}_backup AS TABLE ${it}`)
-    await other.deliver(hourly(meter, 2, 4))
-    await other.close()
-    expect((await other.health()).warnings).toEqual({})
-    await forAll((it) => `DELETE FROM ${it}; INSERT INTO ${it} TABLE ${it}_backup`)
-    for (const gateway of [leader, other]) {
-      expect(await gateway.warning('lost-commits')).toContain('acknowledged deliveries may be lost')
-      await eventually(
-        async () => /lacks 3 records/.test((await gateway.health()).warnings['missing-records'] ?? ''),
-        'the count',
-      )
-      await problem(gateway, 'archive', /behind the ledger/)
-    }
-  })
+  it.each(MODES)(
+    'all report the data that was lost when the database was restored from a backup (%s mode)',
+    async (mode) => {
+      const [meter, place] = [await world.enrol(), newPlace()]
+      const leader = await world.startArchive({ ...place, mode })
+      const other = await world.start({ ...place, mode })
+      await leader.deliver(hourly(meter, 1))
+      await leader.drained()
+      const tables = ['', ...TABLES.map((it) => `_${it}`)].map((it) => `${place.schema}.etalon_gateway${it}`)
+      const forAll = (statement: (table: string) => string) =>
+        postgres.query(`LOCK ${tables[0]}; ${tables.map(statement).join(';')}`)
+      await forAll((it) => `CREATE TABLE ${it}_backup AS TABLE ${it}`)
+      await other.deliver(hourly(meter, 2, 4))
+      await other.close()
+      expect((await other.health()).warnings).toEqual({})
+      await forAll((it) => `DELETE FROM ${it}; INSERT INTO ${it} TABLE ${it}_backup`)
+      for (const gateway of [leader, other]) {
+        expect(await gateway.warning('lost-commits')).toContain('acknowledged deliveries may be lost')
+        await eventually(
+          async () => /lacks 3 records/.test((await gateway.health()).warnings['missing-records'] ?? ''),
+          'the count',
+        )
+        await problem(gateway, 'archive', /behind the ledger/)
+      }
+    },
+  )
 
   it('keep records for the longest --keep, and warn until they agree', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
@@ -255,7 +258,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
   })
 
-  it("read a hold's data only once, however many closings it covers", async () => {
+  it("do not reread a hold's data for each closing that they delete", async () => {
     const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     for (let counter = 1; counter <= 6; counter++) {

@@ -51,7 +51,7 @@ function ocmfSession({ key, serial }: Meter, counter: number, times: readonly st
 const PRINTED = '1TST0000000042'
 const [short, long] = [testKey('secp192r1', 5_101), testKey('p256', 5_102)]
 
-describe('a bill that matches in the plain file', () => {
+describe('a bill that matches a file of signed records', () => {
   it.each<[string, Partial<Meter>, string, (meter: Meter) => string[]]>([
     ['Mennekes', { key: short, serial: '0901545354000000002a' }, '250 Wh', ({ key }) => [mennekesXml(key)]],
     ['Isabellenhütte', { key: long, serial: PRINTED }, '500 Wh', ({ key }) => [isaSml(key)]],
@@ -68,16 +68,30 @@ describe('a bill that matches in the plain file', () => {
       '2500 Wh',
       (meter) => [ocmfSession(meter, 1, ['2026-03-01T10:00:00,000+0100 U', '2026-03-01T11:00:00,000+0100 R'])],
     ],
-  ])('also matches in a series, and when checked as a single session: %s', async (_, traits, billed, recordsOf) => {
-    const meter = newMeter(traits)
-    const records = recordsOf(meter)
-    const plain = await verifyEvidence(records.join('\n'), { billed, publicKey: meter.key.key, curve: meter.key.curve })
-    expect(plain).toMatchObject({ bill: { verdict: 'matches' } })
-    const ask = await wholeWay(meter, records)
-    expect(await ask(AROUND, { billed })).toMatchObject({ valid: true, complete: false, bill: { verdict: 'matches' } })
-    expect(await ask(AROUND, { billed, session: true })).toMatchObject({ complete: true, bill: { verdict: 'matches' } })
-    expect((await ask(AROUND, { billed: '99 kWh' })).bill?.verdict).toBe('undecided')
-  })
+  ])(
+    'also matches their series, both for a period and as a single session (%s)',
+    async (_, traits, billed, recordsOf) => {
+      const meter = newMeter(traits)
+      const records = recordsOf(meter)
+      const plain = await verifyEvidence(records.join('\n'), {
+        billed,
+        publicKey: meter.key.key,
+        curve: meter.key.curve,
+      })
+      expect(plain).toMatchObject({ bill: { verdict: 'matches' } })
+      const ask = await wholeWay(meter, records)
+      expect(await ask(AROUND, { billed })).toMatchObject({
+        valid: true,
+        complete: false,
+        bill: { verdict: 'matches' },
+      })
+      expect(await ask(AROUND, { billed, session: true })).toMatchObject({
+        complete: true,
+        bill: { verdict: 'matches' },
+      })
+      expect((await ask(AROUND, { billed: '99 kWh' })).bill?.verdict).toBe('undecided')
+    },
+  )
 })
 
 describe("a charging station's series", () => {

@@ -173,15 +173,18 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     return { expected, own, psql: await psql }
   }
 
-  it.each(linesOf(LIKE_PSQL))('behave as in psql: %s', async (line) => {
+  it.each(linesOf(LIKE_PSQL))('have the same outcome as with psql (outcome, URL, environment): %s', async (line) => {
     const { expected, own, psql } = await tryBoth(line)
     expect([own, psql]).toEqual([expected, expected.replace(/refused|away/, 'failed')])
   })
 
-  it.each(linesOf(UNLIKE_PSQL))('never fall back to plain text: %s', async (line) => {
-    const { expected, own, psql } = await tryBoth(line)
-    expect([own, psql]).toEqual([expected, 'plain'])
-  })
+  it.each(linesOf(UNLIKE_PSQL))(
+    'do not fall back to plain text if a root certificate is given, unlike psql: %s',
+    async (line) => {
+      const { expected, own, psql } = await tryBoth(line)
+      expect([own, psql]).toEqual([expected, 'plain'])
+    },
+  )
 
   it('are opened on demand, up to the pool size', async () => {
     const pool = poolOf(undefined, 2)

@@ -38,11 +38,11 @@ describe('a log of tank levels', () => {
   it.each([
     ['decimal commas', logOf('Zeit (s);Tankfüllstand (%)', (it, i) => `${i};${comma(it)}`)],
     ['one column', logOf('Füllstand in %', comma)],
-    ['Portuguese', logOf('Hora;Nível de combustível', (it, i) => `10:00:${10 + i};${comma(it)} %`)],
-    ['the level in the middle', logOf('Time,Fuel level (%),Air (C)', (it, i) => `${i},${it},${30 + i},`)],
+    ['Portuguese column titles', logOf('Hora;Nível de combustível', (it, i) => `10:00:${10 + i};${comma(it)} %`)],
+    ['the level in the middle column', logOf('Time,Fuel level (%),Air (C)', (it, i) => `${i},${it},${30 + i},`)],
     ['per cent and litres', logOf('Fuel level input (%),Fuel level input (L)', (it) => `"${it}","${it / 3}"`)],
     [
-      'the columns of Torque',
+      "the Torque app's columns",
       logOf(
         'Device Time, Fuel Remaining (Calculated from vehicle profile)(%),Fuel Level (From Engine ECU)(%)',
         (it, i) => `04-Mar-2026 10:00:${10 + i}.500,50,${i === 2 ? '-' : it}`,
@@ -54,7 +54,7 @@ describe('a log of tank levels', () => {
 
   it.each([
     [
-      'the long layout',
+      'one row per signal',
       logOf('SECONDS;PID;VALUE;UNITS;', (it, i) => `${i};Fuel level input;${it};%;\n${i};Engine RPM;800;rpm;`),
     ],
     ['a title', `# StartTime = 03/04/2026 10:00:00 AM\n${plain()}`],
@@ -171,7 +171,7 @@ describe('a log of tank levels', () => {
     expect(readTankLog(text, {}, TANK).notes).toEqual([expect.stringContaining('--dates')])
   })
 
-  it('gives a result or a coded error, whatever it contains', () => {
+  it('gives a result or a coded error after random edits', () => {
     const piece = fc.oneof(
       fc.constantFrom(...',;\t"\n\r-%#{', '1e999', '1.234', '31/02/2026', '2026-03-04 25:61', 'PID,VALUE', 'Odometer'),
       fc.string({ unit: 'binary', maxLength: 8 }),
@@ -215,7 +215,7 @@ describe('fuel that is burnt around a refuel', () => {
     ['6 days lie between', apart('Date', ['46036.5', '46042.5']), {}],
     ['3 hours lie between', apart('Time,Trip distance (km)', ['08:00,0', '11:00,0']), {}],
     ['from one sample to the next', plain([24, 23, 22, 21, 20, 70, 69, 68, 67, 66]), {}],
-  ])('is refused with "%s"', (cause, text, options) => {
+  ])('causes the log to be refused with "%s"', (cause, text, options) => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
@@ -236,12 +236,16 @@ describe('a tank log with additional columns', () => {
   }
 
   it.each([
-    ['ends while it is parked', timed('Ignition,Fuel (%)', [40, '1,40'], [40, '0,86']), []],
-    ['begins while it is parked', timed('Zündung,Fuel (%)', [40, 'aus,5'], [40, 'an,40']), []],
-    ['shows a fixed value near the true one', timed('ACC,Fuel (%)', [9, 'on,40'], [9, 'off,86'], [9, 'on,80']), [20]],
+    ['is parked when the log ends', timed('Ignition,Fuel (%)', [40, '1,40'], [40, '0,86']), []],
+    ['is parked when the log begins', timed('Zündung,Fuel (%)', [40, 'aus,5'], [40, 'an,40']), []],
+    [
+      'reports a fixed level near the true one while the ignition is off',
+      timed('ACC,Fuel (%)', [9, 'on,40'], [9, 'off,86'], [9, 'on,80']),
+      [20],
+    ],
     ['measures with the ignition off', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,40'], [9, '0,70']), [15]],
-    ['sleeps while it is filled', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,70'], [9, '1,70']), [15]],
-    ['ends in a dip', timed('Fuel (%)', [40, '40'], [40, '70'], [90, '5']), [15]],
+    ['is refuelled with the ignition off', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,70'], [9, '1,70']), [15]],
+    ['reports a dip in the level at the end of the log', timed('Fuel (%)', [40, '40'], [40, '70'], [90, '5']), [15]],
     ['parks often', timed('Fuel (%)', [9, '40'], [90, '86'], [9, '40'], [90, '86'], [9, '40']), []],
   ])('yields only real refuels if the vehicle %s', (_, text, litres) => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
@@ -310,7 +314,7 @@ describe('a tank log with additional columns', () => {
     ['dates', logOf('Time,Fuel (%)', (it, i) => `2019-03-04 10:00:${10 + i},${it}`)],
     ['ambiguous dates', logOf('Time,Fuel (%)', (it, i) => `04/03/2019 10:00:${10 + i},${it}`)],
     ['Unix times', logOf('Time,Fuel (%)', (it, i) => `${1_551_693_600 + i},${it}`)],
-    ['days of a spreadsheet', logOf('Time,Fuel (%)', (it, i) => `${43_528.4 + i / 1e4},${it}`)],
+    ['spreadsheet serial dates', logOf('Time,Fuel (%)', (it, i) => `${43_528.4 + i / 1e4},${it}`)],
     ['a date above the header', `# StartTime = 03/04/2019 10:00:00 AM\n${plain()}`],
   ])('warns if a refuel is dated far in the past or in the future, based on %s', (_, text) => {
     const reasonsAt = (day: string) =>

@@ -20,7 +20,7 @@ const minutes = fc
   .map((it) => it * 60_000)
 
 describe('the table parsers', () => {
-  it('return the cells that were written, with any separator and encoding', () => {
+  it('return the cells that were written, with four separators and three encodings', () => {
     const cell = fc.string({ unit: fc.constantFrom(...'aä1 ,;|\t"\n.') }).map((it) => `x${it}x`)
     const rows = fc.array(fc.tuple(cell, cell, cell), { minLength: 1, maxLength: 5 })
     const encodings = fc.constantFrom('utf8', 'utf16le', 'latin1')
@@ -32,7 +32,7 @@ describe('the table parsers', () => {
     fc.assert(property, SEEDED)
   })
 
-  it("preserve every digit of a number in any locale's format", () => {
+  it('preserve every digit of a number in German, Brazilian or US format', () => {
     const property = fc.property(
       fc.bigInt(0n, 10n ** 24n),
       fc.nat(999_999),
@@ -46,7 +46,7 @@ describe('the table parsers', () => {
     fc.assert(property, SEEDED)
   })
 
-  it("parse dates in any locale's format", () => {
+  it('parse dates in German, Brazilian and US formats', () => {
     const formats = LOCALES.flatMap(([locale, , order]) =>
       (['short', 'medium'] as const).map((dateStyle) => {
         return [new Intl.DateTimeFormat(locale, { dateStyle, timeStyle: 'medium', timeZone: 'UTC' }), order] as const
@@ -90,7 +90,7 @@ describe.each<[string, (text: string) => unknown]>([
     }
   }
 
-  it('returns a result or a coded error for any edit of a file', () => {
+  it('returns a result or a coded error for randomly edited files', () => {
     const piece = fc.oneof(
       fc.constantFrom(...',;\t"\n\r-#:', '1e999', '1.234', '0000', '9999', '24:00', '+99:99', ' - ', '(UTC+99)'),
       fc.string({ unit: 'binary', maxLength: 8 }),
@@ -105,7 +105,7 @@ describe.each<[string, (text: string) => unknown]>([
     expect([...outcomes].sort()).toEqual(['cli/bad-table', 'result'])
   })
 
-  it('returns a result or a coded error for any bytes', () => {
+  it('returns a result or a coded error for random bytes', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(outcomeOf(tableText(bytes))).toMatch(/^(?:result|cli\/bad-(?:table|arguments))$/)
     })

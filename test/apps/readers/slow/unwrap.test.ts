@@ -121,8 +121,8 @@ describe('merged cells', () => {
   }
 
   it.each([
-    ['a text over rows', 'B1:B2', ['a;gas', 'b;'], 'a;gas\nb;gas\n'],
-    ['a number over rows', 'B1:B2', ['a;5', 'b;'], 'a;5\nb;#MERGED!\n'],
+    ['text that spans rows', 'B1:B2', ['a;gas', 'b;'], 'a;gas\nb;gas\n'],
+    ['a number that spans rows', 'B1:B2', ['a;5', 'b;'], 'a;5\nb;#MERGED!\n'],
     ['a record that is two rows high', 'A1:A2 B1:B2', ['a;5', ';', 'b;6'], 'a;5\n\nb;6\n'],
     ['a heading', 'A1:B1', ['March;', 'time;kWh'], 'March;\ntime;kWh\n'],
     ['a title above values', 'B1:C1', ['time;energy;', 'noon;5;W'], 'time;energy;\nnoon;5;W\n'],
@@ -165,7 +165,7 @@ describe('a ZIP archive', () => {
 
   it.each<[string, Buffer, string?]>([
     ['an absolute path', zip({ '/export/a.csv': '1' })],
-    ['a drive, and a path upwards', zip({ 'C:\\a.csv': '1', '../b.csv': '2' }), 'C:/a.csv'],
+    ['a drive letter and a ../ path', zip({ 'C:\\a.csv': '1', '../b.csv': '2' }), 'C:/a.csv'],
     ['its root as an entry', zip({ '/': '', a: '1', '._a': '2' })],
     ['padding at its end', Buffer.concat([zip({ a: '1' }), Buffer.alloc(500)])],
     ['a name in UTF-8', unflagged('Zähler.csv'), 'Zähler.csv'],
@@ -267,7 +267,7 @@ describe('evidence inside a ZIP or PDF file', () => {
     await expect(parts[0]?.read()).rejects.toThrow('bytes when unpacked')
   })
 
-  it('is refused if the PDF is truncated at any point', async () => {
+  it('is refused if the PDF is truncated near its start, in the middle, near its end or in a later revision', async () => {
     const whole = pdf(NAMED)
     const revised = Buffer.concat([whole, Buffer.from('\n2 0 obj\n<</Length 900>>\nstream\nab')])
     for (const bytes of [whole.subarray(0, 60), whole.subarray(0, 300), whole.subarray(0, -40), revised]) {

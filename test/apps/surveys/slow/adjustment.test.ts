@@ -100,7 +100,7 @@ describe('a station whose customers refuel in an atypical way', () => {
         sensor: (litres) => Math.max(12, litres),
       },
     ],
-  ])('is flagged as a lead only if it under-delivers: %s', async (_, world) => {
+  ])('is flagged as a lead by calculation 3 only if it under-delivers: %s', async (_, world) => {
     expect((await oddStation(world, world.isPool ? 2 : 1)).verdict).toBe('lead')
     const honest = await oddStation(world)
     expect([honest.verdict, Math.abs(honest.deviationPpm) < 25_000]).toEqual(['inconclusive', true])
@@ -151,7 +151,7 @@ describe('the calculation version', () => {
     ])
   })
 
-  it('is rejected for a pool if it supports only fleets', async () => {
+  it('is rejected for a pool if it is 1, which supports only fleets', async () => {
     const pool = statement({ ...TOP_UPS, isPool: true })
     const { exit, stderr } = await inProcess('fuel', 'survey', pool, '--calculation', '1')
     expect([exit, stderr]).toEqual([2, expect.stringContaining('need calculation 2 or 3')])

@@ -45,7 +45,12 @@ const drifting: Habit = (random) => (day) => ({
 
 describe('version 4 of the survey calculation', () => {
   it.each<[string, Habit, SurveyMethod[], RegExp]>([
-    ['card limits elsewhere', HABITS.cardLimit, ['counter'], /the fuel balance confirms it, with -(9|10)\.\d %/],
+    [
+      'the effect of card limits at other stations',
+      HABITS.cardLimit,
+      ['counter'],
+      /the fuel balance confirms it, with -(9|10)\.\d %/,
+    ],
     ['a sloping forecourt', HABITS.slope, ['level'], /no fuel balance confirms it.* excludes [56]/],
     ['new tanks', HABITS.newTanks, ['level'], /no fuel balance confirms it/],
     ['drifting sensors', drifting, ['level'], /no fuel balance confirms it/],

@@ -131,10 +131,10 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
 
   it.each<[string, Genesis, string, string?]>([
     ['a receipt after a view change and a recovery', released, fixture('receipts/after-recovery')],
-    ['a receipt with a proof', released, fixture('receipts/pki'), fixture('files/meter.proof')],
-    ['a state', released, fixture('files/absent.proof')],
-    ['a record of a batch with a proof', released, fixture('files/batch-record'), fixture('files/meter.proof')],
-    ['a record of a fleet', released, fixture('files/fleet-record')],
+    ['a receipt with a state proof', released, fixture('receipts/pki'), fixture('files/meter.proof')],
+    ['a state proof', released, fixture('files/absent.proof')],
+    ['a batch record with a state proof', released, fixture('files/batch-record'), fixture('files/meter.proof')],
+    ['a fleet record', released, fixture('files/fleet-record')],
     ['an export of the logbook', released, fixture('files/log-export')],
     ['a series', own, series],
     ['a series with a proof', own, series, instrumentAt(2_000)],
@@ -286,7 +286,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     it.each([
       ['before the stamp', -1_000, voided],
       ['within the accuracy of the stamp', 60_000, voided],
-      ['after that', 61_000, { revocation: 'not-revoked' }],
+      ['after the accuracy interval', 61_000, { revocation: 'not-revoked' }],
     ])("is proven only if the stamp predates the authority's retirement (retired %s)", async (_, afterMs, expected) => {
       const tsa = await newAuthority({ settings: ['accuracy = secs:60'] })
       const verify = await stampedBy(tsa)

@@ -142,6 +142,6 @@ it.each([
   ['1,234.500', '01234.500'],
   ['1.234.567 Wh', '1234567 Wh'],
   ['3 500', '3500'],
-])('a page parses the amount %s as %s, regardless of its language', (typed, amount) => {
+])('the dashboard normalizes the typed amount %s to %s', (typed, amount) => {
   expect(withDecimalPoint(typed)).toBe(amount)
 })

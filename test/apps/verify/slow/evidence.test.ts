@@ -83,7 +83,7 @@ describe('an evidence file from a network', () => {
     expect(await verdictOf(changed, NETWORK)).toBe(result)
   })
 
-  it.each(FILES)('rejects options that belong to another file type: %s', async (_, path) => {
+  it.each(FILES)('of kind %s is refused with options that belong to another file type', async (_, path) => {
     for (const name of ['publicKey', 'trust', 'crl'])
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
@@ -125,7 +125,7 @@ describe('signed records', () => {
     ['a container', container(record, record), 'valid'],
     ['a container with one changed record', container(record, changed), 'invalid'],
     ['an empty container', container(), 'invalid'],
-  ])('are verified with the given key: %s', async (_, file, result) => {
+  ])('get the expected verdict with the given key: %s', async (_, file, result) => {
     expect(await verdictOf(file, { publicKey: key.key })).toBe(`${result} records`)
   })
 

@@ -77,7 +77,7 @@ describe('a series at its size limits', () => {
     expect([findings.length, segments.length]).toEqual([2 * (count - 1), count])
   })
 
-  it('may contain a very large number of registers', async () => {
+  it('may contain thousands of registers', async () => {
     const count = shortOrLong(8, 512)
     const values = (page: number) =>
       Array.from(

@@ -54,7 +54,7 @@ describe('the Paillier implementation', () => {
   })
 })
 
-describe('a modulus', () => {
+describe('a Paillier modulus', () => {
   const [first] = keys as readonly [Key]
   const n = fromDigits(first.n)
   const secret = secretOf(first)
@@ -126,7 +126,7 @@ describe('a modulus', () => {
   })
 })
 
-describe('a ciphertext', () => {
+describe('a Paillier ciphertext', () => {
   const [first] = keys as readonly [Key]
   const n = fromDigits(first.n)
 
