@@ -9,6 +9,12 @@ export const LABEL = 'simulated, without CPU time'
 /** Units by the suffix of a setting's name. */
 const UNITS = { Mbit: ' Mbit/s', Bytes: ' B', Seconds: ' s', rate: '/s' }
 
+const SITES: Readonly<Record<Settings['sites'], string>> = {
+  lan: 'on a LAN',
+  europe: 'across Europe',
+  world: 'worldwide',
+}
+
 export interface Run {
   /** Its scenario or published plot; empty in a sweep. */
   readonly name: string
@@ -21,10 +27,17 @@ export interface Run {
 export const varyingIn = (runs: readonly Pick<Run, 'settings'>[]): readonly (keyof Settings)[] =>
   SETTING_NAMES.filter((name) => new Set(runs.map(({ settings }) => settingText(settings[name]))).size > 1)
 
-/** Describes some settings, such as "replicas 4, uplink 10 Mbit/s". */
+/** Describes some settings, such as "4 replicas, uplink 10 Mbit/s". */
 export function labelOf(settings: Settings, names: readonly (keyof Settings)[]): string {
-  const unitOf = (name: string): string => Object.entries(UNITS).find(([suffix]) => name.endsWith(suffix))?.[1] ?? ''
-  return names.map((name) => `${OPTIONS[name].flag} ${settingText(settings[name])}${unitOf(name)}`).join(', ')
+  return names.map((name) => phraseOf(settings, name)).join(', ')
+}
+
+function phraseOf(settings: Settings, name: keyof Settings): string {
+  if (name === 'replicas') return `${settings.replicas} replicas`
+  if (name === 'sites') return SITES[settings.sites]
+  if (name === 'seconds') return `measured for ${settings.seconds} s`
+  const unit = Object.entries(UNITS).find(([suffix]) => name.endsWith(suffix))?.[1] ?? ''
+  return `${OPTIONS[name].flag} ${settingText(settings[name])}${unit}`
 }
 
 /** Returns a run's row in results.csv and in the JSON output. */
