@@ -86,8 +86,10 @@ for (const space of LEDGER_SPACES) {
   })
 
   test(`ledger verification reports a missing ${space} row, unless the row is redundant`, async () => {
-    const database = await written()
-    for (const [key] of await database.iterator(spaceRange(space)).all()) {
+    const database = await (space === 'journal' ? crashed() : written())
+    const rows = await database.iterator(spaceRange(space)).all()
+    expect(rows).not.toEqual([])
+    for (const [key] of rows) {
       const copy = await copyOf(database)
       await copy.del(key)
       // A certificate of a lower height is not needed if a later one covers the height.
