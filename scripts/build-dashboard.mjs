@@ -140,7 +140,14 @@ const common = {
   ],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
-const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }
+const settings = {
+  emptyOutDir: true,
+  reportCompressedSize: false,
+  chunkSizeWarningLimit: 800,
+  modulePreload: false,
+  // The timings would appear in the output of `npm start` on a slow machine.
+  rolldownOptions: { checks: { bundlerTimings: false } },
+}
 
 // Relative addresses also work under the path prefix of a proxy.
 const dashboard = await build({ ...common, base: './', build: { ...settings, outDir: out } })
@@ -155,7 +162,7 @@ const page = await build({
     ...settings,
     outDir: alone,
     cssCodeSplit: false,
-    rolldownOptions: { input, output: { codeSplitting: false } },
+    rolldownOptions: { ...settings.rolldownOptions, input, output: { codeSplitting: false } },
   },
 })
 const inlined = readFileSync(join(alone, 'verify.html'), 'utf8')

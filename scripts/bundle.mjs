@@ -59,8 +59,9 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
     external: EXTERNAL,
     plugins: [pinoOutside(), sealedOutside(folder), ...plugins],
     makeAbsoluteExternalsRelative: false,
-    // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails.
-    checks: { eval: false },
+    // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails. The timings would appear in the output
+    // of `npm start` on a slow machine.
+    checks: { eval: false, bundlerTimings: false },
   })
   rmSync(folder, { recursive: true, force: true })
   const comments = { jsdoc: false, legal: true }
