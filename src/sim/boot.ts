@@ -12,13 +12,13 @@ import type {
   Transport,
   WriteAheadLog,
 } from '../protocol/ports.js'
-import type { Genesis, HeightRanges, ReplicaId } from '../protocol/types/index.js'
+import type { Genesis, ReplicaId } from '../protocol/types/index.js'
 import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
 import { busyRuntime } from './adapters/busy-runtime.js'
 import type { SimCrypto } from './adapters/crypto.js'
 import { unreliableWorkers } from './adapters/workers.js'
-import { ObservedLedger } from './checks/observed-ledger.js'
+import { ObservedLedger, type OnHeld } from './checks/observed-ledger.js'
 import { DEPLOYED } from './clients/deployed-code.js'
 import type { Monitor } from './conformance/monitor.js'
 import { genesisBlock, organizationName } from './genesis.js'
@@ -101,7 +101,7 @@ export interface Life {
   /** Checks conformance with the specification. `undefined` if this machine is not checked. */
   readonly monitor: Monitor | undefined
   readonly onWritten: (block: NewBlock) => void
-  readonly onHeld: (held: HeightRanges) => void
+  readonly onHeld: OnHeld
   readonly onHalt: (error: unknown) => void
   readonly onCount: (name: string, amount: number) => void
   readonly onContractFault: (text: string) => void

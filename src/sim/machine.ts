@@ -48,6 +48,8 @@ export interface Machine {
   running: Running | undefined
   /** Set if it counts among the f machines that may fail, for example because its disk lost synced data. */
   faulty: boolean
+  /** Set once a bit of its ledger has been flipped. It stays set, because a restored backup may contain that bit. */
+  hadLedgerRot: boolean
   /**
    * Set if a second machine has its key, or if its disk is an undetected old copy. Checkers then ignore what it holds
    * and sends.
@@ -100,6 +102,7 @@ export function newMachine(
     process: undefined,
     running: undefined,
     faulty: false,
+    hadLedgerRot: false,
     byzantine: false,
     twin: false,
     forgetful: false,

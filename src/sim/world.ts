@@ -218,7 +218,7 @@ export class World {
       votesLost,
       monitor: this.#skipsCostlyChecks ? undefined : this.conformance.monitorOf(machine),
       onWritten: (block) => this.#onWritten(machine, block),
-      onHeld: (held) => this.#onHeld(machine, process, held),
+      onHeld: (held, damaged) => this.#onHeld(machine, process, held, damaged),
       onHalt: (error) => this.#onHalt(machine, process, error),
       onCount: (name, amount) => this.#onCount(machine, name, amount),
       onContractFault: (text) => this.violate('crash', machine.address, text),
@@ -239,9 +239,14 @@ export class World {
     this.events.written(machine, { height: header.height, hash, transactions })
   }
 
-  /** Checks that a full replica never loses a block unless its disk is faulty (rule H1). */
-  #onHeld(machine: Machine, process: SimProcess, held: HeightRanges): void {
+  /**
+   * Checks that a full replica never loses a block unless its disk is faulty (rule H1), and that only bit rot damages a
+   * block. Without the second check, repair from peers would hide a write that is not crash-safe.
+   */
+  #onHeld(machine: Machine, process: SimProcess, held: HeightRanges, damaged: HeightRanges): void {
     if (process.dead) return
+    if (damaged.length > 0 && !machine.hadLedgerRot && !machine.faulty)
+      this.violate('history-lost', machine.address, `blocks ${rangesText(damaged)} are damaged on a healthy disk`)
     const lost = difference(machine.held, held)
     machine.held = held
     const isFull = snapshotsOf(machine.id, this.#boot.snapshots).retainBlocks === undefined

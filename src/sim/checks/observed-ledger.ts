@@ -10,20 +10,24 @@ import {
   type ViewLink,
 } from '../../protocol/types/index.js'
 
+/** Receives the heights that a ledger holds, and those among them that are marked as damaged. */
+export type OnHeld = (held: HeightRanges, damaged: HeightRanges) => void
+
 /** A ledger that reports every block that became durable, and which blocks it holds after opening and after each change. */
 export class ObservedLedger implements Ledger {
   readonly #ledger: Ledger
   readonly #onBlock: (block: NewBlock) => void
-  readonly #onHeld: (held: HeightRanges) => void
+  readonly #onHeld: OnHeld
 
-  constructor(ledger: Ledger, onBlock: (block: NewBlock) => void, onHeld: (held: HeightRanges) => void) {
+  constructor(ledger: Ledger, onBlock: (block: NewBlock) => void, onHeld: OnHeld) {
     this.#ledger = ledger
     this.#onBlock = onBlock
     this.#onHeld = onHeld
     this.#reportHeld()
   }
 
-  #reportHeld = (): void => this.#onHeld(intersection(this.held(), heightsFrom(1, this.tip().header.height)))
+  #reportHeld = (): void =>
+    this.#onHeld(intersection(this.held(), heightsFrom(1, this.tip().header.height)), this.damaged())
 
   async append(run: readonly NewBlock[]): Promise<void> {
     await this.#ledger.append(run)

@@ -14,7 +14,9 @@ export type ViolationKind =
   | 'executed-twice'
   /** A client has a final receipt that a correct replica lacks. */
   | 'acknowledged-lost'
-  /** A replica that does not prune no longer has a block that it had written. */
+  /**
+   * A replica that does not prune no longer has a block that it had written, or a block is damaged on a healthy disk.
+   */
   | 'history-lost'
   /** The SDK gave the calling program a wrong result, or failed without a valid reason. */
   | 'client'

@@ -158,6 +158,7 @@ export class Faults {
         return
       case 'rot-ledger':
         machine.faulty = true
+        machine.hadLedgerRot = true
         world.kill(machine)
         machine.database.flipBit()
         return
