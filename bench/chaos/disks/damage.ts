@@ -67,23 +67,26 @@ export async function planHits(
     const table = random.pick(tablesOf(ledger, database))
     const hit = { replica, kind: random.pick(KINDS), table: table.name, offset: random.below(table.size) }
     if (!existsSync(join(ledger, table.name))) return false
-    if (database === 'contents') {
-      copyFileSync(join(ledger, table.name), join(scratch, table.name))
-      strike(scratch, hit)
-      const heights = (await findDamage(scratch, table))?.heights ?? []
-      const after = lost.with(replica, union(lost[replica] ?? [], heights))
-      if (after.reduce(intersection).length > 0) return false
-      lost = after
-    }
+    copyFileSync(join(ledger, table.name), join(scratch, table.name))
+    strike(scratch, hit)
+    // A hit on the main database can destroy a copy of a block too, because that database holds the headers.
+    const heights = (await findDamage(scratch, table))?.heights ?? []
+    const after = lost.with(replica, union(lost[replica] ?? [], heights))
+    if (after.reduce(intersection).length > 0) return false
+    lost = after
     hits.push(hit)
     return true
   }
+  const drawHit = async (replica: number, database: DatabaseFolder): Promise<void> => {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) if (await tryHit(replica, database)) return
+  }
+  // Draw this hit first. Afterwards, the victim could hold the last copy of a block, and be spared.
+  if (victim !== undefined) await drawHit(victim, '')
   for (let round = 0; round < 3; round++) {
     for (const replica of ledgers.keys()) {
       if (round > 0 && random.chance(0.5)) continue
-      for (let attempt = 0; attempt < ATTEMPTS && !(await tryHit(replica, 'contents')); ) attempt += 1
+      await drawHit(replica, 'contents')
     }
   }
-  if (victim !== undefined) await tryHit(victim, '')
   return hits
 }
