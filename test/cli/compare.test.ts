@@ -42,7 +42,7 @@ describe('the comparison of replicas', () => {
     expect(await settled(...others, replica(3, { 3: 'b' }))).toMatchObject({ divergent: 1 })
   })
 
-  it('counts replicas that do not return the block, even if none does', async () => {
+  it('counts a missing block as a divergence, even if it is missing on every replica', async () => {
     expect(await settled(replica(3, { 3: 'a' }), replica(3, {}))).toMatchObject({ divergent: 1 })
     expect(await settled(replica(3, {}), replica(3, {}), replica(3, {}))).toMatchObject({ divergent: 2 })
   })

@@ -125,7 +125,7 @@ describe('a method call', () => {
     }
   })
 
-  it('truncates long details without splitting a character', () => {
+  it('truncates long details, and replaces a split surrogate pair with U+FFFD', () => {
     const chain = trial((ctx) => ctx.refuse('trial/no', `${'x'.repeat(511)}😀`))
     const { detail } = run(chain).receipt
     expect(detail).toBe(`${'x'.repeat(511)}\ufffd`)

@@ -146,7 +146,7 @@ describe('P2: batches from peers', () => {
     expect(goesOn).toBe(true)
   })
 
-  it('in a lane that is too far ahead are accepted from other peers only if a proposal names them', () => {
+  it('are dropped if they are relayed for a lane that is too far ahead, unless a proposal names them', () => {
     const { one, give, named } = intake()
     for (let number = 1; number <= 18; number++) void give(full(FLOOD, number))
     const [left, wanted] = [full(FLOOD, 50), full(FLOOD, 51)]

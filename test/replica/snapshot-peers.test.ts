@@ -33,7 +33,7 @@ describe('a replica falls back from blocks to a snapshot', () => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it("T3: if it is below a recovery's base, even if the only survivor has pruned and f other peers are not ahead", () => {
+  it("T3: on a single pruned peer's claim, if it is below a recovery's base and f other members are not ahead", () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)

@@ -43,7 +43,8 @@ const REUSED_MS = 10_000
 /** The highest time limit that a replica can set for a program, in ms. Release 0.6.0 does not report its limit. */
 const PROGRAM_MS_MAX = 600_000
 /**
- * Time the SDK waits for one replica's attestation, whatever its time limit and its queue.
+ * Longest time the SDK waits by default for one replica's attestation, regardless of that replica's program time limit
+ * and queue length.
  * @limit ms: `measure/too-few-attesters`
  */
 const ATTESTATION_MS_MAX = 3_600_000

@@ -61,8 +61,8 @@ export const KEYS = {
   queued: (queue: Queue, number: number, member?: string): Key<readonly Delivery[]> =>
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
   /**
-   * The directory names whose entries have changed. They are kept until the set-aside entries waiting for them have
-   * been retried.
+   * The names whose entries in the instrument directory have changed. Each is kept until the quarantined deliveries
+   * that are waiting for it have been retried.
    */
   changedNames: 'changed-names' as Key<readonly string[]>,
   /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */

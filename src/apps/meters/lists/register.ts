@@ -45,8 +45,8 @@ function recordOf(cells: Cells): BareRecord | undefined {
 }
 
 /**
- * Describes how an instrument's registration differs from a row, or returns `undefined` if it matches. It compares the
- * first key, because that key may have been replaced since.
+ * Describes how an instrument's registration differs from a row, or returns `undefined` if it matches. The row's key is
+ * compared with the instrument's original key, because the row may predate a key rotation.
  */
 function differenceOf(
   { args, key }: Request<Registration>,

@@ -12,8 +12,8 @@ import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records
  */
 
 /**
- * Versions with device parameters that are tracked per software, until they are withdrawn or superseded.
- * @limit versions: The oldest one no longer keeps operators from using versions that lack its parameters.
+ * Number of versions with device parameters tracked per software. Each is tracked until it is withdrawn or superseded.
+ * @limit versions: The oldest is dropped, so operators may again use versions that lack its device parameters.
  */
 const TRACKED_VERSIONS_MAX = 16
 

@@ -114,7 +114,7 @@ describe('a station whose customers refuel in an atypical way', () => {
     expect(unlike.uncertaintyPpm).toBeGreaterThan(10 * alike.uncertaintyPpm)
   })
 
-  it('does not become a lead because its weekend customers only top up', async () => {
+  it('is not flagged as a lead when its weekend customers only top up', async () => {
     const tank: World['tank'] = (visit) =>
       TOP_UPS.tank({ ...visit, isOdd: visit.isOdd && new Date(visit.timeMs).getUTCDay() % 6 === 0 })
     expect((await oddStation({ ...TOP_UPS, tank }, 1)).contrast?.when).toBe('weekends')
