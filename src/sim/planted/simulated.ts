@@ -254,6 +254,7 @@ export const SIMULATED: readonly Mutant[] = [
     in: 'LevelLedger.#writeBlocks',
     find: '$FIRST.then(() => $SECOND)',
     replace: '$SECOND.then(() => $FIRST)',
+    firstSeed: 16,
   },
   {
     name: 'duty-off',
