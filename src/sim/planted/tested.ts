@@ -430,7 +430,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'The time of a speculative block expires the ids of executed transactions.',
     in: 'Executor.execute',
     find: 'return $BLOCK',
-    replace: 'this.#recent.add([], $BLOCK.sealed.header.timeMs); return $BLOCK',
+    replace: 'this.#window.add([], $BLOCK.sealed.header.timeMs); return $BLOCK',
     test: 'replica/exactly-once.test.ts',
   },
   {

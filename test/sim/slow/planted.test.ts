@@ -39,7 +39,8 @@ describe('planted bugs', () => {
   it.each(MUTANTS)('$name patches exactly one location in the compiled program, which remains valid', (mutant) => {
     const { code, planted } = placeOf(program, mutant)
     expect(planted).not.toBe(code)
-    expect(parseSync('planted.js', planted).errors).toEqual([])
+    // Semantic errors include the use of a private field that the class no longer has.
+    expect(parseSync('planted.js', planted, { showSemanticErrors: true }).errors).toEqual([])
   })
 })
 
