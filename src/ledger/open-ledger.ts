@@ -58,7 +58,7 @@ export type LedgerOptions = LedgerLocation & {
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   if ('path' in options) await refuseOlderFolder(options.path)
-  const storage = storageOf(options)
+  const storage = storageOf(options, options.logger)
   const databases = await reading(() => storage.open(readFormat))
   try {
     return await reading(() => openIn(databases, storage, options))

@@ -277,6 +277,8 @@ export interface ScrubStep {
   readonly damage: readonly Damage[]
   /** Number of damaged pages of the transaction index that this step restored from the blocks. */
   readonly repaired: number
+  /** How often the scrub's position or the damage marks could not be saved since the previous step. Default: 0. */
+  readonly failedSaves?: number
 }
 
 /**

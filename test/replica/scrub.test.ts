@@ -10,7 +10,7 @@ import { silent } from '../support/in-process.js'
 const RUN_MS = 200_000
 
 /** Runs a scrub in virtual time, in a pass of a given age. */
-async function scrubbing({ days, stepMs = 2, damage = [], error }) {
+async function scrubbing({ days, stepMs = 2, damage = [], failedSaves = [], error }) {
   const seen = { workMs: 0, modes: new Set(), events: [], counters: new CounterMap() }
   let ms = 0
   const clock = { nowMs: () => days * DAY_MS + ms, monotonicMs: () => ms, soon: (callback) => callback() }
@@ -22,7 +22,7 @@ async function scrubbing({ days, stepMs = 2, damage = [], error }) {
       ms += stepMs
       seen.workMs += stepMs
       seen.modes.add(isQuick ? 'quick' : 'thorough')
-      return { rows, wrapped: false, damage: [], repaired: 0 }
+      return { rows, wrapped: false, damage: [], repaired: 0, failedSaves: failedSaves.shift() }
     },
   }
   const scrub = new Scrub(
@@ -68,6 +68,12 @@ it('the scrub speeds up after damage, requests a restart for a damaged table, an
 it('the scrub retries every minute while too many files are open', async () => {
   const { events, counters } = await scrubbing({ days: 0, error: new Error('IO error: x: Too many open files') })
   expect([events, counters.get('scrub.postponed')]).toEqual([[], 4])
+})
+
+it('the scrub counts failed saves, and neither halts nor slows down', async () => {
+  const { events, counters, share } = await scrubbing({ days: 3, failedSaves: [2, 0, 1] })
+  expect([events, counters.get('scrub.unsaved')]).toEqual([[], 3])
+  expect(share).toBeCloseTo(0.05, 3)
 })
 
 it('the status and the metrics show the age of the last scrub pass and the damaged blocks', async () => {

@@ -16,6 +16,8 @@ export interface Setting {
 
 /** Files without which a replica may continue: diagnostics, the reserve, and snapshots. */
 const DISPENSABLE = /\/(LOG|running\.json|wal\.reserve)$|\/checkpoints\//
+/** Saving the scrub's position writes this file and syncs its folder. If that fails, a replica must warn and continue. */
+const SCRUB_FILES = /^data\/ledger(\/SCRUB\.new)?$/
 
 /** Returns the calls of an episode without a fault. */
 export function survey(setting: Setting): Promise<readonly Call[]> {
@@ -77,6 +79,11 @@ async function reactionOf(scene: Scene, { injection, file, syscall, thread }: Fa
     // D5: the log frees its reserve, and repeats the whole compaction.
     if (injection === 'ENOSPC' && thread === 'pool' && ['data', 'data/wal.new'].includes(file))
       return 'used its reserve'
+    if (SCRUB_FILES.test(file)) {
+      const warning = new RegExp(`${injection}.*"msg":"scrub file not saved"`)
+      await scene.until('the warning about the scrub file', () => warning.test(victim.log))
+      return 'warned'
+    }
     // A file that cannot be linked is copied.
     ok(DISPENSABLE.test(file) || syscall.startsWith('link'), 'it ignored the error')
     return 'continued'

@@ -8,7 +8,7 @@ import type { Database } from '../level/database.js'
 export const DAMAGE_NOTE = 'DAMAGE'
 export const SCRUB_NOTE = 'SCRUB'
 
-type NoteName = typeof DAMAGE_NOTE | typeof SCRUB_NOTE
+export type NoteName = typeof DAMAGE_NOTE | typeof SCRUB_NOTE
 
 /**
  * Small JSON files about the condition of a ledger. They are stored beside LevelDB's files, so they can be written when

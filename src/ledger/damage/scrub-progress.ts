@@ -86,7 +86,8 @@ export class ScrubProgress {
     try {
       await this.#notes.write(SCRUB_NOTE, { ...this.#position, ...this.#times })
     } catch {
-      // Ignore the error, since the disk may be full. At worst, the scrub repeats some work after a restart.
+      // `MonitoredNotes` reports the error. If the next save fails too, a restart only repeats some of the work.
+      this.#isSaved = false
     }
   }
 }

@@ -69,7 +69,8 @@ export class Scrubber {
     for (const height of index.unread.slice(0, 1))
       tally.damage.push({ height, detail: missing('content', height).message })
     const repaired = tally.repaired + Number(index.repair(REPAIR_READS_MAX))
-    return { rows: tally.rows, wrapped: next === undefined, damage: tally.damage, repaired }
+    const failedSaves = this.#databases.notes.takeFailures()
+    return { rows: tally.rows, wrapped: next === undefined, damage: tally.damage, repaired, failedSaves }
   }
 
   /** Verifies the first marked blocks of a range again. Returns the height at which to continue. */

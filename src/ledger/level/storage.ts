@@ -4,10 +4,12 @@ import { join } from 'node:path'
 import { assert } from '../../base/assert.js'
 import { EtalonError } from '../../base/errors.js'
 import { syncFolderInBackground } from '../../platform/files.js'
+import type { Logger } from '../../protocol/ports.js'
 import type { Digest, Height } from '../../protocol/types/index.js'
 import { asDamage, corrupt, isFailedCompaction } from '../corrupt.js'
 import { ANY_BLOCK, ANY_TABLE, DamageMarks } from '../damage/marks.js'
-import { type Notes, notesIn, notesOf } from '../damage/notes.js'
+import { MonitoredNotes } from '../damage/monitored-notes.js'
+import { notesIn, notesOf } from '../damage/notes.js'
 import { heightRange } from '../keyspaces.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import type { TableLoss } from '../tables/table-loss.js'
@@ -20,7 +22,7 @@ import { openLevel, openRepairing, refuseLocked, unavailable } from './open-leve
 /** The open storage of a ledger. */
 export interface Databases extends BothDatabases {
   readonly marks: DamageMarks
-  readonly notes: Notes
+  readonly notes: MonitoredNotes
   /** Absent for a database without files. */
   readonly tables?: TableWatch
   /** The damaged tables that were replaced while opening the ledger. */
@@ -117,11 +119,11 @@ export interface Storage {
   markCreated(networkId: Digest): Promise<void>
 }
 
-export function storageOf(location: LedgerLocation): Storage {
-  return 'path' in location ? diskStorage(location.path, location) : givenStorage(location.database)
+export function storageOf(location: LedgerLocation, logger?: Logger): Storage {
+  return 'path' in location ? diskStorage(location.path, location, logger) : givenStorage(location.database, logger)
 }
 
-function givenStorage(database: Database): Storage {
+function givenStorage(database: Database, logger?: Logger): Storage {
   return {
     async open() {
       await database.open()
@@ -129,7 +131,7 @@ function givenStorage(database: Database): Storage {
         const frozen = freeze(database)
         return { open: async () => frozen, close: frozen.close }
       }
-      const notes = notesOf(database)
+      const notes = new MonitoredNotes(notesOf(database), logger)
       const marks = new DamageMarks(notes)
       return {
         main: database,
@@ -147,10 +149,10 @@ function givenStorage(database: Database): Storage {
   }
 }
 
-function diskStorage(path: string, options: FolderOptions): Storage {
+function diskStorage(path: string, options: FolderOptions, logger?: Logger): Storage {
   const marker = join(path, MARKER_FILE)
   return {
-    open: (check) => openFolder(path, options, check),
+    open: (check) => openFolder(path, options, new MonitoredNotes(notesIn(path), logger), check),
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -160,14 +162,18 @@ function diskStorage(path: string, options: FolderOptions): Storage {
   }
 }
 
-async function openFolder(path: string, options: FolderOptions, check?: (main: Database) => void): Promise<Databases> {
+async function openFolder(
+  path: string,
+  options: FolderOptions,
+  notes: MonitoredNotes,
+  check?: (main: Database) => void,
+): Promise<Databases> {
   const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false } = options
   assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
   const name = copyOf ?? path
   const maxOpenFiles = Math.floor(openFilesMax / 2)
   const orUnavailable = (task: Promise<void>): Promise<void> =>
     task.catch((error: unknown) => Promise.reject(error instanceof EtalonError ? error : unavailable(name, error)))
-  const notes = notesIn(path)
   const marks = new DamageMarks(notes)
   const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
   await orUnavailable(repair.replaceTables('', () => refuseLocked(path, name)))

@@ -43,7 +43,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   rejected: 'Invalid messages from peers',
   rollbacks: 'Block executions rolled back',
   routes: 'Peer links opened over a hinted address, or moved to a better route',
-  scrub: 'Ledger rows scrubbed, found damaged or repaired, and scrub steps postponed after an error',
+  scrub:
+    'Ledger rows scrubbed, found damaged or repaired; scrub steps postponed after an error; and failed saves of the scrub files (`unsaved`)',
   search: 'Searches for the voters, and the answers, hints and connection changes that they skipped',
   sendRefused: 'Messages that could not be sent to a peer',
   'signatures-checked': 'Replica signatures checked',

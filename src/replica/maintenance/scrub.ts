@@ -121,10 +121,12 @@ export class Scrub {
   /** @returns whether the pass has ended */
   async #step(isQuick: boolean): Promise<boolean> {
     const { clock, counters, ledger, logger } = this.#modules
-    const { rows, wrapped, damage, repaired } = await ledger.scrub(SCRUB_ROWS_MAX, { nowMs: clock.nowMs(), isQuick })
+    const step = await ledger.scrub(SCRUB_ROWS_MAX, { nowMs: clock.nowMs(), isQuick })
+    const { rows, wrapped, damage, repaired, failedSaves = 0 } = step
     this.#counts.rows += rows
     this.#counts.rounds += Number(wrapped)
     counters.add('scrub.rows', rows)
+    if (failedSaves > 0) counters.add('scrub.unsaved', failedSaves)
     // Handle only index damage here. Everything else is reported once, through `takeDamage`.
     for (const one of damage) if (one.isIndex === true) this.#onDamage(one)
     if (repaired > 0) {

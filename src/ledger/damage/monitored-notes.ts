@@ -1,0 +1,45 @@
+import type { Logger } from '../../protocol/ports.js'
+import type { NoteName, Notes } from './notes.js'
+
+/**
+ * Logs and counts failed writes of notes. A replica keeps running without its notes, so nothing else would tell the
+ * operator that the disk rejects them.
+ *
+ * Invariant: every failure is counted and rethrown. Only the first of a note's consecutive failures is logged, because
+ * damage marks are retried on every tick.
+ */
+export class MonitoredNotes implements Notes {
+  readonly #notes: Notes
+  readonly #logger: Logger | undefined
+  readonly #failing = new Set<NoteName>()
+  #failures = 0
+
+  constructor(notes: Notes, logger?: Logger) {
+    this.#notes = notes
+    this.#logger = logger
+  }
+
+  read(name: NoteName): Readonly<Record<string, unknown>> {
+    return this.#notes.read(name)
+  }
+
+  async write(name: NoteName, note: object | undefined): Promise<void> {
+    try {
+      await this.#notes.write(name, note)
+    } catch (error) {
+      this.#failures += 1
+      if (!this.#failing.has(name)) this.#logger?.warn({ file: name, problem: String(error) }, 'scrub file not saved')
+      this.#failing.add(name)
+      throw error
+    }
+    if (this.#failing.has(name)) this.#logger?.info({ file: name }, 'scrub file saved again')
+    this.#failing.delete(name)
+  }
+
+  /** Returns the number of writes that have failed since the last call. */
+  takeFailures(): number {
+    const failures = this.#failures
+    this.#failures = 0
+    return failures
+  }
+}
