@@ -79,6 +79,12 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('wrong or unreadable on 1 record (1 Mar 2026, 16:00)')
   })
 
+  it('fails for a forged record, even if the bill states the energy between the genuine readings', async () => {
+    expect((await verify(GOOD, '--billed', '28.8 kWh')).exit).toBe(0)
+    const { exit, title } = await verify(withForgery(), '--billed', '28.8 kWh')
+    expect([exit, title]).toEqual([1, 'NOT VALID; the bill is NOT DECIDED'])
+  })
+
   it("adds up the transactions of a driver, and notes that other drivers' transactions are hidden", async () => {
     const { exit, title, text } = await verify(ofDriver(), '--billed', '19.75 kWh')
     expect([exit, title]).toEqual([0, 'valid, but INCOMPLETE; the bill matches'])

@@ -12,6 +12,8 @@ const NONE = [
   [3, {}],
 ] as const
 const MINUTES_10 = 600_000
+/** A turn that is just punctual. The turn clock starts at the first tick after a batch arrives. */
+const PUNCTUAL_MS = paceTurnMs + tickMs
 
 interface Leader {
   /** Time from the arrival of a batch to its proposal, and from there to finality, ms. */
@@ -71,6 +73,12 @@ describe('L4: the leader pace check', () => {
     expect(serve(new OneReplica(2), { turn, finish, heights: 600 })).toBeUndefined()
   })
 
+  it('tolerates turns that exceed the pace limit by one tick, but not by two', () => {
+    const noticedMs = paceTurnMs + 2 * tickMs
+    expect(serve(new OneReplica(2), { turn: () => PUNCTUAL_MS, heights: 400 })).toBeUndefined()
+    expect(serve(new OneReplica(2), { turn: () => noticedMs, heights: 400 })).toBeDefined()
+  })
+
   it('keeps a leader that pauses now and then', () => {
     const turn = (height: number) => (height % 100 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 1_000 })).toBeUndefined()
@@ -80,6 +88,23 @@ describe('L4: the leader pace check', () => {
     const turn = (height: number) => (height % 3 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 200 })).toBeDefined()
   })
+
+  it.each([
+    ['rare, long', 750],
+    ['frequent, short', 250],
+  ])(
+    'keeps a leader that is late less than a sixth of the time, and replaces one that exceeds it (%s delays)',
+    (_, lateMs) => {
+      const replacedAfterMs = (lateShare: number) => {
+        // Each cycle has one late proposal, and enough punctual ones to make up the rest of the time.
+        const cycle = Math.round((lateMs / lateShare - lateMs) / PUNCTUAL_MS)
+        const turn = (height: number) => PUNCTUAL_MS + (height % cycle === 0 ? lateMs : 0)
+        return serve(new OneReplica(2), { turn, heights: 1_500 })
+      }
+      expect(replacedAfterMs(0.15)).toBeUndefined()
+      expect(replacedAfterMs(0.19)).toBeDefined()
+    },
+  )
 
   it('does not count network latency as lateness', () => {
     const one = new OneReplica(2)

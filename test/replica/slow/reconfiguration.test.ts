@@ -33,6 +33,14 @@ function sameBlocks(): void {
   }
 }
 
+/** A key is erased once the log of the new view is on disk, a moment after the replica reports the view. */
+async function expectFoundingKeysErased(): Promise<void> {
+  for (const id of [0, 1, 2, 3]) {
+    await until(() => network.keys(id).held().length === 1, 'the old key erased')
+    expect(network.keys(id).signer(network.genesis.replicas[id].consensusKey)).toBeUndefined()
+  }
+}
+
 /** Keeps a few transactions pending at these replicas. Returns the ids of all that got a receipt. */
 function load(replicas: () => readonly number[]) {
   const acknowledged: { id: string; height: number }[] = []
@@ -100,21 +108,19 @@ describe('reconfiguration', () => {
     await network.changeView([add(4)], [0, 1, 2], () => until(() => members.every(announced), 'all next keys'))
     await until(() => running().every((replica) => viewOf(replica) === 1), 'the new view everywhere')
     expect([...pending, network.get(0).replica.status().viewChanging]).toEqual([undefined, true, undefined])
-    // A key is erased once the log of the new view is on disk, a moment after the replica reports the view.
-    const erased = (id: number) => network.keys(id).held().length === 1
-    await until(() => members.every(erased), 'the old keys erased')
-    for (const id of members)
-      expect(network.keys(id).signer(network.genesis.replicas[id]?.consensusKey ?? '')).toBeUndefined()
+    await expectFoundingKeysErased()
     expect((await network.append(4, 'through the new one')).kind).toBe('final')
     sameBlocks()
   })
 
-  it('lets every member announce its next key even if transactions are valid for only a few seconds', async () => {
+  it('erases the old keys even if transactions are valid for only a few seconds', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { dedupWindowMs: 4_000 }, ORGANIZATIONS)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
     const announced = (id: number) => network.get(0).ledger.get(governanceKeys.nextKey(id)) !== undefined
     await network.changeView([add(4)], [0, 1, 2], () => until(() => [0, 1, 2, 3].every(announced), 'all next keys'))
+    await until(() => running().every((replica) => viewOf(replica) === 1), 'the new view everywhere')
+    await expectFoundingKeysErased()
   })
 
   it('V4: waits until a new replica runs and has caught up', async () => {

@@ -32,14 +32,14 @@ async function letVote(id: number): Promise<void> {
   while (network.get(id).counters.get('signatures-made') === 0) await append()
 }
 
-async function isLevel(): Promise<void> {
+async function expectAgreement(): Promise<void> {
   const height = await network.written(ALL)
   expect(new Set(ALL.map((id) => network.get(id).ledger.header(height)?.hash)).size).toBe(1)
   for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
 }
 
 describe('a replica that shut down gracefully', () => {
-  it('resumes voting immediately in the same regency', async () => {
+  it('resumes voting in the same regency', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -88,7 +88,7 @@ describe('a replica that shut down gracefully', () => {
       await until(() => network.get(id).replica.status().finalized >= tip((id + 1) % 4), 'it catches up')
     }
     await append()
-    await isLevel()
+    await expectAgreement()
   })
 })
 
@@ -121,7 +121,7 @@ describe('a replica that lost power', () => {
     expect(await waits).toMatchObject({ kind: 'final' })
     expect(status(0).regency).toBeGreaterThan(1)
     await until(() => ALL.every((id) => status(id).silent === undefined), 'all vote')
-    await isLevel()
+    await expectAgreement()
   })
 
   it('loses no final block, even if all replicas lose power under load', async () => {
@@ -139,7 +139,7 @@ describe('a replica that lost power', () => {
       await append(round)
     }
     expect(acknowledged.length).toBeGreaterThan(0)
-    await isLevel()
+    await expectAgreement()
     for (const { id, height } of acknowledged) {
       for (const replica of ALL) expect(network.get(replica).ledger.locate(id)?.height).toBe(height)
     }
@@ -147,7 +147,7 @@ describe('a replica that lost power', () => {
 })
 
 describe("a replica that died after a view's last height, but before creating the next view's log", () => {
-  it('creates that log at startup, and enters the new view', async () => {
+  it('creates that log at startup, and votes in the new view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
@@ -173,6 +173,11 @@ describe("a replica that died after a view's last height, but before creating th
     })
     await log.close()
     expect(views).toEqual([0, 1])
+    await network.start(3)
+    await until(() => [...ALL, 4].every((id) => status(id).view === 1 && status(id).silent === undefined), 'all vote')
+    await network.stop(4)
+    // Four of five are needed, so its vote is required.
+    await append()
   })
 })
 
