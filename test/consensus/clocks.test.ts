@@ -110,8 +110,8 @@ describe('L4: the finish clock', () => {
   })
 })
 
-describe('L4: doubled timeouts', () => {
-  it('apply from the second consecutive regency without a final height, up to the maximum', () => {
+describe('L4: timeouts', () => {
+  it('double from the second consecutive regency without a final height, up to the maximum', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     const patience: number[] = []
@@ -124,7 +124,7 @@ describe('L4: doubled timeouts', () => {
     expect(timeoutMsMax).toBe(30_000)
   })
 
-  it('apply to the wait for a SYNC only after the leader has sent a message, so that offline leaders are skipped quickly', () => {
+  it('for a SYNC double only after the leader has sent a message, so that offline leaders are skipped quickly', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 750 })
     one.hear(3, {})
@@ -138,7 +138,7 @@ describe('L4: doubled timeouts', () => {
     expect([11, 12].map(waitIn)).toEqual([16, 2])
   })
 
-  it('exclude the proposal cost from the SYNC timeout, so that a stalling leader causes little delay', () => {
+  it('for a SYNC exclude the proposal cost, so that a stalling leader causes little delay', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 2_000 })
     one.stops(one.others, 3)
@@ -146,7 +146,7 @@ describe('L4: doubled timeouts', () => {
     isAbout(one.waitFor('stop', 60_000), finishMs)
   })
 
-  it('are halved with every final height', () => {
+  it('that have doubled are halved again with every final height', () => {
     // The pace has its own test.
     const one = new OneReplica(2, { timings: { ...DEFAULT_TIMINGS, lateMsMax: Number.POSITIVE_INFINITY } })
     for (const regency of [3, 5, 7, 9]) fail(one, regency)

@@ -15,17 +15,14 @@ const TICK = DEFAULT_TIMINGS.tickMs
 const kindsOf = (one: OneReplica): string[] => one.log.map(({ kind }) => kind)
 
 describe('D2: before a message is sent, the log contains', () => {
-  it.each([1, 2])(
-    'the regency, if the message is the first WRITE, PROPOSE or SYNC in that regency (replica %i)',
-    (self) => {
-      const one = new OneReplica(self)
-      const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
-      const what = self === 1 ? 'propose' : 'write'
-      expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
-      expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, what, 'message'))
-      expect(kindsOf(one)).toEqual(['regency'])
-    },
-  )
+  it.each([1, 2])('the regency, if the message is the first WRITE or PROPOSE in that regency (replica %i)', (self) => {
+    const one = new OneReplica(self)
+    const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
+    const what = self === 1 ? 'propose' : 'write'
+    expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
+    expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, what, 'message'))
+    expect(kindsOf(one)).toEqual(['regency'])
+  })
 
   it('the regency, if the message is a STOPDATA', () => {
     const one = new OneReplica(2)

@@ -186,7 +186,7 @@ describe('R3: the STOPs for a new regency', () => {
   const stop = (sender: number, regency = 3) =>
     markVerified(signedBy(sender, { kind: 'stop', regency, reason: 'unserved', start: 1, number: 1 } as const))
 
-  it('are forwarded to all peers by every replica that installs the regency', () => {
+  it('are forwarded to all peers by the new leader when it installs the regency', () => {
     const one = new OneReplica(SELF)
     const effects = one.stops([0, 1, 3], 2)
     expect(all(effects, 'send-installation')).toMatchObject([{ to: 'view' }])

@@ -299,7 +299,7 @@ describe('R7: the result of a SYNC', () => {
     expect(sent([...one.giveBatch(3), ...free], 'write')).toMatchObject([{ height: 3 }])
   })
 
-  it('binds the lock from the highest regency, and no other value gets a WRITE at that height', () => {
+  it('binds a reported lock, so that no other value gets a WRITE at that height', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.giveBatch(1, 3)

@@ -136,8 +136,8 @@ describe('a replica that only follows', () => {
   })
 })
 
-describe('messages from another view', () => {
-  it('have no effect', () => {
+describe('a certificate from another view', () => {
+  it('has no effect', () => {
     const one = start(2)
     const certificate = { ...finality(FIRST, 9, digestOf('v'), digestOf('h')), view: 7 }
     expect(one.learn(certificate)).toEqual([])

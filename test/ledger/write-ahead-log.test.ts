@@ -54,7 +54,7 @@ test('the write-ahead log keeps records in order on a real disk, and continues t
     await torn.close()
   }))
 
-test('the write-ahead log opens even if it is torn at any byte, keeps the records before the tear, and accepts new ones', async () => {
+test('the write-ahead log opens even if it is torn at any byte after its header, keeps the records before the tear, and accepts new ones', async () => {
   const records = ['one', 'the second', '3']
   const whole = (await diskWith(...records)).content(PATH)
   let end = LOG_HEADER_LENGTH

@@ -162,7 +162,7 @@ describe('the multiplexer', () => {
     expect(onPause).toHaveBeenCalledOnce()
   })
 
-  it('ignores data for a stream that was closed', async () => {
+  it('keeps the connection open when data arrives for an unknown stream', async () => {
     const { peer, own } = attacked()
     peer.send(message(1, 7, 2, 1, 2))
     await turns()

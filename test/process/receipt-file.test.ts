@@ -48,7 +48,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     expect(new LightClient(genesis).readReceipt(read().toString('utf8'))).toHaveProperty('proven')
   })
 
-  it('does not verify if any byte is changed', () => {
+  it('does not verify after a bit flip in any byte', () => {
     const file = read()
     for (let at = 0; at < file.length; at++) {
       for (const bit of shortOrLong([0], [0, 1, 5])) {

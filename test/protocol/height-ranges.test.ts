@@ -48,7 +48,7 @@ it.each([
     [7, 9],
     [1, 2],
   ],
-])('the height ranges %j %j are rejected as invalid', (...pairs) => {
+])('height ranges that are malformed, adjacent or out of order are rejected (case %#)', (...pairs) => {
   expect(areHeightRanges(pairs.map(([from = 0, to = 0]) => ({ from, to })))).toBe(false)
 })
 

@@ -144,7 +144,7 @@ it('a replica keeps voting even if one member falsely reports duplicate processe
     const said = { ...statusOf({ final: 0 }), instance: 1 + (i % 2), twins: named }
     attacker.send(encodeFrame({ kind: 'status', status: said }), CORRECT, 'transfer')
   }
-  // The member is the process that it claims to be.
+  // Its alternating process ids get only the member itself reported.
   await until(() => CORRECT.every((id) => status(id).twins.includes(3)), 'it is reported')
   for (const id of CORRECT) expect(status(id)).not.toMatchObject({ silent: 'twin' })
   for (const id of CORRECT) expect(status(id).twins).toEqual([3])

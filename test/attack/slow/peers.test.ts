@@ -277,7 +277,7 @@ describe('a regency change', () => {
     for (const id of CORRECT) expect(network.get(id).replica.status()).toMatchObject({ regency: 1, phase: 'normal' })
   }
 
-  it('must be requested by more than one replica, regardless of the reason', async () => {
+  it('is not triggered by STOPs from a single follower, whatever reason they give', async () => {
     let number = 0
     for (const regency of [2, FAR, Number.MAX_SAFE_INTEGER]) {
       for (const reason of ['unserved', 'barred', 'resign'] as const) attacker.say(stop(++number, { regency, reason }))
@@ -559,8 +559,10 @@ describe('fetch requests', () => {
     await counted(0, 'rejected.unknown-sender')
     expect(await level(0)).toBe(1)
   })
+})
 
-  it('succeed although a member claims heights that it does not have', async () => {
+describe('a status', () => {
+  it('with false heights does not keep the other replicas from finalizing blocks, even after one of them restarts', async () => {
     const status = statusOf({ final: FAR, snapshot: FAR })
     for (let i = 0; i < 50; i++) attacker.send(encodeFrame({ kind: 'status', status }), [0, 1, 2], 'transfer')
     for (const status of [

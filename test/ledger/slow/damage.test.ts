@@ -59,7 +59,7 @@ async function crashed(): Promise<Database> {
 const LEDGER_SPACES = KEY_SPACES.filter((space) => !['chunk', 'fetched', 'fillIndex'].includes(space))
 
 for (const space of LEDGER_SPACES) {
-  test(`the ledger detects any flipped bit in a ${space} row`, async () => {
+  test(`the ledger detects any flipped bit in a row of the ${space} key space`, async () => {
     const database = await (space === 'journal' ? crashed() : written())
     const [[key, value] = expect.fail()] = await database.iterator({ ...spaceRange(space), reverse: true }).all()
     const { text } = describeKey(key)
@@ -217,7 +217,7 @@ test('verification reports a problem if the database is not a ledger', async () 
   expect(await problemsOf(database)).not.toEqual([])
 })
 
-test('the ledger detects a tip that was reset to an older version', async () => {
+test('the ledger refuses to open if its tip row has a lower height and a wrong hash', async () => {
   const database = await written()
   const key = metaKey('tip')
   const tip = Buffer.alloc(40)
@@ -342,7 +342,7 @@ test('the ledger reports an error with a remedy when a LevelDB table is truncate
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt', remedy: expect.any(String) })
   }))
 
-test("verification detects damage in LevelDB's files", () =>
+test('verification detects a row without a checksum in a ledger on disk', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const raw = rawDatabase(path)

@@ -395,7 +395,7 @@ describe('the scrub', () => {
     expect(await damageOf(database, ledger)).toMatchObject([{ detail: expect.stringContaining('state row "k"') }])
   })
 
-  it('detects a header that does not match its successor, and repairs it with a block from peers', async () => {
+  it('detects a damaged header far below the tip, and finds no damage once the block has been repaired', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 600, { transactions: 1 })

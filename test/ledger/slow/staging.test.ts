@@ -58,7 +58,7 @@ describe.each([
     expect(await all(one)).toEqual(await all(other))
   })
 
-  it('writes the same rows and pages as blocks that are written one by one', async () => {
+  it('leaves a ledger that verifies when it is written as a single run', async () => {
     const database = memoryDatabase()
     const ledger = await open(database)
     await ledger.append(
@@ -70,7 +70,7 @@ describe.each([
     expect((await verifyLedger({ database }, { suite })).problems).toEqual([])
   })
 
-  it('can be rolled back to any height, after which a different branch gets the correct roots', async () => {
+  it('can be rolled back to an earlier height, after which a different branch gets the correct roots', async () => {
     const [one, other] = [await open(), await open()]
     const run = nextRun(
       one,

@@ -187,7 +187,7 @@ test('a network continues in a new view after two of four replicas lose their di
   }
 })
 
-/** Any flipped bit in the link that contains the recovery is detected. */
+/** Checks that a bit flip in every 61st byte from the recovery onwards makes the receipt invalid. */
 function flipBits(receipt: string): void {
   const from = receipt.indexOf('"recovery"')
   expect(from).toBeGreaterThan(0)

@@ -123,7 +123,7 @@ test("the README's example runs as written against `etalon up`", async () => {
   expect(example).toMatchObject({ status: 0, stdout: expect.stringMatching(/^final at height \d+: done\n$/) })
 })
 
-test("`etalon up` runs a gateway, and saves a household's week, which is complete even after a restart", async () => {
+test("`etalon up` runs a gateway, and saves a week of a household's readings that is complete even after a restart", async () => {
   const path = join(folder, 'series.json')
   for (let run = 1; run <= 2; run++) {
     let isSent = false

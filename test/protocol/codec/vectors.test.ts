@@ -279,7 +279,7 @@ describe('the wire format is pinned byte for byte for', () => {
     expect(sync(proven)).toEqual(sync(bare))
   })
 
-  it('every frame between replicas', () => {
+  it('the frames for consensus, status, fetching and header comparison', () => {
     const frames = Object.entries(FRAMES).map(([name, frame]) => [name, encodeFrame(frame)] as const)
     compare('frames.json', hexOf(Object.fromEntries(frames)))
     for (const [name, bytes] of frames) expect(plain(decodeFrame(sha256, bytes)), name).toEqual(plain(FRAMES[name]))

@@ -67,7 +67,7 @@ describe('rule H3: pruning', () => {
     ['it lacks the blocks above its tip', { written: 20 }, 21],
     ['it has a gap', { gaps: [{ from: 7, to: 30 }] }, 7],
     ['its operator pruned old blocks', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
-  ])('keeps exactly the blocks that a full replica still needs (case: %s)', (_, history, below) => {
+  ])('keeps exactly the blocks that a full replica still needs when %s', (_, history, below) => {
     const wait = started(history)
     expect(limit(wait)).toBe(below)
     expect(wait.status()?.replicas).toEqual(

@@ -245,7 +245,7 @@ function liar(at: number, flip: number, parts: readonly Part[] = ['manifest', 'c
 }
 
 describe('a snapshot transfer', () => {
-  it('fetches state and blocks from several peers in parallel', async () => {
+  it('fetches the state and the most recent blocks, and produces a ledger that verifies', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([honest, honest, honest], database)
     expect(await fetch.run()).toBe(true)
@@ -314,7 +314,7 @@ describe('a snapshot transfer', () => {
     expect(network.counted.get('snapshot.peers-skipped')).toBeUndefined()
   })
 
-  it.each(['never sends', 'drips'])('T6: abandons a snapshot whose only source %s it', async (attack) => {
+  it.each(['never sends', 'drips'])('T6: abandons a snapshot whose only source %s its parts', async (attack) => {
     const source = await openWith({ database: memoryDatabase() })
     await grow(source, 30, rows(2_500))
     const servers = [serverOf(source), serverOf(source)]

@@ -20,7 +20,7 @@ describe('duplicate process detection', () => {
     expect(twins.map(({ replica }) => replica)).toEqual([1, 1])
   })
 
-  it('ignores the successive processes of a replica that restarts often, even with a late frame', () => {
+  it('ignores a replica that restarts often, and does not report its newest process because of late frames from older ones', () => {
     expect(watched([1, 2, 1, 2, 3, 4, 3, 4, 5, 6, 7]).twins(11_000)).toEqual(
       expect.not.arrayContaining([{ replica: 1, instance: 7 }]),
     )

@@ -26,7 +26,7 @@ it('the simulator replays one seed and prints its transcript', () => {
   expect(stderr).toMatch(/trace [0-9a-f]{16}/)
 })
 
-it('the simulator runs a sample of the Twins scenarios that depends only on the seed', () => {
+it('the simulator runs a sample of the Twins scenarios, and finds no violation', () => {
   const { status, stdout } = sim('--twins', '1', '--sample', '4', '--first-seed', '7', '--json')
   expect(status).toBe(0)
   const result = JSON.parse(stdout.trimEnd()) as Record<string, unknown>

@@ -71,13 +71,19 @@ function watchParsing(): () => number {
 
 describe('a voter that is up to date', () => {
   it.each<[string, Rewrite]>([
-    ['invents its earlier votes', on('told', (it) => ({ ...it, envelopes: [junk(200)] }))],
-    ['withholds its earlier votes', withhold('told')],
-    ['returns the largest earlier votes', on('told', (it) => ({ ...it, envelopes: [junk(500_000), junk(500_000)] }))],
+    ["invents the voter's earlier votes", on('told', (it) => ({ ...it, envelopes: [junk(200)] }))],
+    ["withholds the voter's earlier votes", withhold('told')],
+    [
+      'returns a megabyte of junk as earlier votes',
+      on('told', (it) => ({ ...it, envelopes: [junk(500_000), junk(500_000)] })),
+    ],
     ['claims to be far ahead', claim({ view: 99, regency: HUGE, final: HUGE, snapshot: HUGE, oldest: HUGE })],
     ['claims a lost disk and a slow line', claim({ abstention: 'lost', abstainsUntil: HUGE, roundTripMs: 2 ** 31 })],
     ['sends no status', withhold('status')],
-    ['fills its status', claim({ twins: Array(2 * LIMITS.replicasMax).fill({ replica: VICTIM, instance: 1 }) })],
+    [
+      'fills its status with reports of duplicate processes',
+      claim({ twins: Array(2 * LIMITS.replicasMax).fill({ replica: VICTIM, instance: 1 }) }),
+    ],
   ])('votes even if a peer %s', async (name, fault) => {
     site.strike(fault)
     const { replica, counters } = await site.start()
