@@ -60,7 +60,7 @@ describe('an envelope', () => {
     ['with another root', changed(sealed.commitment.root, 'b'.repeat(64)), 'confidential/cannot-open'],
     ['with a changed ciphertext', changed(/("ciphertext": ")..../, '$1AAAA'), 'confidential/cannot-open'],
     [
-      'whose recipient is another',
+      'whose recipient was changed',
       changed('"organization": "maker"', '"organization": "rival"'),
       'confidential/not-a-recipient',
     ],

@@ -192,7 +192,7 @@ describe('the proof for a record in a fleet batch', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('is undecided without a state proof, or with a state proof older than the batch', async () => {
+  it('is undecided with a state proof older than the batch, and leaves the signature unchecked without a state proof', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')

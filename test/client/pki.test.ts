@@ -21,7 +21,7 @@ describe('entitlement from a proven record', () => {
   const value = JSON.parse(new TextDecoder().decode(chain.state.get(stateKey))) as InstrumentRecord
   const state = { key: stateKey, value, height: chain.height }
 
-  it('matches the verdict of the contract', () => {
+  it("follows the key's status at the given time, as known at the given height", () => {
     expect(entitlementOf(state, { timeMs: at })).toMatchObject({
       status: 'active',
       entitled: true,

@@ -4,7 +4,7 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
 import { BLOCKS, blockAt, GENESIS, LINKS, recorded } from '../support/recorded.js'
 
-/** Replicas give answers that are genuine, but not those to the question. */
+/** Replicas return genuine responses that belong to a different request. */
 
 const NOW_MS = Date.now()
 const UNPROVEN = { code: 'client/unproven' }

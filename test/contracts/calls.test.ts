@@ -79,6 +79,6 @@ it("a method type-checks only in a contract that declares all of the method's re
   expectTypeOf({ method }).toExtend<Contract<'own/unknown' | 'own/exists'>['methods']>()
   expectTypeOf({ method }).not.toExtend<Contract<'own/exists'>['methods']>()
   expectTypeOf({ method }).toExtend<Contract['methods']>()
-  // Programs for release 0.1.0 know the codes as a list of any texts.
+  // Programs written for release 0.1.0 treat the codes as a list of arbitrary strings.
   expectTypeOf(method.refusals.includes('any text')).toBeBoolean()
 })

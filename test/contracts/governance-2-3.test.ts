@@ -53,7 +53,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
         if (when === 'and rotated') expect(ofGrid(chain, 'rotate', other)).toBe('')
         expect(vote(chain)).toBe('approved')
 
-        // The member has no hold on the key any more.
+        // The admission has retired the squatter, unless it had already rotated to another key.
         expect(ofGrid(chain, 'retire', { name: 'squatter' })).toBe(
           when === 'and rotated' ? '' : 'identity/already-retired',
         )

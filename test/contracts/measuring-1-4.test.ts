@@ -107,7 +107,7 @@ describe('initial device values', () => {
 describe('an operator that also has an authority role', () => {
   const OWN = /^measuring\/sealed body operates or has operated/
 
-  it('cannot recalibrate the instrument that it operates, through any system', () => {
+  it("cannot recalibrate the instrument that it operates, even through another operator's system", () => {
     const bench = calibrated()
     bench.transfer('body')
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)

@@ -26,7 +26,7 @@ describe('a software version', () => {
     expect(last.events[1]?.data).toMatchObject({ codeHash: codeHash('brake-2') })
   })
 
-  it('can be proposed only by its manufacturer, and approved only by authorities', () => {
+  it('can be proposed only by a manufacturer, and approved only by authorities', () => {
     const it = new Measuring(new Chain())
     expect(it.propose('brake-2', '1.0.0', {}, 'grid').code).toBe('identity/not-authorized')
     expect(it.approve(it.propose('brake-2', '1.0.0'), 'grid').code).toBe('identity/not-authorized')
@@ -121,7 +121,7 @@ describe('the event log of a system', () => {
     expect(end).toMatchObject({ counter: 5, last: ids[4] })
   })
 
-  it('contains the version, the reason and the data of a refused attempt', () => {
+  it('contains the version, the reason and the input hash of a refused attempt', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')

@@ -19,7 +19,7 @@ import {
 } from '../../src/contracts/index.js'
 import { genesisOf } from './support.js'
 
-/** What the author of a contract may well write, and what must not follow from it. */
+/** Common mistakes by contract authors, and how the runtime contains them. */
 
 type Handler = MethodOutline<'probe', { n: typeof Count }>['handler']
 
@@ -130,7 +130,7 @@ describe('a promise created by a contract', () => {
     expect(warnings).toMatchObject([{ method: 'call', problem: expect.stringContaining('after it had returned') }])
   })
 
-  it('causes a fault that reports that the handler returned a promise', () => {
+  it('causes a fault that names the mistake if the handler returns it', () => {
     const { call } = networkOf(probeOf((ctx) => later(ctx) as never))
     expect(call().fault?.message).toContain('the handler returned a promise')
   })

@@ -49,7 +49,7 @@ describe('the verification period', () => {
   })
 
   it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
-    '%s cannot be called by the operator',
+    'is reserved for authorities, as are corrections: the operator cannot call %s',
     (method) => {
       expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
     },

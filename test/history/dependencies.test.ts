@@ -49,11 +49,14 @@ describe('packages that contracts, crypto suites and the codec use', async () =>
     expect(packages).toEqual(expect.arrayContaining(['@scure/base', 'protobufjs', 'sodium-native', 'typebox']))
   })
 
-  it.each(packages)('%s is pinned to the installed version, and so are its dependencies', (name) => {
-    const { version, dependencies = {} } = manifestOf(join('node_modules', name))
-    expect(pinned[name]).toBe(version)
-    // A pin of ours does not bind another package, so that package must name the same exact version.
-    const loose = Object.entries(dependencies).filter(([it, range]) => !packages.includes(it) || range !== pinned[it])
-    expect(loose.map(([it]) => `${name} > ${it}`).filter((edge) => !(edge in HARMLESS))).toEqual([])
-  })
+  it.each(packages)(
+    'are pinned to the installed version, as are their dependencies that can affect a result: %s',
+    (name) => {
+      const { version, dependencies = {} } = manifestOf(join('node_modules', name))
+      expect(pinned[name]).toBe(version)
+      // A pin of ours does not bind another package, so that package must name the same exact version.
+      const loose = Object.entries(dependencies).filter(([it, range]) => !packages.includes(it) || range !== pinned[it])
+      expect(loose.map(([it]) => `${name} > ${it}`).filter((edge) => !(edge in HARMLESS))).toEqual([])
+    },
+  )
 })

@@ -45,7 +45,7 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
   })
 
-  it('are reported as different, with the seed and the call, if one of them rejects every signature', async () => {
+  it('are reported as different, with the seed and the call, if one of them rejects every Ed25519 signature', async () => {
     const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
     await expect(compareSeed(released, deaf, 7, new Tally(), versions)).rejects.toThrow(
       /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,

@@ -7,7 +7,7 @@ import { machineClock } from '../../../src/client/transport/environment.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
 import { InProcessNetwork, until } from '../../support/in-process.js'
 
-/** What a client takes from one replica is proven, confirmed by f + 1, or marked. test/sim/slow/sdk.test.ts adds chance. */
+/** What a client takes from one replica is proven, confirmed by f + 1, or marked. test/sim/slow/sdk.test.ts randomizes this. */
 
 const at = temporaryFolder()
 let network: InProcessNetwork

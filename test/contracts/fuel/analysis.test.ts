@@ -133,7 +133,7 @@ describe('analyse', () => {
     expect([...one.state.entries].sort()).toEqual([...two.state.entries].sort())
   })
 
-  it('keeps only the newest readings of a dispenser, in a bounded number of pages', () => {
+  it('reads only the newest readings of a dispenser, from a bounded number of pages', () => {
     const field = analysed({})
     const head = { epoch: 1, counted: 99_999, pages: 3_000, tail: [] }
     field.state.entries.set('fuel/heads/d0', canonicalBytes(head))

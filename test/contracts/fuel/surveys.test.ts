@@ -274,7 +274,7 @@ describe('a survey call', () => {
 })
 
 describe("the fuel contract's upgrade from 1.0.0", () => {
-  it('keeps voted settings and stations, and still accepts settings without survey fields', async () => {
+  it('keeps voted settings and regions, and still accepts settings without survey fields', async () => {
     const chain = new SurveyChain('1.0.0')
     const values = (samplesMin: number) => JSON.stringify({ ...released.defaults, samplesMin })
     chain.decide({ kind: 'parameters', contract: 'fuel', values: values(7) })

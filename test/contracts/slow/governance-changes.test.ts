@@ -385,7 +385,7 @@ describe('a rotated key', () => {
     const member = { name: 'robot', keyType: 'ed25519', publicKey: ed25519Key(82), kind: 'operator' }
     chain.send('identity.enroll', { from: 'maker', args: member })
     expect(chain.send('logbook.append', { ...signed(82), args: entry }).code).toBe('')
-    // Called by the replica itself, without an admin.
+    // The member rotates its own key, without an admin.
     const args = { name: 'robot', keyType: 'ed25519', publicKey: ed25519Key(83) }
     expect(chain.send('identity.rotate', { ...signed(82), args }).code).toBe('')
     expect(chain.send('logbook.append', { ...signed(82), args: entry }).code).toBe('identity/unknown-key')

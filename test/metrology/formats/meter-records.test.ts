@@ -219,7 +219,7 @@ describe('records that cannot be read', () => {
     expect(problemOf(format, text)).toContain(problem)
   })
 
-  it('are not assigned a format', () => {
+  it('are not assigned a format if they resemble no known format', () => {
     expect(['', 'nonsense', '{}', '<a/>', '1b1b1b1b', toHex(new Uint8Array(40))].map(meterFormatOf)).toEqual(
       Array.from({ length: 6 }),
     )

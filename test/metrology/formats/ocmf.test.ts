@@ -55,13 +55,16 @@ describe('records signed by OpenSSL', () => {
     },
   )
 
-  it.each(VECTORS)('also verify in r || s form on $curve, with counter $counter', ({ record: text }) => {
-    const record = read(text)
-    const compact = signatureFromDer(record.scheme.curve, record.signature) as Uint8Array
-    const raw = read(`OCMF|${record.payload}|${JSON.stringify({ SA: algorithmOf(text), SD: toHex(compact) })}`)
-    expect(raw.scheme).toEqual({ ...record.scheme, encoding: 'compact' })
-    expect(raw.signature).toEqual(compact)
-  })
+  it.each(VECTORS)(
+    'are also parsed with the signature in r || s form on $curve, with counter $counter',
+    ({ record: text }) => {
+      const record = read(text)
+      const compact = signatureFromDer(record.scheme.curve, record.signature) as Uint8Array
+      const raw = read(`OCMF|${record.payload}|${JSON.stringify({ SA: algorithmOf(text), SD: toHex(compact) })}`)
+      expect(raw.scheme).toEqual({ ...record.scheme, encoding: 'compact' })
+      expect(raw.signature).toEqual(compact)
+    },
+  )
 
   it.each([
     ['ECDSA-secp521r1-SHA512', 'p521'],

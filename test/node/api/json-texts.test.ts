@@ -3,7 +3,7 @@ import type { EtalonClient } from '../../../src/client/index.js'
 import { post } from '../../support/http.js'
 import { InProcessNetwork } from '../../support/in-process.js'
 
-/** Unusual texts and numbers have one behaviour on every way into the network: docs/how-to/write-a-client.md. */
+/** Unusual strings and numbers are handled the same way by every entry point: docs/how-to/write-a-client.md. */
 
 let network: InProcessNetwork
 let url: string

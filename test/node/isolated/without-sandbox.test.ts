@@ -120,7 +120,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect((await asAdmin('measure', 'approve', 'scale', '1.0.0', ...code)).stderr).toMatch(WARNING)
   })
 
-  it('can still advance its height with blocks that call no deployed code', async () => {
+  it('passes the safety check of `org advance`, whose blocks call no deployed code', async () => {
     const states = await reportedReleases([node.url])
     expect(() => refuseStop(states, 100, 8)).not.toThrow()
   })

@@ -150,7 +150,7 @@ describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, cr
     expect(textOf(at('offline.jsonl'))).toBe(textOf(at('online.jsonl')))
   })
 
-  it('resumes after all replicas crash, including a final block that only the logs contain', async () => {
+  it('resumes after all replicas crash, and keeps the last final block even if only the write-ahead logs contain it', async () => {
     const [at, spare] = [copy(release), copy(release)]
     const last = jsonOf(at('receipts/before-crash.json'))
     for (const name of ORGANIZATIONS) {

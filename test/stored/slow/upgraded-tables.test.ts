@@ -53,7 +53,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
     expect(jsonOf(`${out}/tables.json`)).toMatchObject({ tables: counts })
   }
 
-  it('is backfilled once, skipping pruned blocks and leaving finished parts unchanged', async () => {
+  it('is backfilled once, without requesting pruned blocks or changing finished parts', async () => {
     const out = copy('upgrades/tables')(format)
     const parts = pathsIn(out).filter((path) => path.endsWith(`.${format}`))
     const contents = (): unknown => parts.map((path) => readFileSync(path, 'hex'))
@@ -116,7 +116,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     return tables
   }
 
-  it('is backfilled once, skipping pruned blocks', async () => {
+  it('is backfilled once, without requesting pruned blocks', async () => {
     await restore('once')
     const log = await run('once', chainOf(BLOCKS, NEWEST))
     expect(log).toEqual(['started backfilling the new tables', 'finished backfilling the new tables'])

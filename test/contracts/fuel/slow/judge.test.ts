@@ -134,7 +134,7 @@ describe('verdicts', () => {
   })
 })
 
-describe('organizations that collude', () => {
+describe('colluding vehicles of one organization', () => {
   const rows = crowd(11, DISPENSERS, 500, { 7: -51_293 })
 
   it('cannot clear a fraudulent dispenser with favourable readings', () => {

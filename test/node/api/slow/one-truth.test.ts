@@ -29,7 +29,7 @@ async function metrics(): Promise<ReadonlyMap<string, number>> {
 const expectSoon = (path: string, document: object): Promise<void> =>
   vi.waitFor(async () => expect(await json(path)).toMatchObject(document), { timeout: 200_000, interval: 100 })
 
-/** The doors answer one after the other while votes keep coming and going, so only a lasting difference counts. */
+/** The state can change between the four responses, so only a lasting difference counts. */
 const expectOneTruth = (): Promise<void> => vi.waitFor(expectSameAnswers, { timeout: 200_000, interval: 100 })
 
 async function expectSameAnswers(): Promise<void> {

@@ -5,7 +5,7 @@ import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 
 it('under overload, the API queues channel and HTTP submissions, reports the queue, and returns 202 only for an accepted call', async () => {
-  // Without a quorum, nothing that is accepted frees its place.
+  // Without a quorum, accepted transactions never free their slots.
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
   const url = await network.serve(0)

@@ -80,7 +80,7 @@ describe('reads that wait for a height', () => {
     await expectProblem(await fetch(`${urls[0]}${paths[0]}?minHeight=-1`), 400, 'api/invalid-request')
   })
 
-  it('let a client read its own writes at a replica that lags', async () => {
+  it('let a client read its own writes, by requesting the height of its last receipt', async () => {
     const writer = clientOf([urls[0] ?? '', urls[1] ?? ''], { readYourWrites: true })
     const receipt = await enrol(writer)
     const asked: string[] = []
@@ -108,7 +108,7 @@ describe('reads that wait for a height', () => {
 })
 
 describe('a quorum read', () => {
-  it('returns the newest response from a quorum without waiting for the other replicas', async () => {
+  it('returns the newest response from a quorum, even if another replica is unreachable', async () => {
     await enrol(clientOf(urls))
     const { height, value, replicas } = await clientOf(urls).quorumState(LATE)
     expect(value).toMatchObject({ name: 'late' })

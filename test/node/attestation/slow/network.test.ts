@@ -332,7 +332,8 @@ describe('a result', () => {
     expect(stdout).toMatch(/computed by +this machine\n$/)
   })
 
-  it('is requested without putting raw data on the ledger, even if the system or the version is mistyped', async () => {
+  // The last test of this group checks that the raw data of these requests did not reach the ledger.
+  it('is refused if the system or the version is mistyped', async () => {
     const json = JSON.stringify({ secret: SECRET })
     expect((await done('utility', 'measure', 'run', 'flat', '1.0.9', json)).result).toMatchObject({ reason: 'unknown' })
     expect(lastJson(await as('utility', 'measure', 'run', 'flats', '1.0.0', json))).toMatchObject({
