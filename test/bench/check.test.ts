@@ -27,6 +27,6 @@ it.each([
   [[1, 1.02], false],
   [[1.02, 1, 1], true],
   [[1, Number.NaN], false],
-])('given the ratios %j so far, the median of three pairs is known to be within the limit: %s', (ratios, expected) => {
+])('given the ratios %j out of three planned pairs, isMedianWithin returns %s', (ratios, expected) => {
   expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
 })

@@ -267,7 +267,7 @@ describe('a charge detail record', () => {
     expect(chargeDetails).toMatchObject([{ energy: { verdict: 'differs', signedKWh }, wholeTransactions }])
   })
 
-  it('does not count a record whose signature is bad', async () => {
+  it('is undecided if one of its signed values has a bad signature', async () => {
     const verdict = await verdictOf(cdr('31.75', [BEGIN, END.replace('111.75', '131.75')]))
     expect(verdict).toMatchObject({ valid: false, chargeDetails: [{ verdict: 'undecided' }] })
   })

@@ -95,7 +95,7 @@ describe('trust in the signer', () => {
     })
   })
 
-  it('needs a chain to a trust anchor, which may use certificates embedded in the signature', async () => {
+  it('needs a chain to a trust anchor, in which a laboratory cannot act as a CA', async () => {
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS))).toMatchObject({ state: 'trusted', anchor: 'CN=Authority' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], laboratory))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], await newSigner('Authority')))).toMatchObject({

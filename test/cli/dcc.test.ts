@@ -127,7 +127,7 @@ describe('the certificate XML parser', () => {
     expect(problem(xml)).toBe(code)
   })
 
-  it('rejects a file that is too large or not encoded in UTF-8', () => {
+  it('rejects a file that is too large, has invalid UTF-8, or is in undeclared UTF-16', () => {
     expect(codeOf(() => parseXml(new Uint8Array(XML_BYTES_MAX + 1)))).toBe('dcc/too-large')
     expect(codeOf(() => parseXml(Uint8Array.of(0x3c, 0xff, 0x3e)))).toBe('dcc/not-utf8')
     expect(codeOf(() => parseXml(Buffer.from('<a/>', 'utf16le')))).toMatch(/^dcc\/not-/)

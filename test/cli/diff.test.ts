@@ -49,7 +49,7 @@ it('etalon diff finds the first block that differs, and the header fields that d
   expect(text.stdout).toMatch(/^the ledgers diverge at height 4\n {2}meaning +the replicas ordered different/)
 })
 
-it('etalon diff requires exactly two addresses', async () => {
+it('etalon diff rejects an invalid or missing second URL', async () => {
   expect((await inProcess('diff', node.url, 'nowhere')).exit).toBe(2)
   expect((await inProcess('diff', node.url)).exit).toBe(2)
 })

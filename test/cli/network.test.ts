@@ -2,7 +2,6 @@ import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-// The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
@@ -205,7 +204,7 @@ describe('etalon state', () => {
     expect(absent.stderr).toContain('proven by the signatures of a quorum')
   })
 
-  it('returns the newest response from a quorum, and can wait for a given height', async () => {
+  it('can read from a quorum or at a minimum height, but not both', async () => {
     const quorum = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--quorum', '--json')
     expect(quorum.exit).toBe(0)
     const { height, replicas } = lastJson(quorum) as { height: number; replicas: number[] }

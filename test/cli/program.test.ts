@@ -64,7 +64,7 @@ describe('etalon', () => {
     expect([state.exit, state.stderr]).toEqual([2, expect.stringContaining('set ETALON_GENESIS')])
   })
 
-  it('exits without an error if its standard output is closed', async () => {
+  it('prints no error if its standard output is closed', async () => {
     const deaf = await spawned(['contracts'], { deaf: true })
     expect(deaf.stderr).toBe('')
   })

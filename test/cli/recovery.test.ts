@@ -89,7 +89,7 @@ async function refused(outcome: Promise<Outcome>, code: string): Promise<void> {
 const draft = (...paths: readonly string[]) => withGenesis('draft', ...paths, '--reason', 'a test', '--out', out())
 
 describe('etalon recovery draft', () => {
-  it("uses the highest proven block as the base, and lists the members of that block's view with their new keys", async () => {
+  it("uses the proven block as the base, and lists the members of that block's view with their new keys", async () => {
     const path = out()
     const outcome = await withGenesis('draft', ...candidates(), '--reason', 'a test', '--out', path)
     expect(lastJson(outcome)).toMatchObject({

@@ -9,7 +9,7 @@ it('etalon sets only JavaScript engine flags that this Node version supports', (
   for (const flag of V8_FLAGS) expect(known).toContain(`  ${flag.replace(/^--no-/, '--').replace(/=.*/, '')} (`)
 })
 
-it('etalon caps the young generation at 32 MiB, unless the operator has set its size', () => {
+it('etalon caps each semi-space of the young generation at 32 MiB, unless the operator has set its size', () => {
   const script = `import { getHeapSpaceStatistics } from 'node:v8'
     import { limitYoungGeneration } from './dist/src/cli/young-generation.js'
     if (process.argv[1] === 'hidden') process.execArgv = []

@@ -27,7 +27,7 @@ it('processing gives the same outcomes with and without worker threads', async (
   expect(await world.verify(await threaded.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
 })
 
-it('a job fails if its worker dies or cannot read its directory, and the next job is still processed', async () => {
+it('a job fails if its worker dies or cannot read the instrument directory, and the next job is still processed', async () => {
   let reads = 0
   const judges = new JudgePool(1, async (keys) =>
     reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),

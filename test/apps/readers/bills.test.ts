@@ -90,7 +90,7 @@ it.each([
   ['1.048', '', undefined],
   ['7', paddedNote('7.00'), '950.00'],
 ])(
-  'the bill reader infers the decimal precision of an amount in a German-format list from another row with the amount %s and the note "%s"',
+  'the bill reader pads an amount in a German-format list only if another row shows decimal places (amount %s, note "%s")',
   async (other, note, padded) => {
     const rows = ['950;', `${other};${note}`].map((it) => `m;2026-01-01;2026-01-31;${it}`)
     expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].padded).toBe(padded)

@@ -114,11 +114,14 @@ describe('a station in a statement', () => {
     ['an address of two stations', { name: 'Posto Sol', address: 'Rua A 5' }, undefined],
     ['a highway without a number', { name: 'Posto Rio', address: 'Rod BR 116 s/n' }, undefined],
     ['a closed station', { name: 'Posto Fim', address: 'Rua B 9' }, undefined],
-  ])('is looked up in the register by %s, and matched only if the result is unambiguous', (_, place, station) => {
-    expect(matcher.find({ id: '', name: '', address: '', city: 'SAO PAULO', taxId: '', ...place })?.station).toBe(
-      station,
-    )
-  })
+  ])(
+    'is matched only if it clearly identifies one open station in the register (the statement gives %s)',
+    (_, place, station) => {
+      expect(matcher.find({ id: '', name: '', address: '', city: 'SAO PAULO', taxId: '', ...place })?.station).toBe(
+        station,
+      )
+    },
+  )
 })
 
 it.each([
@@ -127,21 +130,18 @@ it.each([
   [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
   [{ name: 'Posto Terra' }, '', true],
   [{ address: 'Rua Nova 3' }, '', true],
-])(
-  'whether the change %j to a station with the tax number "%s" counts as a change of owner is %s',
-  (changes, taxId, isNew) => {
-    const before = {
-      station: 'r/1',
-      name: 'POSTO LUA',
-      address: 'AVENIDA DO MAR, 12',
-      city: '',
-      area: '',
-      taxId,
-      closed: false,
-    }
-    expect(hasNewOwner(before, { ...before, ...changes })).toBe(isNew)
-  },
-)
+])('given the change %j to a station with the tax number "%s", hasNewOwner returns %s', (changes, taxId, isNew) => {
+  const before = {
+    station: 'r/1',
+    name: 'POSTO LUA',
+    address: 'AVENIDA DO MAR, 12',
+    city: '',
+    area: '',
+    taxId,
+    closed: false,
+  }
+  expect(hasNewOwner(before, { ...before, ...changes })).toBe(isNew)
+})
 
 it.each([
   ['ÓLEO DIESEL S500', 'diesel'],

@@ -161,7 +161,7 @@ describe('interval data', () => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
-  it('accepts feed-in that is recorded as negative values throughout, but not a single negative value among zeros', () => {
+  it('may record feed-in as negative values, but is refused for mixed signs or a single negative value among zeros', () => {
     const feedIn = (...values: readonly number[]) =>
       outcome(
         table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),

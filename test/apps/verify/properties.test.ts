@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('never makes a revoked signer trusted, whether the damage is in the revocation list or the trust anchor', async () => {
+  it('never causes a revoked signer to be reported as not revoked, whether the damage is in the revocation list or the trust anchor', async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'

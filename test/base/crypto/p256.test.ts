@@ -79,7 +79,7 @@ describe('the crypto suites, for transactions (compressed key, r || s, low S),',
     }
   })
 
-  it('reject an r or s that is zero or at least n, including r + n', () => {
+  it('reject a signature whose r or s is replaced by zero, a boundary value, or a value of at least n', () => {
     const { message, compressed, r, s } = signed()
     for (const odd of [0n, ORDER, ORDER + 1n, (1n << 256n) - 1n]) {
       expect(verdict('verifyP256', compressed, message, compactOf(odd, s))).toBe(false)
@@ -247,7 +247,10 @@ describe('the crypto suites, when they decode points,', () => {
     ['an x without a point', concatBytes(Uint8Array.of(2), lonely[0] ?? x)],
     ['an x of p', concatBytes(Uint8Array.of(2), bigEndian(P))],
     ['an x of p + 5', concatBytes(Uint8Array.of(2), bigEndian(P + 5n))],
-    ['a y of p or more', concatBytes(Uint8Array.of(4), x, bigEndian((numberOf(y) + P) & ((1n << 256n) - 1n)))],
+    [
+      'y + p, truncated to 256 bits',
+      concatBytes(Uint8Array.of(4), x, bigEndian((numberOf(y) + P) & ((1n << 256n) - 1n))),
+    ],
     ['all ones', new Uint8Array(65).fill(0xff)],
     [
       'a point wrapped in a SubjectPublicKeyInfo',

@@ -118,11 +118,14 @@ describe('the ETALON_SIGNER command', () => {
   it.each([
     ['PIN=secret; echo wrong PIN >&2; exit 3', 'exited with 3: wrong PIN'],
     ['echo text', 'printed 5 bytes that are not a valid signature'],
-  ])('is named as the cause of a failure: %s', async (command, text) => {
-    const { exit, stdout, stderr } = await submit(command)
-    expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])
-    expect(stdout + stderr).not.toContain('secret')
-  })
+  ])(
+    'is reported with the cause if it fails, without revealing secrets in its command line: %s',
+    async (command, text) => {
+      const { exit, stdout, stderr } = await submit(command)
+      expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])
+      expect(stdout + stderr).not.toContain('secret')
+    },
+  )
 
   it('is not run again by the same process after a failure', async () => {
     for (let i = 0; i < 2; i++) expect((await submit(`echo tried >> '${at('attempts')}'; exit 1`)).exit).toBe(1)

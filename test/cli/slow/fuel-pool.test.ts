@@ -288,7 +288,7 @@ describe('`etalon fuel pool`', () => {
     [{ 'a/1.csv': 'Date,Fuel (L)\n2026-01-01 08:00,30\n2026-01-09 09:00,41\n' }, /a\/1.csv: it has neither/],
     [{ 'a/1.csv': fuelio(['03/04/2026,1500,40,1,,,,,0,110']) }, /a\/1.csv: "03\/04\/2026" is ambiguous/],
     [{ 'a/1.csv': fuelio(['46037,1500,40,1,,,,,0,110']) }, /line 6: "46037" is not a date/],
-  ])('stops, names the faulty folder, and writes nothing (case %#)', async (files, cause) => {
+  ])('stops at unusable input, explains why, and writes nothing (case %#)', async (files, cause) => {
     const { exit, stderr, text } = await pool(files)
     expect([exit, stderr, text]).toEqual([2, expect.stringMatching(cause), undefined])
   })

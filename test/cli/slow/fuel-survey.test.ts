@@ -119,7 +119,7 @@ describe('a survey', () => {
     expect([leads(found), new Set(found.stations.map(({ product }) => product)).size]).toEqual([[], 2])
   })
 
-  it('does not blame a station for one driver who cheats there', async () => {
+  it('does not blame a station for three drivers who cheat there', async () => {
     const text = statement({ shortage: ({ id }, _, vehicle) => (id === SHORT && vehicle < 3 ? 0.3 : 0) })
     expect(leads(await survey(text))).toEqual([])
   })
@@ -382,7 +382,7 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     [3, 'is larger than 2 GiB'],
     [1.9, 'the file is not text'],
-  ])('is rejected without being read in full if it is %s GiB of mostly binary data', async (size, cause) => {
+  ])('is rejected if it is %s GiB of mostly binary data', async (size, cause) => {
     const path = file(HEADER)
     truncateSync(path, Math.round(size * 2 ** 30))
     expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-// The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../../support/node-cluster.js'
 import { newSigner, signedDcc, unsignedDcc } from '../../support/signed-dcc.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'

@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { NET } from '../../contracts/measuring-bench.js'
 import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../../contracts/measuring-support.js'
-// The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 

@@ -322,7 +322,7 @@ describe('when life cycle commands are run on a list of meters,', () => {
     }
   })
 
-  it('a partly completed row is not counted as done', async () => {
+  it('a row is refused if the existing suspension has a later start or covers only one key', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
     const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')

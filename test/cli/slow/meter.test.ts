@@ -10,7 +10,6 @@ import { possessionStatement } from '../../../src/metrology/rules/pki/statements
 import { BEGIN, END, key as stationKey, stationRecord } from '../../contracts/pki-station.js'
 import { ocmfOf, testKey } from '../../contracts/pki-support.js'
 import { edl40Sml, mennekesXml } from '../../support/meter-records.js'
-// The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 

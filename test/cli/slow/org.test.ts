@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { RELEASE } from '../../../src/base/release.js'
 import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
 import { CODE_HASHES } from '../../../src/contracts/code-hashes.js'
-// The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../../support/node-cluster.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.js'
 

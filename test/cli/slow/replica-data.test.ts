@@ -161,7 +161,7 @@ describe('etalon ledger verify', () => {
     expect(await verify()).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^ +log +none/m) })
   })
 
-  it('detects and locates a single flipped bit', async () => {
+  it('reports a single flipped bit as corruption', async () => {
     cpSync(at('up', 'nmi', 'data'), at('damaged'), { recursive: true })
     await flipBit(at('damaged', 'ledger'))
     const damaged = await inProcess('ledger', 'verify', '--data', at('damaged'), '--genesis', genesis)

@@ -17,7 +17,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   'etalon start ': 'runs until it is stopped; test/process/slow/journeys.test.ts starts replicas with it',
   'etalon why': 'shows a replica that lost its disk; test/cli/explanation.test.ts has this case',
   'etalon doctor ': 'shows a network of which one half runs; test/cli/slow/doctor.test.ts has this case',
-  'etalon fuel ': 'needs a region with analysed readings; test/cli/fuel.test.ts has one',
+  'etalon fuel ': 'needs a region with analysed readings; test/docs/slow/fuel.test.ts has one',
   'etalon recovery ': 'needs a network that lost its disks; test/cli/recovery.test.ts has one',
   'etalon logs ': 'waits for further lines until Ctrl-C; test/cli/logs.test.ts reads logs',
 }

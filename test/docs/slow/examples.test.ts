@@ -7,7 +7,7 @@ import { followPage } from '../../support/pages.js'
 import { Processes } from '../../support/processes.js'
 import { Terminal } from '../../support/terminal.js'
 
-/** The worked examples of docs/contracts, command by command, against a network of four replica processes. */
+/** The worked examples of the contract pages, command by command, against a network of four replica processes. */
 
 const PAGES = 'docs/explanation/contracts'
 /** Pages without an example, and the one that fuel.test.ts runs after its fleet has joined. */

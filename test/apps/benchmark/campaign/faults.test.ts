@@ -46,7 +46,7 @@ it('a benchmark run kills and restarts replicas, and creates and heals partition
   expect(readFileSync(join(out, 'logs/run-1/replica-2.log'), 'utf8')).toContain('was not shut down cleanly')
 })
 
-it('a benchmark run does not exceed the configured uplink bandwidth', async () => {
+it('a benchmark run stays within the configured uplink bandwidth, with a 20 % tolerance', async () => {
   const [row] = await bench('--bandwidth', '1', '--payload', '2000', '--clients', '20', '--for', '10s')
   for (const bytes of [row.bytesPerTxLeader, row.bytesPerTxFollower]) {
     expect(Number(bytes)).toBeGreaterThan(1_000)

@@ -47,7 +47,7 @@ describe('cells', () => {
     ['1e-19', null],
     ['1,5', null],
     [1.5, null],
-  ])('store the decimal %s as %s', (value, cell) => {
+  ])('in a decimal column store %j as %j', (value, cell) => {
     expect(CELL_OF.decimal(value)).toBe(cell)
   })
 

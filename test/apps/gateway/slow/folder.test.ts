@@ -156,7 +156,7 @@ describe('a large container', () => {
     expect(deliveries.slice(0, 1).flatMap(unpack)).toMatchObject([{ delivery: { publicKey: KEY } }])
   })
 
-  it('is quarantined if it splits into more pieces than the record limit allows', () => {
+  it('is rejected if it has more than 32,768 records', () => {
     expect(messagesOf([delivered('AP;0;3;\n'.repeat(33_000))])).toEqual(['it has more than 32768 records'])
   })
 })

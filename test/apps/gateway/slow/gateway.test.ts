@@ -384,7 +384,7 @@ describe('the HTTP server', () => {
     expect(await statuses('/v1/health')).not.toContain(401)
   })
 
-  it('rejects requests from web pages without a token, and limits body sizes', async () => {
+  it('rejects requests from web pages if no token is configured, and limits body sizes', async () => {
     const gateway = await world.start()
     const statusWith = (headers: Record<string, string>) =>
       new Promise((resolve) => get(`${gateway.url}/v1/aside`, { headers }, (it) => resolve(it.resume().statusCode)))

@@ -56,32 +56,35 @@ async function pair(world: World, options: object): Promise<[Caller, Caller]> {
 describe.skipIf(!hasPostgres)('gateways that share a database', () => {
   const world = new World()
 
-  it.skipIf(!hasPgBouncer)('can each close, hold and erase, behind PgBouncer and with a restricted role', async () => {
-    await postgres.query(`CREATE ROLE plain LOGIN; CREATE SCHEMA plain; GRANT USAGE, CREATE ON SCHEMA plain TO plain;
+  it.skipIf(!hasPgBouncer)(
+    'let a non-leader close, hold and erase, behind PgBouncer and with a restricted role',
+    async () => {
+      await postgres.query(`CREATE ROLE plain LOGIN; CREATE SCHEMA plain; GRANT USAGE, CREATE ON SCHEMA plain TO plain;
       REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC`)
-    const pooler = await PgBouncer.start(postgres, ['plain'])
-    onTestFinished(() => pooler.remove())
-    const refusal = world.start({ data: pooler.url('postgres', 'plain', 'mistyped') })
-    await expect(refusal).rejects.toMatchObject({ code: 'gateway/database-refused' })
-    const meter = await world.enrol()
-    const [leader, other] = await pair(world, { data: pooler.url('postgres', 'plain') })
-    expect([await leader.metric('leader'), await other.metric('leader')]).toEqual([1, 0])
-    await leader.deliver(hourly(meter, 1, 5))
-    await other.deliver(hourly(meter, 6, 9))
-    expect(await other.close()).toMatchObject({ closing: 1, records: 9 })
-    await other.json(during(meter, 'holds', 3, 4), 'PUT')
-    expect(await other.json(during(meter, 'records', 1, 4), 'DELETE')).toMatchObject({
-      status: 409,
-      code: 'gateway/held',
-    })
-    expect(await other.json(during(meter, 'records', 1, 3), 'DELETE')).toMatchObject({ records: 2, unread: 0 })
-    for (const gateway of [leader, other]) {
-      expect(await gateway.deliver(hourly(meter, 2))).toMatchObject([{ erased: true }])
-      expect(await gateway.json(at(meter.instrument, 2))).toEqual({ records: [] })
-      expect(await world.series(gateway, during(meter, 'series', 3, 9))).toMatchObject({ complete: true, records: 7 })
-      await eventually(async () => (await gateway.health()).closing !== null, 'the closing in the health')
-    }
-  })
+      const pooler = await PgBouncer.start(postgres, ['plain'])
+      onTestFinished(() => pooler.remove())
+      const refusal = world.start({ data: pooler.url('postgres', 'plain', 'mistyped') })
+      await expect(refusal).rejects.toMatchObject({ code: 'gateway/database-refused' })
+      const meter = await world.enrol()
+      const [leader, other] = await pair(world, { data: pooler.url('postgres', 'plain') })
+      expect([await leader.metric('leader'), await other.metric('leader')]).toEqual([1, 0])
+      await leader.deliver(hourly(meter, 1, 5))
+      await other.deliver(hourly(meter, 6, 9))
+      expect(await other.close()).toMatchObject({ closing: 1, records: 9 })
+      await other.json(during(meter, 'holds', 3, 4), 'PUT')
+      expect(await other.json(during(meter, 'records', 1, 4), 'DELETE')).toMatchObject({
+        status: 409,
+        code: 'gateway/held',
+      })
+      expect(await other.json(during(meter, 'records', 1, 3), 'DELETE')).toMatchObject({ records: 2, unread: 0 })
+      for (const gateway of [leader, other]) {
+        expect(await gateway.deliver(hourly(meter, 2))).toMatchObject([{ erased: true }])
+        expect(await gateway.json(at(meter.instrument, 2))).toEqual({ records: [] })
+        expect(await world.series(gateway, during(meter, 'series', 3, 9))).toMatchObject({ complete: true, records: 7 })
+        await eventually(async () => (await gateway.health()).closing !== null, 'the closing in the health')
+      }
+    },
+  )
 
   it.each(MODES)(
     'anchor a record once if both receive it at the same time, and keep anchoring after the leader stops (%s mode)',
@@ -420,7 +423,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
   })
 
   it.each(['another gateway leads', 'the answer to its commit is lost'])(
-    "reject a leader's writes after %s",
+    "reject a leader's further writes if %s",
     async (event) => {
       const store = await open(newPlace().schema)
       const elect = (token: string) =>

@@ -289,7 +289,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     expect((await inProcess('verify', ...files, '--genesis', genesis, '--billed', '24 kWh')).exit).toBe(0)
   })
 
-  it('invalidates both lines that bill the same charge, and no others', async () => {
+  it('flags both rows that bill the same charge as billed twice, and no others', async () => {
     const meter = newMeter()
     const times = (hour: number) => ['00:40', '59:50'].map((it) => `2026-03-01T${hour}:${it},000+0000 S`)
     await world.enrol(meter)

@@ -54,7 +54,7 @@ describe('a refuel that is missing from every statement', () => {
     expect(await leads(paths)).toEqual([])
   })
 
-  it('causes a station to be flagged, as it did then, when a report made by 0.5.0 is reproduced', async () => {
+  it('still causes a station to be flagged when a report made by 0.5.0 is reproduced', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 

@@ -67,7 +67,7 @@ describe('a workbook', () => {
     ['0.75', 'h:mm AM/PM', '18:00:00'],
     ['1', '[h]:mm', '24:00:00'],
     ['20341231235959', 'dd.mm.yyyy', '########'],
-  ])('has a cell with the value %s and the number format %s read as %s', async (value, format, text) => {
+  ])('with the cell value %s in the number format %s is read as %s', async (value, format, text) => {
     expect(await tableTextOf(workbook({ a: numberRow(value) }, { format }))).toBe(`${text}\n`)
   })
 
@@ -78,7 +78,7 @@ describe('a workbook', () => {
     ['<c><f>1-1</f><v>0</v></c>', '', '0'],
     ['<c><f>1+1</f><v/></c>', '', '#NOT_CALCULATED!'],
     ['<c><f>1+1</f><v>0</v></c>', '<calcPr fullCalcOnLoad="1"/>', '#NOT_CALCULATED!'],
-  ])('has its cell %s, with the workbook settings %j, read as %s', async (cell, settings, text) => {
+  ])('with the cell %s and the settings %j is read as %s', async (cell, settings, text) => {
     expect(await tableTextOf(workbook({ a: `<row>${cell}</row>` }, { settings }))).toBe(`${text}\n`)
   })
 
@@ -255,7 +255,7 @@ describe('evidence inside a ZIP or PDF file', () => {
     })
   })
 
-  it('is verified if it is attached to a PDF page', async () => {
+  it('is found in an attachment to a PDF page, and fails verification if it was altered', async () => {
     const bytes = pdf('', deflateSync(record.replace('101.0', '109.0')), `/Annots[<</FS${SPEC}>>]`)
     expect(await verify(bytes)).toMatchObject({ valid: false, records: [{ cryptographic: { verdict: 'bad' } }] })
   })

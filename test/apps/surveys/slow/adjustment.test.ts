@@ -128,7 +128,7 @@ describe('a station whose customers refuel in an atypical way', () => {
     expect(now.deviationPpm).toBeGreaterThan(before.deviationPpm - 50_000)
   })
 
-  it('is not accused because one member fabricates data', async () => {
+  it('gets almost the same deviation if one pool member fabricates data', async () => {
     const sensor: World['sensor'] = (litres, visit) =>
       visit.vehicle === 0 && litres < 90 ? 92 - 8 * Math.sqrt(100 - litres) : blindAtTop(litres)
     const world = { ...TOP_UPS, isPool: true }
@@ -151,7 +151,7 @@ describe('the calculation version', () => {
     ])
   })
 
-  it('is rejected for a pool if it is 1, which supports only fleets', async () => {
+  it('cannot be 1 for a pool, because version 1 supports only fleets', async () => {
     const pool = statement({ ...TOP_UPS, isPool: true })
     const { exit, stderr } = await inProcess('fuel', 'survey', pool, '--calculation', '1')
     expect([exit, stderr]).toEqual([2, expect.stringContaining('need calculation 2 or 3')])

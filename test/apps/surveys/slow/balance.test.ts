@@ -78,7 +78,7 @@ describe('version 4 of the survey calculation', () => {
     expect(balanceTexts([{ ...honest, verdict: 'lead' }])).toEqual([expect.stringContaining('does not confirm it')])
   })
 
-  it('finds no evidence either way if fill levels vary and all loops have the same length', async () => {
+  it('finds no evidence either way if fill levels vary and vehicles always return to the station after the same number of refuels', async () => {
     const alternating: Habit = (random) => (day) =>
       day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
     const result = oddStation(await fleet(alternating, ['counter']))

@@ -229,26 +229,34 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['expiry', undefined],
     ['revocation', 'tsa'],
     ...shortOrLong([], [['revocation of the CA', 'ca'] as const]),
-  ] as const)('remains proven after a certificate %s only if the time stamp was renewed in time', async (_, holder) => {
-    const first = await newAuthority({ days: holder ? 365 : 30 })
-    const [timely, late] = [await folderOf(own).stamp(first, [state]), await folderOf(own).stamp(first, [state])]
-    goTo(20)
-    await timely.renew(authority, holder === 'ca' ? 'rehash' : 'all')
-    goTo(30)
-    if (holder) first.revoke(holder)
-    goTo(40)
-    const lists = [first, authority].flatMap((it) => [it.list('ca'), it.list('root')])
-    const by = (stamps: Stamps, crl: readonly Buffer[]) =>
-      verdictOn(state, { genesis: own, tsaTrust: anchorsOf(first, authority), crl, timestamps: stamps.filesFor(state) })
-    expect(await by(timely, lists)).toMatchObject({ existedBy: day(0), revocation: 'not-revoked', notes: [] })
-    expect(await by(timely, [])).toMatchObject({ existedBy: day(0), revocation: 'unknown' })
-    expect(await by(late, lists)).toEqual(error('bad-time-stamp', holder ? 'is revoked' : 'has no renewal'))
-    await late.renew(authority)
-    expect(await by(late, [])).toMatchObject({
-      existedBy: day(40),
-      notes: [expect.stringContaining('was not trusted at its renewal')],
-    })
-  })
+  ] as const)(
+    'remains proven after a certificate becomes invalid (%s) only if the time stamp was renewed in time',
+    async (_, holder) => {
+      const first = await newAuthority({ days: holder ? 365 : 30 })
+      const [timely, late] = [await folderOf(own).stamp(first, [state]), await folderOf(own).stamp(first, [state])]
+      goTo(20)
+      await timely.renew(authority, holder === 'ca' ? 'rehash' : 'all')
+      goTo(30)
+      if (holder) first.revoke(holder)
+      goTo(40)
+      const lists = [first, authority].flatMap((it) => [it.list('ca'), it.list('root')])
+      const by = (stamps: Stamps, crl: readonly Buffer[]) =>
+        verdictOn(state, {
+          genesis: own,
+          tsaTrust: anchorsOf(first, authority),
+          crl,
+          timestamps: stamps.filesFor(state),
+        })
+      expect(await by(timely, lists)).toMatchObject({ existedBy: day(0), revocation: 'not-revoked', notes: [] })
+      expect(await by(timely, [])).toMatchObject({ existedBy: day(0), revocation: 'unknown' })
+      expect(await by(late, lists)).toEqual(error('bad-time-stamp', holder ? 'is revoked' : 'has no renewal'))
+      await late.renew(authority)
+      expect(await by(late, [])).toMatchObject({
+        existedBy: day(40),
+        notes: [expect.stringContaining('was not trusted at its renewal')],
+      })
+    },
+  )
 
   describe('after a revocation', () => {
     /** Stamps on day 0, and returns a function that verifies with the lists of day 40 and the given ones. */

@@ -12,7 +12,7 @@ import { eventually, Nodes } from '../../../support/processes.js'
 
 const at = temporaryFolder()
 
-it('etalon timestamp keeps following a network after being killed, reports its state, and never reveals a password', async () => {
+it('etalon timestamp follows a network, can be restarted after being killed, reports its state, and never reveals a password', async () => {
   const tsa = await LocalAuthority.start()
   onTestFinished(() => tsa.close())
   const network = await Nodes.start(1)

@@ -304,7 +304,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([tsa.requests, stamper.counts.renewed, failures()]).toEqual([3, 1, {}])
   })
 
-  it('falls back to another authority for a renewal, and tries the first authority again next time', async () => {
+  it('falls back to another authority for a renewal, and returns to the original authority for the next one', async () => {
     await pass(0, 1)
     start([b, a])
     await pass(186)

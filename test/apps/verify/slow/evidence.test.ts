@@ -68,7 +68,7 @@ describe('an evidence file from a network', () => {
     ['block-export', 'files/blocks.jsonl', 'invalid block-export'],
   ] as const
 
-  it.each(FILES)('is recognized as a %s, however it was saved', async (kind, path) => {
+  it.each(FILES)('is recognized as a %s, even if it was reformatted and saved as UTF-16', async (kind, path) => {
     const text = fixture(path)
     const documents = kind === 'block-export' ? text.trim().split('\n') : [text]
     const sorted = documents.map((it) => canonicalText(JSON.parse(it))).join('\r\n')
@@ -135,13 +135,13 @@ describe('signed records', () => {
     expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
   })
 
-  it('warn that an embedded key proves nothing, and report the detected file type', async () => {
+  it('are reported with the detected file type, and with a warning that an embedded key proves nothing', async () => {
     const { exit, stdout, stderr } = await command(alfenRecord(testKey('secp192r1', 943)))
     expect([exit, stderr]).toEqual([0, `${at('file')} was read as a file of signed meter records\n`])
     expect(stdout).toContain('anyone can write a key into a record')
   })
 
-  it('reject options for other file types, and a curve without a key', async () => {
+  it('cannot be verified with options for other file types, an unknown curve, or a curve without a key', async () => {
     expect(await verdictOf(record, NETWORK)).toBe('verify/bad-option')
     expect((await command(record, {}, '--curve', 'p256')).exit).toBe(2)
     expect((await command(record, { publicKey: key.key }, '--curve', 'p1')).exit).toBe(2)
@@ -164,7 +164,7 @@ describe('a calibration certificate', () => {
   })
 
   it.each(['xml', 'cms', 'plain'] as const)(
-    'is valid only if its signer is trusted and not revoked: %s',
+    'is valid with a trusted signer, but not with an untrusted or revoked one, or after a change: %s',
     async (form) => {
       const { [form]: file, trust, other, crl } = files
       expect(await verdictOf(file, { trust })).toBe('valid certificate')

@@ -46,7 +46,7 @@ describe('a series is refused', () => {
     ['entries', () => withClosings(Array(2).fill({ ...closing, entries: Array(SERIES_ENTRIES_MAX / 2 + 1).fill(0) }))],
     ['values', () => honest.replace('"entries":[', `$&[${'0,'.repeat(4_000_000)}0]`)],
     ['deeply nested ones', () => honest.replace('"entries":[', `$&${'['.repeat(100)}${']'.repeat(100)}`)],
-  ])('if it has too many %s', async (what, text) => {
+  ])('if it exceeds a limit, with an error that mentions "%s"', async (what, text) => {
     await expect(readSeries(newLight(), nativeSuite, text())).rejects.toMatchObject({
       code: 'proof/too-large',
       message: expect.stringContaining(what),
