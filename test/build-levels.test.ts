@@ -33,5 +33,8 @@ it('the transpile-only build picks up an edit and its revert, and fails on a syn
   edit('((')
   expect(build).toThrow('a.ts')
   expect(build).toThrow('a.ts')
+  edit('333')
+  build()
+  expect(readFileSync(join(root, 'dist/src/a.js'), 'utf8')).toContain('export const a = 333;')
   expect(compileAll).toHaveBeenCalledOnce()
 })

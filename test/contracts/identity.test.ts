@@ -79,6 +79,9 @@ describe('enroll and retire', () => {
   it("require an admin's signature", () => {
     const chain = new Chain()
     expect(enroll(chain, {}, 'operator').code).toBe('identity/not-authorized')
+    const retirement = { from: 'maker', args: { name: 'operator' } }
+    expect(chain.send('identity.retire', { ...retirement, kind: 'operator' }).code).toBe('identity/not-authorized')
+    expect(chain.send('identity.retire', { ...retirement, client: 'admin' }).code).toBe('runtime/signature-required')
     const args = { name: 'robot', keyType: 'ed25519', publicKey: ED25519, kind: 'client' }
     expect(chain.send('identity.enroll', { from: 'maker', client: 'admin', args }).code).toBe(
       'runtime/signature-required',

@@ -175,6 +175,9 @@ describe('energy-1', () => {
       .integer({ min: 0, max: 300 * 24 * 4 })
       .map((quarters) => Date.UTC(2025, 11, 1) + quarters * 900_000)
     const metered = fc.array(fc.integer({ min: 0, max: 5_000 }), { minLength: 1, maxLength: 700 })
+    // The weeks around the two changes, with a different value in every interval.
+    const week = Array.from({ length: 7 * 24 * 4 }, (_, i) => i)
+    const examples = [Date.UTC(2026, 2, 26), Date.UTC(2026, 9, 22)].map((ms): [number, number[]] => [ms, week])
     fc.assert(
       fc.property(start, metered, (startMs, energyWattHour) => {
         const computed = run('energy-1', { energy: { startMs, intervalMinutes: 15, energyWattHour } }, { energy })
@@ -185,7 +188,7 @@ describe('energy-1', () => {
         expect(number(computed, 'energy-low')).toBe(sums.low / 1_000)
         expect(number(computed, 'energy-high')).toBe(sums.high / 1_000)
       }),
-      { numRuns: 60 },
+      { numRuns: 60 + examples.length, examples },
     )
   })
 

@@ -474,8 +474,9 @@ describe('the contract set', () => {
       set([identity, { ...logbook, version: '1.0.1' }, pki]),
       set([identity, logbook, { ...pki, methods: { ...pki.methods, propose: { ...propose, signed: true } } }]),
       set([identity, logbook, { ...pki, methods: { ...pki.methods, propose: { ...propose, roles: 'any' } } }]),
+      set([identity, logbook, { ...pki, methods: { ...pki.methods, propose: { ...propose, args: NOTHING } } }]),
     ].map(({ contractSetHash }) => contractSetHash)
-    expect(new Set([hash, ...changed]).size).toBe(5)
+    expect(new Set([hash, ...changed]).size).toBe(6)
     expect(set([identity, { ...logbook, summary: 'Other words.' }, pki]).contractSetHash).toBe(hash)
   })
 

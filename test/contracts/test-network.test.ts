@@ -91,6 +91,9 @@ describe('a test network', () => {
     })
     expect(await network.query('probe', 'keys')).toEqual([])
     expect(network.submit('nmi', 'probe', 'look', {})).not.toHaveProperty('fault')
+    const refused = network.submit('nmi', 'identity', 'retire', { name: 'nobody' })
+    expect(refused.code).toBe('identity/unknown-member')
+    expect(refused).not.toHaveProperty('fault')
     await expect(network.query('probe', 'third')).rejects.toMatchObject({
       code: 'runtime/contract-fault',
       cause: { message: 'the field 0 cannot be stored: a number is not an integer' },

@@ -128,9 +128,12 @@ describe('the next version of a contract', () => {
   })
 
   it('appears in the description once it is active', () => {
-    const { runtime, state } = start([FIRST, SECOND])
+    const chain = start([FIRST, SECOND])
+    const { runtime, state } = chain
     const described = (...at: Parameters<typeof runtime.describe>) => runtime.describe(...at).contracts.at(-1)?.version
     expect([described(), described(runtime.inForce(1, state).versions)]).toEqual(['1.10.0', '1.9.0'])
+    switchTo(chain, SECOND)
+    expect(described(runtime.inForce(SWITCH, state).versions)).toBe('1.10.0')
   })
 })
 

@@ -73,6 +73,12 @@ describe('analyse', () => {
     const { bases, conformingPpm } = await field.verdict('d7')
     expect(bases).toContain('posterior')
     expect(conformingPpm).toBeLessThan(1_000)
+    for (const id of IDS)
+      expect(await field.verdict(id), id).toMatchObject({
+        verdict: expect.any(String),
+        readings: 60,
+        analysis: { serial: 1 },
+      })
   })
 
   it('ranks dispensers for inspectors: suspects first, then by the probability of conformity', async () => {

@@ -7,6 +7,7 @@ import { HISTORY_MAX } from '../../../src/contracts/pki/instrument.js'
 import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
 import { type InstrumentRecord, KEY_USAGES } from '../../../src/metrology/rules/pki/key-status.js'
 import { didKeyOf } from '../../support/encodings.js'
+import { spkiOf } from '../../support/field-files.js'
 import { MeterChain, newKey, testKey } from '../pki-support.js'
 
 /** The life of instruments and keys as described in docs/explanation/contracts/pki.md. */
@@ -54,6 +55,9 @@ describe('keys on every curve', () => {
     const did = didKeyOf({ curve: 'p256', compressed: one.compressed })
     expect(chain.register('a', one, { publicKey: did, curve: undefined }).code).toBe('')
     expect(chain.register('b', one, { publicKey: one.compressed }).code).toBe('pki/key-in-use')
+    const spki = Buffer.from(spkiOf(one), 'hex').toString('base64')
+    const pem = `-----BEGIN PUBLIC KEY-----\n${spki}\n-----END PUBLIC KEY-----\n`
+    expect(chain.register('b', one, { pem, publicKey: undefined, curve: undefined }).code).toBe('pki/key-in-use')
     expect(chain.register('b', two, { pem: two.key }).code).toBe('pki/bad-key')
     expect(chain.register('b', two, { publicKey: undefined }).code).toBe('pki/bad-key')
     expect(chain.register('b', two, { curve: 'secp256k1' }).code).toBe('pki/bad-key')

@@ -62,7 +62,6 @@ describe('the state proof for a key', () => {
   })
 
   it('reflects a state change', async () => {
-    const publicKey = '11'.repeat(32)
     expect((await client.state('identity/members/org0/late')).value).toBeUndefined()
     const args = {
       name: 'late',
@@ -72,7 +71,6 @@ describe('the state proof for a key', () => {
     } as const
     expect(await client.submit('identity', 'enroll', args)).toMatchObject({ status: 'done' })
     expect((await client.state('identity/members/org0/late')).value).toMatchObject({ name: 'late' })
-    expect(publicKey).toHaveLength(64)
   })
 
   it('enforces the key length limits', async () => {
