@@ -27,6 +27,7 @@ describe('D2: before a message is sent, the log contains', () => {
   it('the regency, if the message is a STOPDATA', () => {
     const one = new OneReplica(2)
     const effects = one.stops(one.others, 3)
+    expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
     one.restart()
     expect(one.core.status().regency).toBe(3)
@@ -85,6 +86,12 @@ describe('D3: after a crash, a replica', () => {
     leader.giveBatch(1)
     leader.restart()
     expect(sent([...leader.giveBatch(1, 3), ...leader.wait(500)], 'propose')).toEqual([])
+
+    const next = new OneReplica(2)
+    const [stopData = expect.fail()] = sent(next.stops(next.others, 2), 'stop-data')
+    expect(sent(next.giveFrom([0, 1, 2], stopData), 'sync')).toHaveLength(1)
+    next.restart()
+    expect(sent([...next.giveFrom([0, 1, 2], stopData), ...next.wait(500)], 'sync')).toEqual([])
   })
 
   it('votes again from the next regency on', () => {
@@ -258,6 +265,7 @@ describe('D4: a graceful shutdown', () => {
   it('makes a leader resign exactly once, and never makes a follower resign', () => {
     const leader = new OneReplica(1)
     expect(sent(leader.core.resign(), 'stop')).toMatchObject([{ regency: 2, reason: 'resign' }])
+    expect(sent(leader.core.resign(), 'stop')).toEqual([])
     expect(new OneReplica(2).core.resign()).toEqual([])
   })
 })

@@ -28,6 +28,7 @@ describe('L1: lanes are numbered without gaps', () => {
   it("a new incarnation must be higher than the lane head's, and starts at batch 1", () => {
     const leader = new OneReplica(1)
     leader.decide(1)
+    expect(named([...leader.giveBatch(1, 0, 0), ...leader.wait(100)])).toEqual([])
     expect(named([...leader.giveBatch(2, 0, 2), ...leader.wait(100)])).toEqual([])
     expect(named(leader.giveBatch(1, 0, 2))).toEqual([[digest(1, 0, 2), digest(2, 0, 2)]])
   })
@@ -148,16 +149,28 @@ describe("L3: the leader's duty to serve a lane", () => {
   })
 
   it("ends when one of the lane's batches is executed", () => {
-    const one = new OneReplica(2)
-    one.giveBatch(1, 3)
-    shows(one, 3, 1)
-    for (let height = 1; height <= 6; height++) serveOther(one, height)
-    const value = one.value(1, 3)
-    one.propose(7, value)
-    one.writes(7, value)
-    one.accepts(7, value)
-    for (let height = 8; height <= 14; height++) one.propose(height, one.value(height - 1))
-    expect(sent(one.wait(50), 'stop')).toEqual([])
+    /** Returns the STOPs after 14 blocks. The seventh serves the given lane, and all others serve lane 0. */
+    const stopsAfterServing = (lane: number) => {
+      const one = new OneReplica(2)
+      one.giveBatch(1, 3)
+      shows(one, 3, 1)
+      // Proposals count against the leader only after this time.
+      one.wait(DEFAULT_TIMINGS.paceTurnMs)
+      for (let height = 1; height <= 14; height++) {
+        const number = height < 7 ? height : height - 1
+        const batch = height === 7 ? testBatch(lane, 1) : testBatch(0, number)
+        const value = one.valueOf([batch.digest])
+        one.take(batch)
+        one.propose(height, value)
+        one.writes(height, value)
+        one.accepts(height, value)
+        one.write()
+      }
+      expect(one.core.status().finalized).toBe(14)
+      return sent(one.wait(50), 'stop')
+    }
+    expect(stopsAfterServing(3)).toEqual([])
+    expect(stopsAfterServing(1)).toMatchObject([{ regency: 2 }])
   })
 
   it('ends the regency if it is unmet for a third of the dedup window, even if the leader rarely proposes', () => {

@@ -136,12 +136,12 @@ describe('T2: a replica with a lost disk', () => {
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
     for (const status of [
-      { silent: 'lost', silentUntil: 2 * WINDOW + 1 },
-      { silent: 'lost', silentUntil: 0 },
-      { silent: 'barred', silentUntil: 2 * WINDOW },
+      { abstention: 'lost', abstainsUntil: 2 * WINDOW + 1 },
+      { abstention: 'lost', abstainsUntil: 0 },
+      { abstention: 'barred', abstainsUntil: 2 * WINDOW },
       {},
     ] as const) {
-      one.hear(3, { final: 9, abstainsUntil: 0, ...status })
+      one.hear(3, { final: 9, abstainsUntil: 0, requested: 4, ...status })
       one.stop(3, 2, 'barred')
       expect(sent(one.wait(1_000), 'stop')).toEqual([])
     }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
 import type { MessageKind } from '../../src/protocol/types/index.js'
 import { Cluster } from './cluster.js'
-import { all, lock, OneReplica, sent } from './specification/one-replica.js'
+import { all, OneReplica, sent } from './specification/one-replica.js'
 
 /** L6: lost messages are sent again, and votes for final heights are answered with the certificate. */
 
@@ -61,7 +61,6 @@ describe('L6: retransmission', () => {
     other.propose(1)
     other.learn({ ...certificate, regency: 2 })
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
-    expect(lock(1, 1, digest)).toMatchObject({ digest })
   })
 
   it('holds back a WRITE sent before a graceful shutdown until its height is inside the window again (N2)', () => {
@@ -113,7 +112,9 @@ describe('L6: responses to resent messages', () => {
 
 describe('L6: one lost message costs about one retransmission, and causes no leader change,', () => {
   const kinds: readonly MessageKind[] = ['propose', 'write', 'accept']
-  const cases = kinds.flatMap((kind) => [0, 1, 2, 3].map((to) => [kind, to] as const))
+  // The leader, replica 1, receives no proposal over the network.
+  const receiversOf = (kind: MessageKind) => (kind === 'propose' ? [0, 2, 3] : [0, 1, 2, 3])
+  const cases = kinds.flatMap((kind) => receiversOf(kind).map((to) => [kind, to] as const))
 
   it.each(cases)('if the lost message is the first %s sent to replica %i', (kind, to) => {
     const cluster = new Cluster(4, to)
@@ -129,6 +130,7 @@ describe('L6: one lost message costs about one retransmission, and causes no lea
     const digest = cluster.submit(0)
     const done = () => ids.every((id) => cluster.isFinal(id, digest))
     expect(cluster.run(600, done)).toBe(true)
+    expect(lost).toBe(1)
     expect(ids.every((id) => cluster.node(id).regencies === 1)).toBe(true)
   })
 

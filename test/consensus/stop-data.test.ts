@@ -42,6 +42,7 @@ describe('R4: STOPDATA', () => {
     ])
     const proofs = all(effects, 'send').find(({ message }) => message.kind === 'stop-data')?.proofs ?? []
     expect(proofs.map(({ kind, cid: height }) => `${kind} ${height}`)).toEqual(['accept 1', 'write 2', 'write 3'])
+    expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
   })
 
@@ -144,6 +145,7 @@ describe('R6: SYNC', () => {
       for (const height of [1, 2, 3]) one.propose(height)
     })
     const base = baseAt(1)
+    expect(leader.log).toContainEqual({ kind: 'regency', regency: 2 })
     say(leader, 0, { base, locks: [lockOn(leader, 2)] })
     const effects = say(leader, 3, { locks: [lockOn(leader, 1), lockOn(leader, 2), lockOn(leader, 3)] })
     const [sync] = sent(effects, 'sync')

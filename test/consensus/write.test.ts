@@ -45,6 +45,7 @@ describe('N1: the proposal bounds', () => {
     const leader = new OneReplica(1, { bounds })
     for (let number = 1; number <= 6; number++) leader.take(sized(number, 45), 3)
     const named = [...sent(leader.wait(200), 'propose')].map(({ value }) => value.batches.length)
+    expect(named).toContain(2)
     expect(named.every((count) => count <= 2)).toBe(true)
   })
 })

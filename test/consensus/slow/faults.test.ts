@@ -258,11 +258,11 @@ describe('L4, L6: high-latency links', () => {
       cluster.delayMs = () => oneWayMs
       for (const id of ALL) cluster.step(id, { kind: 'measured', roundTripMs: 2 * oneWayMs, proposalMs: 10 })
       cluster.run(4 * oneWayMs + 1_000)
-      const changes = countChanges(cluster)
       let batches = 0
       cluster.watch = (_, effect) => {
         if (effect.kind === 'send-batch') batches += effect.to.length
       }
+      const changes = countChanges(cluster)
       const took = serve(cluster, ALL, 500, 20_000)
       expect(changes()).toBe(0)
       expect(batches).toBe(0)

@@ -69,7 +69,8 @@ it('a client skips several unresponsive names, looks up each once, and exits whi
 it("a client's error message lists the host names that do not resolve", async () => {
   const { printed } = await run(`${clientOf(['gone.invalid', 'lost.invalid'])}
     await client.status().catch(({ message }) => console.log(message))`)
-  expect(printed).toContain(`${at('gone.invalid')} (its name does not resolve)`)
+  for (const name of ['gone.invalid', 'lost.invalid'])
+    expect(printed).toContain(`${at(name)} (its name does not resolve)`)
 })
 
 it('a client uses the custom fetch dispatcher that the application has installed', async () => {

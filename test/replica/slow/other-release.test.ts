@@ -38,6 +38,7 @@ describe('one of four replicas that runs a different release', () => {
     const { problem = '' } = status(3)
     expect(status(3).health).toBe('halted')
     expect(problem).toContain('replica/diverged: ')
+    expect(problem).toMatch(/computed the header [0-9a-f]{64} for height 2/)
     expect(problem).toContain(network.get(0).ledger.header(height)?.hash)
     expect(problem).toContain('Install the same release as the other replicas')
     expect(network.get(3).ledger.tip().header.height).toBe(height - 1)
