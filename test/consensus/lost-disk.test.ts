@@ -201,7 +201,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
-  it('votes again even if it is the leader of an idle network', () => {
+  it('votes again in an idle network that another replica leads', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const first = cluster.submit(0)
