@@ -132,6 +132,8 @@ describe('a charge detail record', () => {
     const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/card +04A1\n +outlet +DE\*ABC\*E1\*2/)])
     expect((await verify(at('DE*ABC*E1*1'))).stdout).toContain('No charge has the meter, the outlet and the card')
+    const otherCard = at('DEABCE12').replace('"uid":"04a1"', '"uid":"04b2"')
+    expect((await verify(otherCard)).stdout).toContain('No charge has the meter, the outlet and the card')
   })
 
   it.each([

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
@@ -102,8 +102,10 @@ it.each([
   const source = `import { defineContract } from 'etalon/contracts'
 export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', value: ${share} }], methods: {} })`
   writeFileSync(at('fees.js'), source)
-  const outcome = await inProcess('code', 'build', at('fees.js'), '--out', at('built.js'))
+  const out = at(`built-${share}.js`)
+  const outcome = await inProcess('code', 'build', at('fees.js'), '--out', out)
   expect(outcome).toMatchObject({ exit: 0, stderr: expect.stringMatching(stderr) })
+  expect(existsSync(out)).toBe(true)
 })
 
 it('a genesis function runs only if no code has been active under that name', () => {

@@ -91,12 +91,13 @@ describe('etalon fuel', () => {
     const key = await vehicleKey()
     const declare = (volume: string, ...more: string[]) =>
       inProcess('fuel', 'declare', 'pump', '0'.repeat(64), volume, '--key', key, ...more, ...NETWORK)
-    expect((await declare('1.5')).exit).toBe(2)
+    expect(await declare('1.5')).toMatchObject({ exit: 2, stderr: expect.stringMatching(/invalid .*"1\.5"/) })
     const refused = await declare('30000000', '--pulser-key', secret('pulser.pem', 'no key'))
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('keys/invalid')])
   })
 
   it('limits the length of a ranking', async () => {
-    expect((await inProcess('fuel', 'ranking', 'sp', '--limit', '101', ...NETWORK)).exit).toBe(2)
+    const { exit, stderr } = await inProcess('fuel', 'ranking', 'sp', '--limit', '101', ...NETWORK)
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('invalid --limit "101"')])
   })
 })

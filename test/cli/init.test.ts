@@ -85,7 +85,10 @@ describe('etalon init organization', () => {
   })
 
   it('changes nothing if a file exists', async () => {
+    const contents = () => readdirSync(at('owner')).map((name) => [name, readFileSync(at('owner', name), 'utf8')])
+    const before = contents()
     expect((await organization('owner')).stderr).toContain('error cli/exists')
+    expect(contents()).toEqual(before)
   })
 
   it.each([

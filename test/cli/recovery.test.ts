@@ -100,6 +100,11 @@ describe('etalon recovery draft', () => {
       needed: 3,
       file: path,
     })
+    const members = [0, 1, 2, 3].map((id) => ({
+      id,
+      consensusKey: toHex(ed25519PublicKey(testSeed(`recovered ${id}`))),
+    }))
+    expect(JSON.parse(readFileSync(path, 'utf8')).newView.replicas).toMatchObject(members)
   })
 
   it('leaves a member out only with --without', async () => {

@@ -118,6 +118,7 @@ it('a run in which every transaction is refused reports the reason, and does not
   load.setRate(10)
   const run = await measured(load, { rate: 10 })
   expect(run).toMatchObject({ refusal: 'runtime/invalid-arguments: too long', figures: { done: 0, p50Ms: null } })
+  expect(run.figures.generatorLimited).toBe(false)
 })
 
 it('the load generator starts at the replica assigned to its first client, and then rotates through the replicas', async () => {

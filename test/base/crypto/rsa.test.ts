@@ -59,6 +59,9 @@ describe('RSA signatures made by OpenSSL', () => {
   })
 
   it('need a modulus within the limits', () => {
+    const short = generateKeyPairSync('rsa', { modulusLength: 1_024 })
+    const shortModulus = Buffer.from(short.publicKey.export({ format: 'jwk' }).n ?? '', 'base64url')
+    expect(verifyRsa(scheme, shortModulus, message, sign('sha256', message, short.privateKey))).toBe(false)
     for (const length of [0, RSA_BYTES_MIN - 1, RSA_BYTES_MAX + 1]) {
       const bytes = new Uint8Array(length).fill(0xff)
       expect(verifyRsa(scheme, bytes, message, bytes)).toBe(false)

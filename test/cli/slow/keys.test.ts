@@ -27,7 +27,9 @@ describe('etalon keys encrypt', () => {
     vi.stubEnv('ETALON_PASSPHRASE_FILE', at('passphrase'))
     expect((await inProcess('keys', 'encrypt', at('secret.json'))).exit).toBe(0)
     const isHidden = () =>
-      !readFileSync(at('secret.json'), 'utf8').includes(toHex(before.consensusSeeds[0] ?? expect.fail()))
+      [...before.consensusSeeds, ...readReplicaKeys(at('secret.json')).consensusSeeds].every(
+        (seed) => !readFileSync(at('secret.json'), 'utf8').includes(toHex(seed)),
+      )
     expect([isHidden(), mode(at('secret.json'))]).toEqual([true, 0o600])
     expect(readReplicaKeys(at('secret.json'))).toEqual(before)
     new FileKeyRing(at('secret.json'), before).retain([])

@@ -158,7 +158,7 @@ describe('etalon log export', () => {
     const read = await verify(text)
     expect(entriesOf(read).map(({ time }) => time)).toEqual(entriesOf(read).map(() => second?.time))
     expect(entriesOf(read).map(({ counter }) => counter)).toContain(2)
-    expect((JSON.parse(text) as Document).receipts.length).toBeGreaterThan(entriesOf(read).length - 1)
+    expect((JSON.parse(text) as Document).receipts).toHaveLength(3)
   })
 
   it('states which entries are complete, and up to which height', async () => {

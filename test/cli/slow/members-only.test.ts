@@ -46,7 +46,10 @@ it.each([
     const words = line.split(' ').map((word) => ({ ID: transaction, FILE: at(`${files++}`) })[word] ?? word)
     return inProcess(...words, ...network(), ...reader)
   }
-  expect(await run()).toMatchObject({ exit: 1, stderr: expect.stringMatching(/api\/unauthorized.*--key/s) })
+  expect(await run()).toMatchObject({
+    exit: 1,
+    stderr: expect.stringMatching(/api\/unauthorized.*--token-file or --key/s),
+  })
   expect(await run(...key())).toMatchObject({ exit: 0 })
   expect(await run('--token-file', at('token'))).toMatchObject({ exit: 0 })
 })

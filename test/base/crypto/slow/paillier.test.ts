@@ -112,13 +112,10 @@ describe('a Paillier modulus', () => {
     const root = modPow(5n, exponent, p)
     expect(modPow(root, p, p)).toBe(5n)
     expect(modPow(2n, p - 1n, p)).toBe(1n)
-    expect(
-      verifyModulus(
-        sha256,
-        p,
-        Array.from({ length: MODULUS_ROOTS }, () => root),
-      ),
-    ).toBe(false)
+    // A challenge concatenates hash blocks 0 to 8. This stub makes each challenge 1, so the roots fit any modulus.
+    const stubHash = (input: Uint8Array) => Uint8Array.of(Buffer.from(input).toString().endsWith('\n8') ? 1 : 0)
+    const roots = Array.from({ length: MODULUS_ROOTS }, () => 1n)
+    expect([n, p].map((modulus) => verifyModulus(stubHash, modulus, roots))).toEqual([true, false])
   })
 
   it('is checked with a small-factor bound and a number of roots that together give 80 bits of soundness', () => {
