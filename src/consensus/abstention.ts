@@ -1,6 +1,6 @@
 import type { Abstention, Height, LostBounds, Regency } from '../protocol/types/index.js'
 import type { Effect, Input } from './interface.js'
-import { baseOf, type CoreState } from './state/index.js'
+import { baseOf, type CoreState, leads } from './state/index.js'
 
 /**
  * Decides whether this replica must abstain from voting, and until when.
@@ -63,12 +63,15 @@ export const abstentionOf = (state: CoreState): Abstention | undefined => absten
 export const mayVote = (state: CoreState): boolean => abstentionOf(state) === undefined
 
 /**
- * Returns whether a replica that lost its disk has caught up, and abstains only because the current regency is below G,
- * the highest regency that its peers reported (rule T2).
+ * Returns whether a replica that lost its disk cannot resume voting without a regency change, which an idle network
+ * would never start by itself (rule T2).
  */
 export function needsRegency(state: CoreState): boolean {
   const bounds = state.abstaining.lost?.bounds
   if (bounds === undefined || abstentionOf(state) !== 'lost' || bounds.view !== state.options.view.id) return false
+  // Only a leader proposes the empty blocks that end an abstention, and this one may not propose.
+  if (leads(state)) return true
+  // It has caught up, and abstains only because the regency is below G, the highest one that its peers reported.
   return state.regency.number < bounds.regency && isBeyond(state, bounds.height)
 }
 

@@ -201,15 +201,32 @@ describe('T2: a replica with a lost disk', () => {
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
-  it('votes again in an idle network that another replica leads', () => {
+  it('asks to be replaced as leader, but only once a quorum of others has reported its bounds', () => {
+    const leader = new OneReplica(1, {}, 4, { height: 0, heads: [], records: [{ kind: 'lost' }] })
+    leader.hear(0, {})
+    leader.hear(2, {})
+    expect(sent(leader.wait(5_000), 'stop')).toEqual([])
+    leader.hear(3, {})
+    expect(sent(leader.wait(100), 'stop')).toMatchObject([{ regency: 2, reason: 'barred' }])
+  })
+
+  it('does not ask for another leader while it follows and waits for blocks', () => {
+    expect(sent(told().wait(5_000), 'stop')).toEqual([])
+  })
+
+  it.each([
+    ['a follower', 3],
+    ['the leader', 1],
+  ])('votes again in an idle network if it was %s', (_, victim) => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const first = cluster.submit(0)
       cluster.run(2_000, () => [0, 1, 2, 3].every((id) => cluster.isFinal(id, first)))
       cluster.run(50)
-      cluster.loseDisk(3)
-      cluster.restart(3)
-      const votes = () => cluster.node(3).core.status().silent === undefined
+      expect(cluster.node(0).core.status().leader).toBe(1)
+      cluster.loseDisk(victim)
+      cluster.restart(victim)
+      const votes = () => cluster.node(victim).core.status().silent === undefined
       expect(cluster.run(20_000, votes), `seed ${seed}`).toBe(true)
       cluster.run(3_000)
       expect(cluster.chain(0).length).toBeLessThan(40)

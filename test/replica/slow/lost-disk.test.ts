@@ -64,6 +64,20 @@ describe('a lost disk', () => {
     expect(signers(top, top)).toEqual(new Set([0, 1, 3]))
   })
 
+  it("makes an idle network's leader hand over, so that it can vote again", async () => {
+    await append(1)
+    await network.written([0, 1, 2, 3])
+    const { leader, regency } = status(0)
+    const other = (leader + 1) % 4
+    // A graceful shutdown would resign.
+    await network.crash(leader)
+    network.loseDisk(leader)
+    await network.start(leader, { abstains: true })
+    expect(status(leader).silent).toBe('lost')
+    await votesAgain(leader)
+    expect(status(other).regency).toBeGreaterThan(regency)
+  })
+
   it('keeps the replica abstaining in a new view until a quorum of that view has reported its bounds', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
