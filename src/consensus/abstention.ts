@@ -21,9 +21,9 @@ const ANSWERS_MS = 2_000
 const DISK_LOSS_REASONS: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
- * Returns whether `reached` is in this view and more than two windows above `height`. `reached` defaults to the highest
- * final height that has been executed. Having only the certificate is not enough, because statuses report only executed
- * heights.
+ * Returns whether this view has a finality certificate, and `reached` is more than two windows above `height`.
+ * `reached` defaults to the highest final height that has been executed. A height that is certified but not executed
+ * yet does not count, because statuses report only executed heights.
  */
 function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
   return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
@@ -69,7 +69,7 @@ export const mayVote = (state: CoreState): boolean => abstentionOf(state) === un
 export function needsRegency(state: CoreState): boolean {
   const bounds = state.abstaining.lost?.bounds
   if (bounds === undefined || abstentionOf(state) !== 'lost' || bounds.view !== state.options.view.id) return false
-  // Only a leader proposes the empty blocks that end an abstention, and this one may not propose.
+  // Only the leader proposes the empty blocks that end an abstention, and a leader that abstains cannot propose.
   if (leads(state)) return true
   // It has caught up, and abstains only because the regency is below G, the highest one that its peers reported.
   return state.regency.number < bounds.regency && isBeyond(state, bounds.height)

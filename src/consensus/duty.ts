@@ -7,7 +7,7 @@ import { type CoreState, leader, leads } from './state/index.js'
 
 /**
  * Detects a leader that starves a lane (rule L3). The leader has a duty to serve a lane from the moment its status
- * shows that it holds the lane's next batch, until a batch from that lane is executed.
+ * shows that it holds the lane's next batch, until a block that advances the lane becomes final.
  */
 
 /** Returns the lanes whose next batch the leader holds, according to its status. */

@@ -30,7 +30,10 @@ function missing(state: CoreState): { readonly batches: readonly Digest[]; reado
   return { batches: [...batches].slice(0, fetchItemsMax), values: [...values].slice(0, fetchItemsMax) }
 }
 
-/** Fetches missing data from one peer at a time, moving on to another after two round trips (rule L6). */
+/**
+ * Requests each missing batch or value from one peer at a time. It waits at least two round trips, and longer after
+ * repeated attempts, before it asks the next peer (rule L6).
+ */
 export function fetchMissing(state: CoreState, out: Effect[]): void {
   const { fetches, options, peers, time } = state
   const wanted = missing(state)

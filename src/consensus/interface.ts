@@ -181,7 +181,10 @@ export type Effect =
   | { readonly kind: 'fetch'; readonly what: Fetch; readonly from: readonly ReplicaId[] }
   /** Frees batches that the pool has dropped, for example because their lane is full or has advanced past them. */
   | { readonly kind: 'drop-batches'; readonly digests: readonly Digest[] }
-  /** @property cause why this replica requested the change. Absent if it did not request it */
+  /**
+   * Reports a new regency. `cause` is this replica's own reason for requesting the change. If it had none, or only
+   * joined other requests, a `barred` or `resign` reason in the installing STOPs takes precedence.
+   */
   | {
       readonly kind: 'regency-installed'
       readonly regency: Regency

@@ -10,7 +10,8 @@ import { sendStopData } from './stop-data.js'
 import { logRegency } from './write.js'
 
 /**
- * A STOP is repeated every `STOP_RESENDS` resend periods, and expires after `FRESH_PERIODS` such intervals (rule R2).
+ * A STOP is repeated every `STOP_RESENDS` times `timings.resendMs`, or every two round trips if that is longer. It
+ * expires after `FRESH_PERIODS` such intervals (rule R2).
  */
 const STOP_RESENDS = 4
 const FRESH_PERIODS = 3

@@ -183,8 +183,8 @@ export class ReplicaCore {
   }
 
   /**
-   * Returns the clean-shutdown record (rule D4), or `undefined` if this replica may not vote. Nothing may be sent after
-   * this record is logged.
+   * Returns the clean-shutdown record (rule D4), or `undefined` if the record could wrongly let this replica vote after
+   * the restart (see `markOf`). Nothing may be sent after this record is logged.
    */
   mark(): Mark | undefined {
     return markOf(this.#state)

@@ -114,8 +114,8 @@ export function markOf(state: CoreState): Mark | undefined {
 }
 
 /**
- * Returns the minimum content of a compacted log: the promises of this replica, and its ACCEPTs above the durable
- * height (rule D1).
+ * Returns the minimum content of a compacted log (rule D1): the view, the regencies that this replica has entered and
+ * requested, its ACCEPTs above the durable height, and any lost-disk or clean-shutdown record.
  */
 export function durableRecords(state: CoreState): readonly WalRecord[] {
   const { options, abstaining } = state

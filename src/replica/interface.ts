@@ -19,14 +19,17 @@ import type { MissingLinks, ScrubStatus, UplinkStatus } from './status/status-ty
 
 /** The replica's interface to the HTTP API and to embedding programs. */
 
-/** Why a transaction was not executed. */
+/**
+ * Why a submission got no receipt. With some codes, such as `transaction/outcome-unknown`, `replica/halted` and
+ * `replica/stopping`, the transaction may still be executed.
+ */
 export interface Refusal {
   readonly kind: 'refused'
   /** Stable code; listed in docs/reference/errors.md. */
   readonly code: string
   /** A human-readable explanation, including the relevant values. */
   readonly detail: string
-  /** How long to wait before retrying, in ms. Absent if a retry can never succeed. */
+  /** How long to wait before retrying, in ms. If it is absent, `code` determines whether a retry can succeed. */
   readonly retryAfterMs?: number
   /** Set if an observer is relaying the voters' answer. */
   readonly forwarded?: boolean
@@ -143,7 +146,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly keySinceMs?: TimeMs
   /** Time of the last block before this view. Absent if the ledger lacks the block. */
   readonly viewSinceMs?: TimeMs
-  /** Free space on the data folder's disk. Absent in the first second. */
+  /** Free space on the data folder's disk. Absent until the first check, which runs during startup. */
   readonly diskFreeBytes?: number
   /** Set while a disk operation has been pending for several seconds. */
   readonly diskHung?: boolean
@@ -172,7 +175,7 @@ export interface ReplicaInterface {
   onFinal(listener: (block: FinalBlock) => void): () => void
   /** Returns the current status. */
   status(): ReplicaStatus
-  /** Returns evidence of replicas that signed conflicting messages. @internal */
+  /** Returns evidence against replicas that signed conflicting messages, or an invalid batch or SYNC. @internal */
   evidence(): readonly Evidence[]
   /** @deprecated Use `Node.stop`, which also closes the API. */
   stop(): Promise<void>

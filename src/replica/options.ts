@@ -79,8 +79,9 @@ export interface LaneOptions {
 export const DEFAULT_LANE: LaneOptions = { gatherMs: 20, batchesInFlightMax: 32, gatheredMax: 16_384 }
 
 /**
- * Budget classes of frames: `votes` (also proposals and STOPs), `proofs` (certificates, STOPDATA, SYNC, installations,
- * evidence), `batches` (also in answers), `pulls` (requests, answers, snapshots) and `status` (also pings).
+ * Budget classes of frames: `votes` (also proposals, STOPs and acknowledgements), `proofs` (certificates, STOPDATA,
+ * SYNC, installations, evidence), `batches`, `pulls` (requests, replies, snapshots) and `status` (also pings). A batch
+ * inside a reply counts as `pulls`, except that the number of its client signatures is charged to `batches`.
  */
 const FRAME_CLASSES = ['votes', 'proofs', 'batches', 'pulls', 'status'] as const
 

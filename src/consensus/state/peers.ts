@@ -34,7 +34,7 @@ export class Peers {
   roundTripMs = 0
   #lowestRoundTripMs = Number.POSITIVE_INFINITY
   statusSentMs = Number.NEGATIVE_INFINITY
-  /** When each peer was last sent a certificate in response to a late vote. */
+  /** When a late vote from each peer was last handled. It rate-limits the certificates that are sent in response. */
   readonly answeredMs = new Map<ReplicaId, number>()
   readonly #needs = { certificate: new Map<ReplicaId, Need>(), regency: new Map<ReplicaId, Need>() }
   readonly #options: CoreOptions

@@ -22,7 +22,7 @@ import { type LiveLedger, verifyStoredBlock } from './stored-block.js'
 
 /** A scrub step ends early once it has read this many bytes of rows. */
 const STEP_BYTES_MAX = 2 * 1024 * 1024
-/** Maximum number of blocks and receipts that one scrub step reads to repair the transaction index. */
+/** A scrub step pauses the repair of the transaction index once it has read this many blocks and receipts. */
 const REPAIR_READS_MAX = 2_000
 /** Maximum number of blocks marked as damaged that one step verifies again. */
 const RECHECKED_BLOCKS_MAX = 64

@@ -11,7 +11,6 @@ import { findDamage } from './table-loss.js'
  * the disk cannot deliver ends the process with SIGBUS, which Node cannot handle. A damaged page can also fail one of
  * LevelDB's assertions.
  */
-
 export interface TableCheck {
   /** The first table that cannot be read and cannot be replaced, because it holds state. */
   readonly unreadable?: { readonly path: string; readonly why: string }

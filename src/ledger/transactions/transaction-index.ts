@@ -36,8 +36,8 @@ const DEFAULT_SIZES: IndexSizes = {
 }
 
 /**
- * Sets how many pages are merged per write. The pace is high enough for merges of this many different run sizes to keep
- * up with new runs, even if each write contains many blocks.
+ * Number of run sizes whose merges must keep up with new transactions. Each entry is merged once per run size, so the
+ * number of pages merged per write grows with this factor and with the transactions in that write.
  */
 const SIZES_MERGED = 4
 
@@ -201,8 +201,8 @@ export class TransactionIndex {
 
   /**
    * Returns the new run to write with these blocks, once enough transactions or blocks have accumulated. The thresholds
-   * are higher while a block is damaged, because the run would miss its transactions. They are still finite, because no
-   * peer may be able to repair the block.
+   * are higher while a block is damaged, because the run would miss its transactions. They are still finite, because
+   * the block might never be repaired.
    */
   #newRun(blocks: readonly IndexedBlock[]): IndexRun | undefined {
     const { transactionsMax, blocksMax, pageBits, mergeBits } = this.#sizes
@@ -288,7 +288,7 @@ export class TransactionIndex {
 
   /**
    * Continues the repair of damaged pages. They are saved with the next block write.
-   * @param readMax number of blocks and receipts to read at most
+   * @param readMax number of blocks and receipts after which it pauses
    * @returns whether a page was completed
    */
   repair(readMax: number): boolean {

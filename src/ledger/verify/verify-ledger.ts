@@ -38,7 +38,7 @@ import { Coverage } from './coverage.js'
  * Number of problems that ledger verification lists.
  *
  * For a badly damaged ledger, the first ones are enough.
- * @limit problems: Further ones are only counted.
+ * @limit problems: Further ones are left out of the list.
  */
 export const PROBLEMS_MAX = 1000
 

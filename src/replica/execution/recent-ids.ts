@@ -1,7 +1,7 @@
 import { hexDigitAt } from '../../base/bytes.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
-/** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
+/** Initial size of the table, in slots of 8 bytes. The table doubles once it is half full. */
 const SLOTS_MIN = 1 << 12
 /** Number of leading hex digits stored per id. Twelve digits are 48 bits, which fit in a JavaScript number exactly. */
 const PREFIX_DIGITS = 12

@@ -10,7 +10,10 @@ import type { StagedBlocks } from './staged-blocks.js'
 
 /** Maximum number of blocks in one ledger write (a run). A run exceeds it only to reach a certificate (rule N7). */
 const RUN_BLOCKS_MAX = 64
-/** Maximum size of a run's block bodies and state changes. A run exceeds it only to reach a certificate. */
+/**
+ * A run takes no further blocks once its block bodies and state changes reach this size, unless it has no certificate
+ * yet.
+ */
 const RUN_BYTES_MAX = 16 * 1024 * 1024
 /** How long final blocks are buffered after a write starts, so that they can share the next write, in ms (rule N7). */
 const RUN_GATHER_MS = 200

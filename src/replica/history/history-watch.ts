@@ -110,7 +110,8 @@ export class HistoryWatch {
 }
 
 /**
- * Returns a warning if fewer than f + 1 organizations hold the whole history, or if several replicas share one copy.
+ * Returns a warning if fewer than f + 1 organizations hold the whole history, or if the network has several replicas
+ * and only one of them holds it.
  * @param replicas number of voters and observers
  */
 export function historyWarning(

@@ -33,7 +33,7 @@ import { transportMs } from './peer-time.js'
  * Fixed CPU charge for each frame from a non-voter, in ms. It covers waking the event loop, which the stopwatch misses.
  */
 const NON_VOTER_FRAME_MS = 0.1
-/** The only frame kinds that observers may send. */
+/** The only frame kinds that read-only peers may send (see `PeerRoles.onlyReads`). */
 const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'status',
   'pong',

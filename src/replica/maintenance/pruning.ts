@@ -13,7 +13,7 @@ const PRUNE_STEP_BLOCKS_MIN = 32
 const PRUNE_STEP_BLOCKS_MAX = 1_000
 /** Fraction of the backlog that one step prunes. This lets pruning catch up after it has waited for a full replica. */
 const PRUNE_STEP_SHARE = 0.01
-/** Number of times in a row that a step may be postponed while blocks wait for execution. */
+/** Pruning is postponed while blocks wait for execution, but runs anyway after this many busy ticks in a row. */
 const POSTPONEMENTS_MAX = 20
 
 export interface PruningModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {

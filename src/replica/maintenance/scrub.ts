@@ -55,7 +55,8 @@ export class Scrub {
   #restedMs = Number.NEGATIVE_INFINITY
   #tickedMs = Number.NEGATIVE_INFINITY
   /**
-   * After finding damage, more is likely, so the scrub runs at full speed until the pass counter reaches this value.
+   * Damage often comes in clusters. After a finding, the scrub therefore runs at full speed until the pass counter
+   * reaches this value.
    */
   #hurriesUntilRound = 0
   #running: Promise<void> | undefined

@@ -11,7 +11,10 @@ export interface LeaderChange {
   readonly leader: ReplicaId
   /** When it happened, by this replica's clock. */
   readonly timeMs: TimeMs
-  /** Why this replica requested the change. Absent if the replica did not request it. */
+  /**
+   * Why this replica requested the change, or else the `barred` or `resign` reason that another replica gave. Absent if
+   * neither is known.
+   */
   readonly cause?: RequestCause
 }
 

@@ -14,7 +14,7 @@ const RECORD_OVERHEAD_BYTES = 1_024
  */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 
-/** A reply, and the bytes read to produce it. Both are charged to the peer's budget. */
+/** A reply, and the bytes read to produce it. The larger of the two sizes is charged to the peer's budget. */
 export interface Answered {
   readonly reply: FetchReply
   readonly readBytes: number

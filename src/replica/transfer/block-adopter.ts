@@ -30,8 +30,8 @@ export class BlockAdopter {
   readonly #modules: BlockAdopterModules
   readonly #longRun: LongRun
   /**
-   * The last heights of the most recently queued run, kept until the chain has executed or rejected it. `provenTo` is 0
-   * unless the run's certificate has already been verified.
+   * The queued run that `isReady` waits for, kept until the chain has executed or rejected it. `to` is the run's last
+   * height. `provenTo` is the same height if the run's certificate has already been verified, and 0 otherwise.
    */
   #queued: { readonly to: Height; readonly provenTo: Height } | undefined
 

@@ -45,7 +45,7 @@ export class SnapshotBlocks {
     return this.#done ? undefined : this.#descent.request(1, blocksMax)
   }
 
-  /** Skips blocks that an earlier transfer stored after checking them. */
+  /** Skips the blocks that an earlier transfer has already verified and staged. */
   #resume(): void {
     while (!this.#done) {
       const bytes = this.#ledger.staging.block(this.#descent.next)
