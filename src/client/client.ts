@@ -74,7 +74,7 @@ export interface ClientOptions extends Environment {
    * network may have newer state.
    */
   readonly onStale?: ((warning: EtalonError) => void) | undefined
-  /** Creates a WebSocket, for environments without a global `WebSocket`. */
+  /** Creates a channel's WebSocket. By default, Node uses the `ws` package, and browsers use their own `WebSocket`. */
   readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
 }
 
@@ -386,8 +386,8 @@ export class EtalonClient {
 
   /**
    * Runs a contract query on one replica. The answer is not proven: use `confirmedQuery` to compare several replicas,
-   * or `state` for proven values. If the replicas are busy, it backs off and retries for up to `timeoutMs`. With
-   * `fresh`, it behaves like `confirmedQuery`.
+   * or `state` for proven values. If the replicas are busy, it backs off and retries for up to the client's
+   * `timeoutMs`. With `fresh`, it behaves like `confirmedQuery`.
    * @example
    * const member = await client.query('identity', 'member', { organization: 'nmi', name: 'alice' }, { fresh: true })
    */

@@ -1,6 +1,9 @@
 import { connect, createServer, type Socket } from 'node:net'
 
-/** A TCP relay between two replicas, on the machine of the one that dials. It simulates distance, limited bandwidth and interruptions. */
+/**
+ * A TCP relay between two replicas, on the machine of the one that dials. It simulates distance, limited bandwidth and
+ * interruptions.
+ */
 export interface LinkRelay {
   readonly port: number
   /** Holds back all data, including on new connections, like an unplugged cable. */

@@ -41,8 +41,8 @@ export class VoterLink {
   #socket: WebSocket | undefined
   #channel: Promise<Channel | undefined> | undefined
   /**
-   * When to dial again. Set from a failed dial until the next successful one. During that time, transactions use HTTP
-   * instead of waiting for a dial.
+   * When to dial again, on the monotonic clock. A failed dial sets it, and a successful one clears it. While it is set,
+   * transactions use HTTP instead of waiting for a dial.
    */
   #redialAtMs: number | undefined
   #isClosed = false

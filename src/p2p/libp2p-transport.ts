@@ -70,7 +70,7 @@ export interface Libp2pTransport extends Transport {
   routeTo(peer: ReplicaId): Route | undefined
   /** Returns the open connections. For an outbound connection, `dialled` is the address that was dialled. */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
-  /** Returns the peers whose address responds, but does not authenticate with their key. */
+  /** Returns the peers at whose address some host responds, but fails to authenticate with the peer's key. */
   mistaken(): readonly ReplicaId[]
 }
 

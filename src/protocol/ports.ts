@@ -55,7 +55,7 @@ export interface KeyRing {
    * @param isSpent whether a key can no longer be used, because it was announced for a view that started without it
    */
   next(isSpent?: (publicKey: string) => boolean): string | undefined
-  /** Erases all keys except these and the next one, permanently. */
+  /** Permanently erases the keys that are older than the oldest of these. Newer keys are kept, even if not listed. */
   retain(publicKeys: readonly string[]): void
   /**
    * Returns whether a key was created for a recovery or an urgent rotation, and this replica has never entered a view

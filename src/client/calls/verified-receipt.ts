@@ -2,12 +2,9 @@ import { fromUtf8 } from '../../base/bytes.js'
 import { formatProvenReceipt, type ProvenReceipt, withCertificate } from '../../protocol/codec/proven-receipt.js'
 import type { BlockHeader, Digest, Height, Receipt } from '../../protocol/types/index.js'
 
-/** A receipt that was verified against the genesis document. */
+/** A receipt that was verified against the genesis document. `result` is the method's return value, as parsed JSON. */
 export type VerifiedReceipt<R = unknown> = ReceiptFacts &
-  (
-    | { readonly status: 'done' /** Parsed JSON. */; readonly result: R }
-    | { readonly status: 'refused'; readonly result: null }
-  )
+  ({ readonly status: 'done'; readonly result: R } | { readonly status: 'refused'; readonly result: null })
 
 /** The fields common to all verified receipts. */
 export interface ReceiptFacts {

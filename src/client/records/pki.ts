@@ -99,7 +99,7 @@ export function entitlementOf(
 
 /** The Merkle tree of a record batch. */
 export interface RecordBatch {
-  /** Arguments of `anchorBatch`, and the text that the instrument signs. */
+  /** Arguments of `anchorBatch`. `batchStatement` turns them into the text that the instrument signs. */
   readonly statement: BatchStatement
   /** Returns the audit path of a record by its position in the tree. */
   path(index: number): readonly Uint8Array[]

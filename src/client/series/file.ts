@@ -106,8 +106,8 @@ const series = record<SeriesFile>({
 })
 
 /**
- * Creates the error for an oversized series. @param excess the limit that it exceeds, such as `has more than 8192
- * closings`
+ * Creates the error for an oversized series.
+ * @param excess the limit that it exceeds, such as `has more than 8192 closings`
  */
 export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/too-large', `the series ${excess}`)
 

@@ -85,8 +85,8 @@ export interface SeriesVerdict extends Period {
  * Verifies a series offline, and reports whether it is complete and how much energy its records add up to. This does
  * not prove that the meter measured correctly, and cannot rule out a single consistent forgery by someone who holds its
  * key.
- * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `proof/too-large`, `release/newer`,
- * `verify/bad-option`
+ * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `proof/too-large`,
+ * `release/newer`, `verify/bad-option`
  * @example
  * const { complete, energy, bill } = await readSeries(light, nobleSuite, text, { billed: '30 kWh' })
  */

@@ -91,8 +91,8 @@ const NO_OPINION: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Picks the error to report for failed attempts. It prefers a replica's response to a failed connection, because that
- * says more.
+ * Picks the error to report for failed attempts. An error that a replica returned takes precedence over a connection
+ * failure, because it is more informative.
  */
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
   const answered = attempts.findLast(wasAnswered)

@@ -285,8 +285,8 @@ export class Channel {
       if (proven?.receipt.transaction !== pending.id) return false
       this.#settle(carried.ref, { kind: 'final', proven: withCertificate(proven) })
     }
-    // Replace the map of pending transactions with a fresh copy, but only when copying is cheap compared with handling
-    // these receipts.
+    // Copy the map of pending transactions to reduce garbage collection work (see `renewed`), but only when copying is
+    // cheap compared with handling these receipts.
     if (this.#pending.size <= 16 * receipts.length) this.#pending = renewed(this.#pending)
     return true
   }

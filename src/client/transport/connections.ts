@@ -63,8 +63,8 @@ function isDefault(agent: Dispatcher): boolean {
 }
 
 /**
- * Disables the five-minute header timeout of Node's `fetch`, because a measuring program may run for ten. The caller's
- * signal limits the wait instead.
+ * Disables the five-minute header timeout of Node's `fetch`, because a measuring program may run for ten minutes. The
+ * caller's signal limits the wait instead.
  */
 const withoutTimeout = (inner: Dispatcher | undefined): Pick<Dispatcher, 'dispatch'> | undefined =>
   inner && { dispatch: (options, handler) => inner.dispatch({ ...options, headersTimeout: 0 }, handler) }

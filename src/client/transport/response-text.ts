@@ -4,7 +4,8 @@ import { MIB } from '../../base/units.js'
  * A replica's response to a client that has several addresses.
  *
  * Parsing it must not exhaust the client's memory, whatever a faulty replica puts in it.
- * @limit bytes: It tries the next replica, and reads up to 500 MiB only if the others suggest that the answer is that long.
+ * @limit bytes: It tries the next replica, and reads up to 500 MiB only if the others suggest that the answer is that
+ * long.
  */
 export const RESPONSE_BYTES_MAX = 8 * MIB
 /** Size limit for responses that are allowed to be long. It is just below the longest string that V8 supports. */

@@ -5,7 +5,9 @@ import type { NodeStatus } from './responses.js'
 
 export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'reads' | 'replica' | 'runtime'>
 
-/** Returns the status for HTTP clients and embedding programs. It reads the state, so hot paths use `Replica.status`. */
+/**
+ * Returns the status for HTTP clients and embedding programs. It reads the state, so hot paths use `Replica.status`.
+ */
 export function nodeStatus({ added, attester, context, reads = 'open', replica, runtime }: StatusModules): NodeStatus {
   const { needed: votesNeeded, silent: silentMembers, ...quorum } = replica.network()
   return {

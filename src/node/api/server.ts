@@ -25,7 +25,7 @@ export interface Api {
 }
 
 /**
- * Request body, unless the route sets a lower limit.
+ * Request body, unless the route sets its own limit.
  * @limit bytes: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024

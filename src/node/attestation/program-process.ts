@@ -67,8 +67,8 @@ const keyOf = ({ hash, profile }: Program): string => `${hash} ${profile}`
 export const canRunPrograms = (): boolean => existsSync(MAIN)
 
 /**
- * A child process that compiles and runs programs, one at a time. Compiling is as dangerous as running, so neither happens
- * in the parent. The child starts when it is needed, and again after it was killed.
+ * A child process that compiles and runs programs, one at a time. Compiling is as dangerous as running, so neither
+ * happens in the parent. The child starts when it is needed, and again after it was killed.
  */
 export class ProgramProcess {
   readonly #limits: ProgramLimits

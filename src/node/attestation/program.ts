@@ -51,7 +51,10 @@ export type ProgramOutcome = (
   | { readonly rejected: string }
   | { readonly failed: string }
 ) & {
-  /** The start of what the program wrote to standard error, or with `diagnose` to its console. It may quote the raw data. */
+  /**
+   * The start of what the program wrote to standard error or, with `diagnose`, a JavaScript program's console output.
+   * It may quote the raw data.
+   */
   readonly stderr?: string
   /** With `diagnose`: the stack of a trap or of a JavaScript error. */
   readonly backtrace?: string

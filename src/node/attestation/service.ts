@@ -56,7 +56,9 @@ const finalState = (ledger: Modules['ledger'], contract: string): StateView => (
   },
 })
 
-/** Runs approved programs for the operators of measuring systems, and signs the results. It stores and logs no raw data. */
+/**
+ * Runs approved programs for the operators of measuring systems, and signs the results. It stores and logs no raw data.
+ */
 export class AttestationService implements Attester {
   readonly #context: ReplicaContext
   readonly #modules: Modules

@@ -62,7 +62,10 @@ export class Turns {
     return [...this.#queues.values()].reduce((sum, queue) => sum + queue.length, 0)
   }
 
-  /** Admits a request before its body is read, and returns a function that releases it. @throws ProblemError `replica/busy` */
+  /**
+   * Admits a request before its body is read, and returns a function that releases it.
+   * @throws ProblemError `replica/busy`
+   */
   admit(organization: string, bytes: number): () => void {
     const open = this.#open.get(organization) ?? { requests: 0, bytes: 0 }
     if (open.requests >= OPEN_REQUESTS_MAX || open.bytes + bytes > OPEN_BYTES_MAX)

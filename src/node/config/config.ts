@@ -85,7 +85,7 @@ export interface NodeConfigFile {
     readonly tls?: { readonly certificate: string; readonly key: string }
     /** Origins allowed to call the API from a browser (CORS). None by default. */
     readonly origins?: readonly string[]
-    /** Per-address rate limit for requests without a token. */
+    /** Rate limit per address for requests without a token, and the default for each entry in `clients`. */
     readonly requestsPerSecond?: number
     /**
      * Addresses or ranges of reverse proxies whose `X-Forwarded-For` header is trusted to identify the client. None by

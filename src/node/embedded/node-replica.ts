@@ -2,7 +2,9 @@ import type { Replica } from '../../replica/index.js'
 import { nodeStatus, type StatusModules } from '../api/node-status.js'
 import type { NodeReplica } from '../interface.js'
 
-/** Returns the replica as programs see it: the same object, except that `status` returns the status of the whole node. */
+/**
+ * Returns the replica as programs see it: the same object, except that `status` returns the status of the whole node.
+ */
 export function nodeReplica(modules: StatusModules & { readonly replica: Replica }): NodeReplica & Replica {
   const status = () => nodeStatus(modules)
   return new Proxy(modules.replica, {

@@ -20,8 +20,8 @@ export interface FinalCall<M extends string = string, A = unknown, R = unknown> 
   /** The caller's organization. */
   readonly organization: string
   /**
-   * The caller's name within its organization, which the contract sees as `ctx.caller.member`. Absent if the signing key
-   * was not enrolled, or a vote has since given it to another member.
+   * The caller's name within its organization, which the contract sees as `ctx.caller.member`. Absent if the signing
+   * key was not enrolled, or a vote has since given it to another member.
    */
   readonly member?: string
   /** Whether the member signed the call, or its organization's replica vouched for the name. */

@@ -105,8 +105,8 @@ export class AddressBook {
   }
 
   /**
-   * Records that a handshake at an address proved a transport key. @returns whether a new address was added for the
-   * peer
+   * Records that a handshake at an address proved a transport key.
+   * @returns whether a new address was added for the peer
    */
   note({ peerId, address, source }: Omit<Hint, 'provenMs'>, provenMs: TimeMs = this.#clock.nowMs()): boolean {
     const hint = { peerId, address, source, provenMs }

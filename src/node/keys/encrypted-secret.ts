@@ -37,8 +37,8 @@ function keyOf(passphrase: string, salt: Buffer): Buffer {
 }
 
 /**
- * Encrypts a secret with a passphrase. @param salt the salt of the file being replaced, if any, so that its cached key
- * can be reused
+ * Encrypts a secret with a passphrase.
+ * @param salt the salt of the file being replaced, if any, so that its cached key can be reused
  */
 export function encryptSecret(text: string, passphrase: string, salt = toHex(randomBytes(16))): EncryptedSecret {
   const nonce = randomBytes(12)

@@ -22,7 +22,10 @@ export interface ReplicaKeys {
   readonly consensusSeeds: readonly Uint8Array[]
   /** Number of keys erased because their views had ended. */
   readonly erased: number
-  /** Public keys that were created for a recovery, and have not been used in any view that this replica entered. */
+  /**
+   * Public keys that were created for a recovery or an urgent rotation, and have not been used in any view that this
+   * replica entered.
+   */
   readonly unused?: readonly string[]
   /** Whether a replica has started with this file. Unlike the marker file next to it, this flag survives copying. */
   readonly started?: boolean

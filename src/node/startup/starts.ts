@@ -9,10 +9,10 @@ import { type ReplicaKeys, replaceReplicaKeys } from '../keys/keystore.js'
 /**
  * Detects whether the data folder is the one that this key last voted with.
  *
- * Starts and graceful shutdowns are counted twice: in the data folder, and in a marker next to the key file. A data
- * folder that was lost, or restored from a backup (rule T2a), has the lower count. If the key file was copied without
- * its marker, its `started` flag still shows that it has been used. A read-only key file cannot hold that flag, so the
- * config's `firstStartBefore` sets a time after which the key is assumed to have been used.
+ * Starts and graceful shutdowns are counted in two places: in the data folder, and in a marker next to the key file. A
+ * data folder that was lost, or restored from a backup (rule T2a), has the lower count. If the key file was copied
+ * without its marker, its `started` flag still shows that it has been used. A read-only key file cannot hold that flag,
+ * so the config's `firstStartBefore` sets a time after which the key is assumed to have been used.
  */
 
 /** Returns the marker's path. It is next to the key file, because it must survive the loss of the data folder. */

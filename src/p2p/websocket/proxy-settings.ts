@@ -3,8 +3,8 @@ import type { PeerAddress } from '../../net/peer-address.js'
 import { DialError } from './dial-error.js'
 
 /**
- * Reads the forward-proxy settings from the same environment variables that Node's `fetch`, and therefore the CLI,
- * uses.
+ * Reads the forward-proxy settings from the same environment variables as Node's `fetch`, so that peer links and the
+ * CLI are configured in the same way.
  */
 
 export interface ForwardProxy {

@@ -30,7 +30,7 @@ export interface ProvenReceipt {
   readonly finality: Finality
   /** @deprecated Use `finality`. Receipts returned by the client also have its certificate here. */
   readonly certificate?: FinalityCertificate
-  /** View links from the genesis to the certificate's view. Empty in the first view. */
+  /** View links from the genesis to the certificate's view. Absent or empty in the first view. */
   readonly views?: readonly ViewLink[]
 }
 

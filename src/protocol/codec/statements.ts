@@ -7,8 +7,8 @@ import { slabBytes } from '../../base/slab.js'
 import type { Digest, Height, MessageKind, Regency, ViewId } from '../types/index.js'
 
 /**
- * The exact bytes that are signed and hashed. Every statement starts with its own tag and includes the network id, so
- * no signature or digest is valid in another context.
+ * The exact bytes that are signed and hashed. Each kind of input starts with its own tag, so no signature or digest is
+ * valid in another context. Every signature also covers the network id, either directly or through a transaction id.
  */
 export type Sha256 = CryptoSuite['sha256']
 

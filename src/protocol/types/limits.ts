@@ -1,6 +1,6 @@
 /**
- * Bounds of the protocol, equal for all replicas. Anything beyond them is rejected. Names end with their unit.
- * docs/reference/limits.md is generated from the comments with a limit tag, here and elsewhere.
+ * Bounds of the protocol, equal for all replicas. Anything beyond them is rejected. Sizes have their unit in their
+ * name. docs/reference/limits.md is generated from the comments with a limit tag, here and elsewhere.
  */
 export const LIMITS = {
   /**

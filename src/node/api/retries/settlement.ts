@@ -56,8 +56,8 @@ export async function advanceUntil(
 }
 
 /**
- * Determines the outcome of a transaction whose deadline has passed. It reports `transaction/expired` only
- * if the ledger holds every block that could contain the transaction, and a later one.
+ * Determines the outcome of a transaction whose deadline has passed. It reports `transaction/expired` only if the
+ * ledger holds every block that could contain the transaction, plus a block whose time is after the deadline.
  * @param findEquivalent searches for the same call under a different transaction id
  */
 export async function settleExpired(
