@@ -132,7 +132,8 @@ export const foundingVersions = (
  * Returns the hash that organizations vote on to approve a contract version. For the built-in versions of release
  * 0.1.0, it is a constant. For all others, it covers the version and the declaration.
  * @example
- * const change = { kind: 'contract', contract: 'weights', version: '1.1.0', code: codeHashOf(weights, nobleSuite), from: 120_000 }
+ * const code = codeHashOf(weights, nobleSuite)
+ * const change = { kind: 'contract', contract: 'weights', version: '1.1.0', code, from: 120_000 }
  */
 export const codeHashOf = (contract: Contract, suite: CryptoSuite): Digest =>
   CODE_HASHES[`${contract.name}@${contract.version}`] ?? declarationHash(contract, suite)

@@ -158,7 +158,8 @@ function declarationIn(text: string): Declaration {
   expect(text.startsWith(OPENING) && text.indexOf('*/') === end + 1, 'it does not begin with a declaration')
   expect(end <= DECLARATION_LENGTH_MAX, `its declaration is longer than ${DECLARATION_LENGTH_MAX} characters`)
   const parsed = JSON.parse(text.slice(OPENING.length, end)) as Json
-  // The result is searched for control characters. Encoding it also enforces the nesting limit.
+  // Re-encode the declaration, so that one search finds a control character in any of its strings, however the file
+  // escaped it. Encoding also enforces the nesting limit.
   const canonical = encodeCanonical(parsed)
   const isHidden = /(?<!\\)(\\\\)*\\[bfnrtu]|[\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/
   expect(!isHidden.test(canonical), 'a text of its declaration has a control character')

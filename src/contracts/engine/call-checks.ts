@@ -6,7 +6,9 @@ import type { Entry, Registered } from './registry.js'
 import { explain, shown } from './schema.js'
 import type { PreparedCall } from './task.js'
 
-/** The checks that a call must pass before its handler runs. Their messages end up in receipts, so they must not change. */
+/**
+ * The checks that a call must pass before its handler runs. Their messages end up in receipts, so they must not change.
+ */
 
 export type Prepared = RuntimeRefusal | PreparedCall
 

@@ -70,8 +70,9 @@ interface BaseContext<R extends string> {
   /** Returns a read-only view of another contract's state. That contract must be listed in `reads`. */
   other(contract: string): StateView
   /**
-   * Refuses the call by throwing, which discards all of the transaction's changes and events. The method must declare
-   * the code. Write `return ctx.refuse(…)` so that the compiler knows the code after it is unreachable.
+   * Refuses the call by throwing, which discards all of the transaction's changes and events. The method or query must
+   * list `code` in its `refusals`, except that `defineContract` allows any code of the form `<contract>/…`. Write
+   * `return ctx.refuse(…)` so that the compiler knows the code after it is unreachable.
    * @param detail a human-readable explanation that includes the relevant values
    */
   refuse(code: R, detail: string): never

@@ -83,7 +83,9 @@ type OnlyFieldsOf<D, C> = {
  * const count = cell('count', 0)
  * const counter = defineContract({
  *   name: 'counter',
- *   methods: { add: { args: { by: Count }, handler: (ctx, { by }) => count.set(ctx.state, count.get(ctx.state) + by) } },
+ *   methods: {
+ *     add: { args: { by: Count }, handler: (ctx, { by }) => count.set(ctx.state, count.get(ctx.state) + by) },
+ *   },
  *   queries: { value: { handler: (ctx) => count.get(ctx.state) } },
  * })
  */

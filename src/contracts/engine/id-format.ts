@@ -19,8 +19,8 @@ export function tryFormat(format: Format, id: unknown): string | undefined {
 }
 
 /**
- * Returns the prefix, up to a slash, of the formatted ids that start with `group`. Returns `undefined` if there is none,
- * for example because the format reorders the parts.
+ * Returns the prefix, up to a slash, of the formatted ids that start with `group`. Returns `undefined` if there is
+ * none, for example because the format reorders the parts.
  */
 export function formatGroup(format: Format, group: Parts): string | undefined {
   const last = group.at(-1)

@@ -46,7 +46,7 @@ function rules(schema: Schema): Json {
   }
 }
 
-/** Asserts that a schema is bounded and uses supported keywords only. */
+/** Asserts that a schema has only supported types, bounds every value, and forbids unknown properties in objects. */
 export function assertBounded(schema: Schema, where: string): void {
   bounded(schema, where)
 }

@@ -58,7 +58,7 @@ function withDefaults(voted: Json | undefined, defaults: Json | undefined): Json
   return { ...voted, ...Object.fromEntries(filled) }
 }
 
-/** Returns the SHA-256 of the canonical JSON of settings. */
+/** Returns the SHA-256 of a domain separator followed by the settings' canonical JSON. */
 export function parametersHash(suite: CryptoSuite, values: Json): Digest {
   return toHex(suite.sha256(utf8(`etalon parameters 1\n${encodeCanonical(values)}`)))
 }

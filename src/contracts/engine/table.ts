@@ -156,8 +156,8 @@ export class Table<T extends Json, Id extends RecordId = string> {
   }
 
   /**
-   * Returns one page of records with their ids, in ascending key order. Available only in queries. Refuses a cursor that
-   * lies outside the table or group with `runtime/invalid-arguments`.
+   * Returns one page of records with their ids, in ascending key order. Available only in queries. Refuses a cursor
+   * that lies outside the table or group with `runtime/invalid-arguments`.
    * @throws AssertionFailed for an invalid `limit`, or if the table's `format` does not support `within`
    * @example
    * const { entries, next } = await members.page(ctx, { within: 'ptb', cursor })

@@ -16,8 +16,8 @@ import { settings } from './settings.js'
 
 /**
  * Field surveillance of fuel dispensers. Vehicles measure the fuel that they receive, dispensers declare the volume
- * that they sold, and over many vehicles the noise averages out. docs/explanation/contracts/fuel.md describes the method and its
- * limits.
+ * that they sold, and over many vehicles the noise averages out. docs/explanation/contracts/fuel.md describes the
+ * method and its limits.
  */
 export const fuel = {
   name: 'fuel',

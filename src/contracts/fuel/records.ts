@@ -166,7 +166,10 @@ export type DispenserFinding = {
   /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
   readonly errorPpm: number | null
   readonly deviationPpm: number | null
-  /** Smallest shortage that remains when any one organization's vehicles are left out. */
+  /**
+   * The shortage that remains when one organization's vehicles are left out. The organization is chosen to minimize
+   * that shortage minus its standard deviation.
+   */
   readonly withoutOnePpm: number | null
   /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
   readonly eValueMilli: number

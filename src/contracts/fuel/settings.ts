@@ -63,7 +63,7 @@ export const settingProperties = {
   priorDispensers: Type.Integer({ minimum: 1, maximum: 1_000 }),
   /**
    * False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds the false discovery
-   * rate of the `suspect` verdict.
+   * rate of the two tests together. It does not cover dispensers that only the CUSUM flags.
    */
   sequentialRatePpm: ppm(200_000, 100),
   posteriorRatePpm: ppm(200_000, 100),

@@ -87,7 +87,7 @@ const changesWith = <Admission extends Schema, More extends Schema = never>(
 /** Signature in hexadecimal. */
 export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })
 
-/** Changes that organizations can vote on. */
+/** The changes accepted by version 2.2.0. */
 export const ChangeArgument = changesWith(object(ADMISSION))
 const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
 /** The changes accepted by version 2.3.0, in which an admission may prove possession of its key. */

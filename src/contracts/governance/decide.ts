@@ -59,7 +59,7 @@ export function close(ctx: Context, proposal: ProposalRecord): void {
   setCandidates(ctx, next, [])
 }
 
-/** Applies an approved proposal. Returns `void` if its changes can no longer be applied. */
+/** Applies an approved proposal. Returns the status `'void'` if its changes can no longer be applied. */
 function enact(ctx: Context, { id, changes }: ProposalRecord, newest: ViewRecord): 'approved' | 'void' {
   const replicas = withNextKeys(newest.replicas, (replica) => nextKeys.get(ctx.state, replica))
   if (changesProblem(ctx, changes, replicas) !== undefined) return 'void'

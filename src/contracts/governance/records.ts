@@ -145,7 +145,7 @@ export const views = table<ViewRecord, number>('views', padded)
 export const proposals = table<ProposalRecord, number>('proposals', padded)
 /** Each replica's announced consensus key for the next view. */
 export const nextKeys = table<string, ReplicaId>('next-keys', padded)
-/** Every consensus key that was ever announced. None may be used twice. */
+/** Every consensus key that was ever announced or included in a view. None may be used twice. */
 export const usedKeys = table<{ readonly replica: ReplicaId }>('keys')
 /** Approved versions, keyed by contract name. */
 export const contractVersions = table<VersionsRecord>('contracts')

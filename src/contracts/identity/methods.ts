@@ -99,7 +99,7 @@ export const rotate = defineMethod({
   },
 })
 
-/** Refuses invalid keys and keys that were enrolled before. A key belongs to one member forever. */
+/** Refuses invalid keys and keys that were enrolled before, even if they have since been retired. */
 function refuseUnfitKey(
   ctx: MethodContext<'identity/bad-key' | 'identity/key-taken', string>,
   keyType: KeyType,

@@ -15,8 +15,8 @@ export type OrganizationRecord = {
   /** The block in which the organization was expelled. Nobody can act for it after that. */
   readonly ended?: { readonly height: number; readonly timeMs: number }
   /**
-   * Set while a takeover is pending. The new admin takes over at `untilMs`, and until then the organization cannot
-   * enroll or rotate keys.
+   * Set while a takeover is pending, which keeps the organization from enrolling or rotating keys. Replicas start to
+   * retire the old keys at `untilMs`, and the new admin takes over once none is left.
    */
   readonly frozen?: { readonly proposal: number; readonly untilMs: number }
 }

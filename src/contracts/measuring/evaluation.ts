@@ -19,12 +19,15 @@ export type Finding = Computed & {
   readonly verdict: 'conforming' | 'not-conforming' | 'none'
 }
 
-/** Returns the SHA-256 of the canonical JSON of raw data. */
+/** Returns the SHA-256 of a domain separator followed by the raw data's canonical JSON. */
 export function inputHash(crypto: CryptoSuite, inputs: InputsOf): Digest {
   return hashText(crypto, `etalon measuring input 1\n${encodeCanonical(inputs as Json)}`)
 }
 
-/** Returns the SHA-256 of the canonical JSON of a finding. Findings are equal if their hashes are. */
+/**
+ * Returns the SHA-256 of a domain separator followed by the finding's canonical JSON. Findings are equal if their
+ * hashes are.
+ */
 export function findingHash(crypto: CryptoSuite, finding: Finding): Digest {
   return hashText(crypto, `etalon measuring finding 1\n${encodeCanonical(finding)}`)
 }

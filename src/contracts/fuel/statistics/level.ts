@@ -31,8 +31,8 @@ export interface Estimate {
 /** How many times the anchors are reweighted. */
 const ROUNDS = 4
 /**
- * Anchors that deviate by more than this many standard deviations get less weight, such as a dispenser that measured
- * correctly only during its inspection.
+ * Anchors that deviate by more than this many standard deviations get less weight. This limits the influence of a
+ * dispenser that measured correctly only during its inspection.
  */
 const CUT = 2
 

@@ -126,7 +126,8 @@ export class Dossier {
     this.#past.earlier = without(this.#past.earlier)
     this.#past.former = without(this.#past.former)
     // Findings are recomputed from the remaining results. That is impossible for a finding made by version 1.1.0, which
-    // did not store its results, so such a finding is dropped if it involves this organization.
+    // did not store its results, so such a finding is dropped if this organization was its strongest accuser, or still
+    // has a result from before the inspection.
     const isVoid = isInEarlier && earlier?.finding.from === undefined
     this.#evidence = { ...this.#evidence, results: without(results), earlier: isVoid ? null : earlier }
     if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }

@@ -130,8 +130,9 @@ export const failedUntilMs = ({ inspection }: Pick<Judged, 'inspection'>): TimeM
   inspection?.passed === false ? inspection.at.timeMs + FAILED_RANK_MS : undefined
 
 /**
- * Returns a key that sorts stations by inspection priority. A station that failed its inspection keeps its earlier rank
- * until it passes one, or until `FAILED_RANK_MS` has elapsed.
+ * Returns a key that sorts stations by inspection priority. A station that failed its inspection stays in the ranking
+ * until it passes one, or until `FAILED_RANK_MS` has elapsed. During that time, an accusation from before the
+ * inspection keeps its full urgency until it expires.
  */
 export function rankOf(station: JudgedStation, timeMs: TimeMs): string | null {
   const { finding, earlier, former } = station

@@ -10,7 +10,10 @@ const DAILY_BYTES_MIN = 65_536
 
 /** Settings that organizations change by vote. A proposal must give all of them, so it cannot reset one by omission. */
 export const Settings = object({
-  /** Bytes that each organization may add to the ledger per day, or 0 for no limit. No contract enforces it. */
+  /**
+   * Bytes that each organization may add to the ledger per day, or 0 for no limit. Replicas enforce it when they admit
+   * client transactions. It never affects execution.
+   */
   dailyBytesMax: Type.Union([
     Type.Literal(0),
     Type.Integer({ minimum: DAILY_BYTES_MIN, maximum: Number.MAX_SAFE_INTEGER }),

@@ -70,9 +70,9 @@ export const openProposals = (ctx: MethodContext): readonly ProposalRecord[] =>
     .map(({ id }) => proposals.expect(ctx.state, id))
 
 /**
- * Returns the open takeover proposals that become void when these changes approve a switch back to an older version,
- * which would otherwise still enact them. Letting open proposals block the switch instead would give every member a
- * veto.
+ * Returns the open takeover proposals that become void when these changes approve a switch back to an older version. If
+ * they stayed open, the older version could still enact them. Letting open proposals block the switch instead would
+ * give every member a veto.
  */
 export function strandedBy(ctx: MethodContext, changes: readonly Change[]): readonly ProposalRecord[] {
   if (!changes.some(switchesBack) || switchBack(ctx, undefined) === undefined) return []

@@ -38,7 +38,7 @@ export type Calibration = {
   readonly values: DeviceValues
   /** The number of this revision of the values. It is 1 for the first values, and grows by one with each change. */
   readonly revision: number
-  /** The transaction that made the latest change. */
+  /** The transaction that created this revision. */
   readonly entry: Digest
   /** The instrument's first counter to which this revision applies. Absent before `measuring` 1.4.0. */
   readonly fromCounter?: number

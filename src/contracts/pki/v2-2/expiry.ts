@@ -4,7 +4,10 @@ import type { TimeMs } from '../../../protocol/types/index.js'
 import type { Json, Method } from '../../engine/contract.js'
 import { instruments } from '../records.js'
 
-/** Ensures that a new key expires no later than its predecessor. */
+/**
+ * Ensures that a new key expires no later than its predecessor. If the predecessor has already expired, the new key may
+ * instead last until the end of the current verification period.
+ */
 
 interface NewKey {
   readonly instrument: string
@@ -31,7 +34,7 @@ function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], n
   return expiryMs > nowMs ? expiryMs : Math.max(expiryMs, verifiedUntilMs(record, nowMs) ?? 0)
 }
 
-/** Wraps a method so that its new key inherits the predecessor's expiry by default, and cannot exceed it. */
+/** Wraps a method so that its new key's expiry defaults to `latestExpiryMs`, and cannot be later than that. */
 export const keepingExpiry = <A, J extends Json, R extends string>(
   method: Method<A, J, R>,
   usagesOf: UsagesOf,

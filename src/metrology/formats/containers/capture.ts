@@ -5,8 +5,8 @@ const END = '1b1b1b1b1a'
 
 /**
  * Splits a hexadecimal capture from a meter's interface into its SML files. A capture can start and end anywhere, so a
- * truncated first or last file is dropped. Returns `undefined` if the text is not a capture, which includes a single
- * complete file with nothing before it.
+ * truncated first or last file is dropped. Returns `undefined` if the text is not a capture. A single complete file
+ * with nothing before it counts as a record, not as a capture.
  */
 export function captureRecords(text: string): readonly ContainedRecord[] | undefined {
   if (!/^[\da-f\s]+$/i.test(text)) return undefined

@@ -1,9 +1,10 @@
 import type { Problem } from './problem.js'
 
 /**
- * A strict JSON parser (RFC 8259) for signed documents. It differs from `JSON.parse` in two ways. Numbers keep their
- * original notation, because 2935.60 conveys more precision than 2935.6. Duplicate keys are rejected, because two
- * parsers could pick different values. Nesting is limited here, and the caller must limit the length.
+ * A strict JSON parser (RFC 8259) for signed documents. Unlike `JSON.parse`, it keeps numbers in their original
+ * notation, because 2935.60 conveys more precision than 2935.6. It rejects duplicate keys, because two parsers could
+ * pick different values, and it also rejects lone surrogates. Nesting is limited here, and the caller must limit the
+ * length.
  */
 
 export type JsonText = null | boolean | string | JsonNumber | readonly JsonText[] | JsonObject

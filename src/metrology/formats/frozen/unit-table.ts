@@ -105,7 +105,10 @@ function unit(
 }
 
 const ONE = tens(0)
-/** Marks a unit that has no exact conversion factor, because it is measured, irrational or logarithmic. */
+/**
+ * Marks a unit that has no exact conversion factor, because it is measured, irrational or logarithmic, or has an offset
+ * (°C).
+ */
 const INEXACT = undefined
 
 export const UNITS: ReadonlyMap<string, UnitDefinition> = new Map<string, UnitDefinition>([

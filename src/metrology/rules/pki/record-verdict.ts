@@ -101,7 +101,8 @@ export function judgeKey(
   { number, usages }: InstrumentKey,
   { timeMs, anchoredMs, knownAtHeight = NOW_KNOWN }: Omit<RecordQuestion, 'number'>,
 ): LegalVerdict {
-  // Whoever holds a stolen key can claim any time, so a record counts only if it was anchored before the revocation.
+  // Whoever holds a stolen key can claim any time, so a record counts only if it was anchored before the revocation's
+  // effective time.
   const isLate = anchoredMs !== undefined && statusAt(record, number, anchoredMs, knownAtHeight) === 'revoked'
   const status = isLate
     ? 'revoked'

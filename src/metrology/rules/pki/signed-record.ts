@@ -212,7 +212,7 @@ export function checkSignature(
   return compactSignature(scheme, signature) === undefined ? 'malformed' : 'bad'
 }
 
-/** Verifies a base64 signature over a text. Used for proofs of possession, rotations and batches. */
+/** Verifies a base64 signature over a statement, such as a proof of possession, using the key's `ownScheme`. */
 export function checkText(
   crypto: CryptoSuite,
   key: VerifyingKey,
