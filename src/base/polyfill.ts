@@ -1,6 +1,6 @@
 /**
- * libp2p calls `Promise.withResolvers`, which Node 20 lacks. Every entry point, worker and test set-up imports this
- * file first.
+ * libp2p calls `Promise.withResolvers`, which Node 20 lacks. An entry point must import this file before it loads
+ * libp2p.
  */
 
 type WithResolvers = typeof Promise & { withResolvers?: unknown }

@@ -57,7 +57,7 @@ export function dictionary<T>(key: RegExp, item: Shape<T>, max: number): Shape<R
   }
 }
 
-/** An object with exactly these fields. */
+/** An object with these fields and no others. A field may be absent only if its shape is `optional`. */
 export function record<T extends object>(fields: { readonly [K in keyof T]-?: Shape<T[K]> }): Shape<T> {
   const shapes = new Map<string, Shape<unknown>>(Object.entries(fields))
   return (value) => {

@@ -18,8 +18,8 @@ export interface Source {
   /** Whether its values vary between runs even on the same machine. */
   readonly isUnsteady: boolean
   /**
-   * Replaces the functions that read this source, and returns the functions that undo that. @param onRead called on
-   * every read
+   * Replaces the functions that read this source, and returns the functions that undo that.
+   * @param onRead called on every read
    */
   change(shift: Shift, onRead: () => void): readonly Restore[]
 }

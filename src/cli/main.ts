@@ -18,5 +18,6 @@ enableCompileCache?.()
 isolateLookups()
 const { run } = await import('./program.js')
 process.exitCode = await run(process.argv.slice(2))
-// Force the exit if handles linger. If a replica fails to start, its supervisor waits for the process to end.
+// Force the exit if handles linger. Otherwise a replica that failed to start could stay alive, and its supervisor would
+// never restart it.
 setTimeout(() => process.exit(), LINGER_MS).unref()

@@ -34,7 +34,7 @@ export function indent(text: string, by = GAP): string {
 
 const WIDTH = 100
 
-/** Breaks a text at spaces into lines of at most `width` characters. */
+/** Breaks a text at spaces into lines of at most `width` characters. A longer word gets its own line, unbroken. */
 export function wrap(text: string, width = WIDTH): string {
   const lines: string[] = []
   let line = ''

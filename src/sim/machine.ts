@@ -55,7 +55,7 @@ export interface Machine {
    * and sends.
    */
   byzantine: boolean
-  /** Set if a second machine has its key. Both must keep running. */
+  /** Set if a second machine has its key. Each twin ignores evidence of the other's votes, instead of abstaining. */
   twin: boolean
   /** Set if it may have lost votes without noticing, and so may contradict its earlier messages. */
   forgetful: boolean

@@ -88,7 +88,7 @@ export class SimNetwork {
     return this.link(from, to).quality
   }
 
-  /** Restores every link and allows connections. */
+  /** Restores every link to its usual quality, which removes all cuts. It does not reopen closed connections. */
   heal(): void {
     for (const { quality } of this.#links.values()) Object.assign(quality, this.#usual)
   }

@@ -140,7 +140,7 @@ function finish(result: BatchResult, json: boolean): number {
     `${seeds} seeds, ${simulatedHours} h simulated, ${realTimeFactor} times real time: ${violations} violations, ${stuck} stuck, ${states} states of the core`,
   )
   const hash = commit()
-  // Leave the plans out of the JSON output. They are long, and were printed above.
+  // Leave the plans out of the JSON output, because they are long.
   const brief = failures.map(({ seed, kind, detail }) => ({ seed, kind, detail }))
   const whole = { ...result, failures: brief, ...(hash === undefined ? {} : { commit: hash }) }
   if (json) process.stdout.write(`${JSON.stringify(whole)}\n`)

@@ -34,7 +34,7 @@ const HASHES = {
   sha512: [sha512, hex('3051300d060960864801650304020305000440')],
 } as const
 
-/** Returns whether bytes are a modulus that is accepted: odd, without leading zeros, 2048 to 4096 bits. */
+/** Returns whether bytes are an acceptable modulus: odd, 2048 to 4096 bits long, and with the top bit set. */
 export function isRsaModulus(bytes: Uint8Array): boolean {
   const isSized = bytes.length >= RSA_BYTES_MIN && bytes.length <= RSA_BYTES_MAX
   return isSized && (bytes[0] as number) >= 0x80 && (bytes[bytes.length - 1] as number) % 2 === 1

@@ -165,7 +165,8 @@
     (local.set $g (v128.load offset=96 (global.get $STATE)))
     (local.set $h (v128.load offset=112 (global.get $STATE)))
     (loop $rounds
-      ;; W[t+16] = σ1(W[t+14]) + W[t+9] + σ0(W[t+1]) + W[t]. Each round waits for the one before, and this fills the gaps.
+      ;; W[t+16] = σ1(W[t+14]) + W[t+9] + σ0(W[t+1]) + W[t]
+      ;; Each round depends on the previous one, so the CPU can compute the schedule here while it would otherwise wait.
       (local.set $at (i32.add (global.get $SCHEDULE) (i32.mul (local.get $round) (i32.const 16))))
       (if (i32.lt_u (local.get $round) (i32.const 48)) (then
         (local.set $w (v128.load offset=16 (local.get $at)))

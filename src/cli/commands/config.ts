@@ -47,8 +47,8 @@ function settingsOf(config: NodeConfig): readonly Setting[] {
 }
 
 /**
- * Lists settings by name, and marks each as coming from the file or from a default. @param given the settings that are
- * present in the config file
+ * Lists settings by name, and marks each as coming from the file or from a default.
+ * @param given the settings that are present in the config file
  */
 const settingsIn = (values: object, given: object, prefix = ''): readonly Setting[] =>
   Object.entries(values)

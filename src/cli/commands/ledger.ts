@@ -52,7 +52,8 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
 }
 
 /**
- * Verifies a format-2 ledger. This release lacks that release's contracts, so everything except execution is checked.
+ * Verifies a format-2 ledger, as written by release 138621a. Its contracts are no longer shipped, so everything except
+ * execution is checked.
  */
 async function verifyFormat2(
   { ledger, genesis }: DataFolder,

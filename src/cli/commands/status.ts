@@ -86,8 +86,8 @@ export const status = reading('status')
   })
 
 /**
- * Reports since when the network has been stalled. Replicas notice a stall within a second of each other, so the
- * earliest time is used. Nothing is reported if any replica sees a quorum.
+ * Reports when the network stalled. Replicas notice a stall at slightly different times, so the earliest one is used.
+ * Nothing is reported if any replica sees a quorum.
  */
 function standstill(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
@@ -219,8 +219,8 @@ const HEADINGS = [
 const ALTERNATIVES_SHOWN = 3
 
 /**
- * Returns the table cells for one replica. @param unanswered the members to which the unresponsive addresses may
- * belong, if known
+ * Returns the table cells for one replica.
+ * @param unanswered the members to which the unresponsive addresses may belong, if known
  */
 function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly string[] {
   if ('error' in row) {

@@ -25,7 +25,10 @@ import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.j
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
-/** Minimum number of organizations. The demo needs one with every role, even if only some of them run a replica. */
+/**
+ * Minimum number of organizations. The demo needs this many to fill all its roles, even if only some of them run a
+ * replica.
+ */
 const ORGANIZATIONS_MIN = 4
 /** Highest TCP port. */
 const PORT_MAX = 65_535
@@ -45,7 +48,7 @@ const declared = command('up')
 
 type UpOptions = OptionsOf<typeof declared>
 
-/** Runs a network on this machine, one process per organization, until Ctrl-C or for a given time. */
+/** Runs a network on this machine, one process per replica, until Ctrl-C or for a given time. */
 export const up = declared.action(async (options) => {
   const replicas = readInteger('--replicas', options.replicas, 1, REPLICAS_MAX)
   const organizations = Math.max(replicas, ORGANIZATIONS_MIN)

@@ -3,7 +3,10 @@ import type { QueryArgs, QueryResult } from '../../client/calls/typed.js'
 import { EtalonClient, type ReadOptions } from '../../client/index.js'
 import { say } from '../output.js'
 
-/** The client for read-only commands. It has f + 1 replicas confirm each query, and tells the user if that fails. */
+/**
+ * The client that commands use for reading. It has f + 1 replicas confirm each query. If too few do, it tells the user
+ * once, and from then on accepts one replica's response, except for fresh reads.
+ */
 export class ConfirmingClient extends EtalonClient {
   #isUnconfirmed = false
 

@@ -13,7 +13,8 @@ const TIME_MIN = 1e12
 /**
  * Formats a JSON value for people: a line for each field, with the fields of nested objects indented below their name.
  * Empty fields are left out.
- * @example valueText({ counter: 4, range: { min: 1, max: 2 }, seals: [] }) // 'counter  4\nrange\n  min    1\n  max    2'
+ * @example
+ * valueText({ counter: 4, range: { min: 1, max: 2 }, seals: [] }) // 'counter  4\nrange\n  min    1\n  max    2'
  */
 export function valueText(value: unknown): string {
   const parts = partsOf(value)

@@ -150,8 +150,9 @@ export class Bandwidth {
 }
 
 /**
- * Divides the budgets among the connections. Each gets the smaller of its shares of the sender's uplink and the
- * receiver's downlink. This terminates, because every round empties a queue or exhausts a budget.
+ * Runs one round of dividing the budgets among the connections. Each gets the smaller of its shares of the sender's
+ * uplink and the receiver's downlink. Every round empties a queue or exhausts a budget, so the caller's loop
+ * terminates.
  */
 function share(connections: readonly Connection[]): void {
   for (const { up, down } of connections) {

@@ -6,8 +6,8 @@ import { randomDigest } from './mutate.js'
 /** The delay that slow adversaries add, in ms. It is just below the timeout after which peers replace a leader. */
 const SLOW_MS = 0.9 * DEFAULT_TIMINGS.turnMs
 /**
- * The delay before each snapshot chunk, in ms. It is just below the time after which the receiver requests the chunk
- * from another peer.
+ * The delay before each reply with snapshot chunks, in ms. It is just below `FETCH_MS_MAX` in snapshot-transfer.ts,
+ * after which the receiver gives up on a silent peer. The receiver may also ask another peer before then.
  */
 const DRIP_MS = 4_700
 const REPLAY_CHANCE = 0.2

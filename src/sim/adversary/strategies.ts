@@ -3,7 +3,10 @@
  * random, so adding an entry changes which strategies existing seeds get.
  */
 export const DRAWN_STRATEGIES = [
-  /** Changes fields of its messages and signs them again, as in ByzzFuzz (Winter et al., OOPSLA 2023); also sends garbage. */
+  /**
+   * Changes fields of its messages and signs them again, as in ByzzFuzz (Winter et al., OOPSLA 2023); also sends
+   * garbage.
+   */
   'mutate',
   /** As leader, proposes one value to half of the replicas and another value to the rest, and votes accordingly. */
   'equivocate',
@@ -30,11 +33,14 @@ export const DRAWN_STRATEGIES = [
    * values.
    */
   'forge-sync',
-  /** Adds every certificate that it has seen to its STOPDATA, and resends old SYNCs, STOPs and certificates. */
+  /**
+   * Replaces its STOPDATA's proofs with the last certificates that it has seen, and resends old SYNCs, STOPs and
+   * certificates.
+   */
   'stale-certificates',
   /** Sends its batches to one replica only, and answers no fetch. */
   'withhold',
-  /** Sends each chunk of a snapshot just before its peers would ask another replica. */
+  /** Delays each reply with snapshot chunks until just before the request times out. */
   'drip-snapshot',
   /** Resends old messages. */
   'replay',
@@ -62,7 +68,9 @@ export const STRATEGIES = [
    * leads (rule R6).
    */
   'pad-stop-data',
-  /** As leader of a new regency, sends a SYNC with one defect, and proposes other values as if it were valid (rule R6). */
+  /**
+   * As leader of a new regency, sends a SYNC with one defect, and proposes other values as if it were valid (rule R6).
+   */
   'botch-sync',
 ] as const
 

@@ -13,7 +13,9 @@ import {
 /** Receives the heights that a ledger holds, and those among them that are marked as damaged. */
 export type OnHeld = (held: HeightRanges, damaged: HeightRanges) => void
 
-/** A ledger that reports every block that became durable, and which blocks it holds after opening and after each change. */
+/**
+ * A ledger that reports every block that became durable, and which blocks it holds after opening and after each change.
+ */
 export class ObservedLedger implements Ledger {
   readonly #ledger: Ledger
   readonly #onBlock: (block: NewBlock) => void

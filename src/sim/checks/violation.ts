@@ -34,7 +34,7 @@ export type ViolationKind =
   | 'needless-change'
   /** A resource grew beyond its bound. */
   | 'bound'
-  /** A replica was accused of misbehaviour although no replica in the history misbehaves. */
+  /** A replica reported misbehaviour, lost blocks or lost votes, although no fault in the history explains that. */
   | 'accused'
   /** A correct replica contradicted its earlier messages. */
   | 'broken-promise'

@@ -46,8 +46,8 @@ export class Deployer {
   }
 
   /**
-   * Yields successive calls to `governance`, and receives their results. If a call is lost, it moves on to the next
-   * change.
+   * Yields successive calls to `governance`, and receives their results. A lost call is not repeated. If a change is
+   * not approved as a result, the generator moves on to the next change.
    */
   *#deployments(): Generator<Call, never, unknown> {
     const running = new Set<string>()

@@ -9,8 +9,8 @@ import type { World } from '../world.js'
 
 const PAUSE_MS_SPREAD = 2_000
 /**
- * The maximum number of calls in a burst. It exceeds what a lane accepts at once in these histories, so that calls have
- * to queue.
+ * Exclusive upper bound on the number of calls in a burst. It exceeds what a lane accepts at once in these histories,
+ * so that calls have to queue.
  */
 const BURST_MAX = 16
 const VALID_FOR_MS = 45_000

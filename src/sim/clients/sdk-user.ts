@@ -61,7 +61,10 @@ export class SdkUser {
     })
   }
 
-  /** Submits a call until it executes, and signs it again whenever the client says that this is safe. */
+  /**
+   * Submits a call until it gets a receipt. It signs a new transaction if the client reports that the last one will
+   * never execute, or if pruning has made its outcome impossible to determine.
+   */
   async write(): Promise<Written> {
     const { random, scheduler } = this.#world
     const args = { category: 'sim', subject: 'sdk', payload: '' }

@@ -22,7 +22,9 @@ export const FAULT_KINDS = [
   'disconnect',
   'kill',
   'restart',
-  /** Unsynced data may be lost or damaged. As in LevelDB, a batch may be lost even if a later one was synced (ADR 9). */
+  /**
+   * Unsynced data may be lost or damaged. As in LevelDB, a batch may be lost even if a later one was synced (ADR 9).
+   */
   'power',
   'power-all',
   /** A replica stops while it compacts its log. */
@@ -56,10 +58,13 @@ export const FAULT_KINDS = [
  */
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'split'
 
-/** Faults that a heal does not repair. Over a whole history they affect at most f replicas. */
+/**
+ * Faults that make their target count as a faulty replica. Over a whole history they affect at most f replicas. A heal
+ * repairs none of them except `jump`.
+ */
 export const LASTING: readonly FaultKind[] = ['rot-log', 'rot-ledger', 'lost-disk', 'old-disk', 'jump']
 
-/** A fault that is active from `at` to `until` within its round. */
+/** A fault that is active from `at` to `until` within its round. Most link faults last until the heal instead. */
 export interface Fault {
   readonly kind: FaultKind
   /** Start of the fault, in ms since the start of the round. */

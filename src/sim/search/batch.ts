@@ -47,7 +47,10 @@ export interface BatchResult {
   readonly failures: readonly Failure[]
 }
 
-/** Returns whether a seed runs twice, by its position in the run: one in ten of the first hundred, then one in a hundred. */
+/**
+ * Returns whether a seed runs twice, by its position in the run: one in ten of the first hundred, then one in a
+ * hundred.
+ */
 const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
  * Number of seeds per generation. In each generation, a share of the seeds (`MUTATED_SHARE`) mutate a plan that reached

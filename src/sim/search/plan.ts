@@ -91,7 +91,10 @@ const CODE_SALT = 0x10825
 const LIMITED_LINKS_SALT = 0x11e5
 const OBSERVERS_SALT = 0x0b5e
 
-/** Kinds of history that need a specific network, and that cannot be combined with other lasting faults. */
+/**
+ * Kinds of history that need a specific network. Each drops the randomly drawn lasting faults, except for one variant
+ * of `embedded`.
+ */
 export const SCENARIOS = [
   /** Two of seven replicas are Byzantine and act together, usually as successive leaders (adversary/coalition.ts). */
   'collusion',
@@ -116,7 +119,7 @@ export type Scenario = (typeof SCENARIOS)[number]
 /**
  * Maps seeds, modulo `SCENARIO_PERIOD`, to their scenarios. Dense histories look for safety bugs, so more of them are
  * steered towards the situations that the specification's guards protect against. Seeds that are not listed get no
- * scenario, and include those that reveal the planted bugs.
+ * scenario. Planted bugs rely on particular dense seeds, so a change to this table can hide one of them.
  */
 export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
   plain: {

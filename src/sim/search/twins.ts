@@ -14,7 +14,9 @@ const MACHINES = N + 1
 const TWINS_ROUND_MS = 4_000
 /** Maximum duration of a scenario, in hours. */
 const HOURS = 1
-/** Maximum number of rounds of a run. Each round multiplies the scenarios by 122, or by 16 if the halves are disjoint. */
+/**
+ * Maximum number of rounds of a run. Each round multiplies the scenarios by 122, or by 16 if the halves are disjoint.
+ */
 export const TWINS_ROUNDS_MAX = { all: 2, disjoint: 3, sample: 4 } as const
 
 /** The half of the network with which a machine can communicate in one round. */

@@ -14,7 +14,7 @@ const RESOURCES = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 2_048
  * @example
  * const pool = new WorkerPool<Task, Done>(new URL('./worker.js', import.meta.url))
  * try {
- *   await pool.run(tasks, (done) => console.log(done.result.seed))
+ *   for (const done of await pool.run(tasks)) console.log(done.result.seed)
  * } finally {
  *   await pool.close()
  * }

@@ -22,7 +22,7 @@ import { memberIdentity } from '../../submit/submitter.js'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 
-/** Measures the volume and commits to it. The secret opening is written to a file before anything is sent. */
+/** Measures the volume and commits to it. The secret opening is saved before the commitment is submitted. */
 export const commit = submitting('commit')
   .description("commit to a vehicle's measurement of a refuel, and save the secret opening")
   .argument('<vehicle>', 'pseudonym of the vehicle')

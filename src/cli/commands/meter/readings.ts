@@ -146,7 +146,10 @@ function rowOf(record: JudgedRecord): readonly string[] {
   ]
 }
 
-/** Formats a key verdict. It is `null` for a batch, whose records are judged individually. */
+/**
+ * Formats a key verdict. A batch's records are judged individually, so its verdict is `null`, unless the key was
+ * already revoked when the batch was anchored.
+ */
 function keyText(legal: LegalVerdict | null): string {
   if (legal === null) return 'see check-record'
   if (legal.verdict === 'undecided') return 'NOT DECIDED: zone not signed'

@@ -11,7 +11,7 @@ import { rolesText } from '../../submit/org-change.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
 
-/** Commands that show organizations. The answers come from one replica, without proof. */
+/** Commands that show organizations. Their queries have no proofs, but f + 1 replicas confirm them if possible. */
 
 export const list = reading('list')
   .description('list the organizations with their roles, replicas and observers')

@@ -51,7 +51,8 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
     return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
   }
-  // Only etalon's own JSON files may exceed the size limit for record files.
+  // A file that may be a JSON object gets the higher size limit, because etalon's own files can be larger than record
+  // files.
   const mayBeJson = /^\s*(?:\{|$)/.test(fileText(head))
   const bytes = readBinaryFile(path, mayBeJson ? FILE_BYTES_MAX.text : FILE_BYTES_MAX.record)
   return { kind: await kindOf(bytes, path), bytes }
