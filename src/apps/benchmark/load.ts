@@ -46,8 +46,8 @@ export interface Workload<Sent = Next> {
 export type MixedWorkload = Workload<Next | NextQuery>
 
 /**
- * Number of clients in a warm-up and in an open loop. With a single client, the load would be so low that V8 would take
- * half an hour to compile the replica's code.
+ * Number of clients in a warm-up and in an open loop. A warm-up needs many clients even if the measurement uses only
+ * one: under a single client's load, V8 would take half an hour to compile the replica's code.
  */
 export const USUAL_CLIENTS = 100
 /**

@@ -48,7 +48,10 @@ export interface Founding {
   found?(options: DevelopmentOptions): Promise<string>
 }
 
-/** Minimum number of organizations in the network. Four are needed for it to include the meter manufacturer. */
+/**
+ * Minimum number of organizations in the network, so that it includes all four development organizations even if it has
+ * fewer replicas. The `readings` workload needs one of them, the meter manufacturer.
+ */
 const ORGANIZATIONS_MIN = 4
 
 /** Returns the replicas that get no load, and whose ledgers are not compared with the others. */

@@ -125,7 +125,7 @@ function signerOf(organization: string, client: number): Identity {
  */
 let supply = ''
 
-/** Returns a text that LevelDB cannot compress. */
+/** Returns a random string, which LevelDB cannot compress. */
 export function randomText(length: number): string {
   if (supply.length < length) supply = randomBytes(48 * 1024).toString('base64')
   const text = supply.slice(0, length)

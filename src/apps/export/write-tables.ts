@@ -45,7 +45,7 @@ export async function addToTables(
     }
     if (before.to > finalized) say(`${out} is ahead of this ledger, which ends at block ${finalized}`)
     for await (const block of source.blocks(next, to)) {
-      // The cast is safe for every source except a format-2 ledger.
+      // Only a format-2 ledger yields another type of block, and the CLI refuses to export such a ledger as tables.
       folder.add(block as ProvenBlockDocument)
       onProgress(`  block ${block.height} of ${to}`)
     }

@@ -64,7 +64,7 @@ export async function discardAside(
 }
 
 /**
- * Removes entries from the list, and requeues their deliveries for a retry. With `discard`, they are only removed.
+ * Removes entries from the set-aside list. If `action` is `retry`, their deliveries are added to the retry queue.
  * @returns the entries that existed
  */
 export function takeAside(

@@ -10,8 +10,8 @@ import type { Computed } from '../../sealed/contracts/measuring/algorithms/algor
 
 /**
  * Compares a program's result with one from a native build or a reference table. The reference has the shape of a
- * result, but may leave out any entry or field. Numbers must be equal unless it states a `tolerance`, in an entry or at
- * the top.
+ * result, but may leave out any entry or field. Numbers must be equal unless the reference gives a `tolerance`, either
+ * in an entry or at the top level for all entries.
  */
 
 type Fields = Readonly<Record<string, unknown>>

@@ -106,7 +106,7 @@ function wrongContractsProblem(
   })
 }
 
-/** Starts a worker on each spare core. Returns `undefined` if there is none. */
+/** Starts as many workers as a replica would by default. Returns `undefined` if that number is 0. */
 async function startStages(
   runtime: Runtime,
   modules: readonly string[],

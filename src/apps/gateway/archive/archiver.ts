@@ -59,7 +59,7 @@ export class Archiver {
   readonly #modules: CommonModules
   readonly #signal: AbortSignal
   readonly #changeLock = new AccessQueue()
-  /** Publishing and closing wait for the network. They have locks of their own, so that they do not delay an erasure. */
+  /** Publishing and closing wait for the network. They have their own locks, so that they do not delay an erasure. */
   readonly #publishLock = new AccessQueue()
   readonly #closeLock = new AccessQueue()
 

@@ -180,7 +180,8 @@ function beginOfTransaction(
   period: Period,
 ): readonly Counted[] | undefined {
   const [first] = own
-  // The stream `ocmf-F` has no transactions. Parsing a month of its records would cost more than the rest of the selection.
+  // Skip the stream `ocmf-F`, which has no transactions. Parsing a month of its records would cost more than the rest
+  // of the selection.
   if (first === undefined || first.stream === 'ocmf-F') return []
   const before = stream.slice(0, stream.indexOf(first))
   const session = sessionIn(first)

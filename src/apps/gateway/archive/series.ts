@@ -186,8 +186,8 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
 
 /**
  * Returns the content of a series file.
- * @param only selects the records to show. All others are hidden along with their times, because they may belong to
- * other customers
+ * @param only selects the records to show. Records that cast doubt on those are shown too (see `filtered`). All others
+ * are hidden along with their times, because they may belong to other customers
  * @throws EtalonError `gateway/not-closed`, `gateway/not-found`, `gateway/busy`, `proof/too-large`
  */
 export async function writeSeries(

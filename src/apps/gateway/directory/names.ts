@@ -64,8 +64,8 @@ export const idIn = (name: string): readonly string[] | undefined =>
 export const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
 
 /**
- * Adds an instrument to the directory, or replaces it. Old names need no cleanup, because the ledger never removes a
- * name from an instrument.
+ * Adds an instrument to the directory, or replaces it. Old names are not removed, so an instrument whose serial number
+ * was corrected also stays listed under the previous one.
  */
 export function putInstrument(change: Change, record: InstrumentRecord): void {
   const { instrument } = record

@@ -12,7 +12,10 @@ import type { Delivery } from '../store/rows.js'
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024
 
-/** Reads a file. @returns its deliveries in order: at least one, and none larger than `DELIVERY_BYTES_MAX` */
+/**
+ * Reads a file. One that is larger than `DELIVERY_BYTES_MAX` is split into separate records or small containers.
+ * @returns its deliveries in order, at least one
+ */
 export async function fileDeliveries(path: Buffer, source: string, size: number): Promise<Iterable<Delivery>> {
   if (size > FILE_BYTES_MAX) return [tooLarge(source, size, FILE_BYTES_MAX)]
   const bytes = await readFile(path)

@@ -85,9 +85,9 @@ export class Recoveries {
   }
 
   /**
-   * Checks that the client's views still match the replicas'. A client never abandons a view that it has followed, even
-   * if a recovery has discarded that view.
-   * @throws EtalonError `gateway/busy` in that case
+   * Checks that the client's views still match the replicas'. They can differ because a client never abandons a view
+   * that it has followed, even if a recovery has discarded that view.
+   * @throws EtalonError `gateway/busy` if they differ
    */
   demandSameViews(): void {
     if (this.#conflict === undefined) return

@@ -61,13 +61,16 @@ export const KEYS = {
   queued: (queue: Queue, number: number, member?: string): Key<readonly Delivery[]> =>
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
   /**
-   * The names whose entries in the instrument directory have changed. Each is kept until the quarantined deliveries
-   * that are waiting for it have been retried.
+   * The names whose entries in the instrument directory have changed. They are kept until the set-aside entries that
+   * are waiting for them have been retried.
    */
   changedNames: 'changed-names' as Key<readonly string[]>,
   /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
-  /** Holds the id of a waiting single record. An instrument's keys sort in the order that the contract requires. */
+  /**
+   * Holds the id of a waiting single record. An instrument's rows sort by key number and then by counter, because the
+   * contract requires each key's records in counter order.
+   */
   waitingSingle: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
     `turn/${instrument} ${sorted(key)} ${sorted(counter ?? 0)} ${sorted(Math.max(0, timeMs))} ${id}`,
   /** A page of records for a batch. An erased record is replaced by `null`. */
@@ -147,7 +150,10 @@ export const RANGES = {
   awaiting: (name: string): Range<number> => within(`awaiting/${JSON.stringify(name)}`),
 } as const
 
-/** Returns a key that sorts after all waiting single records of the same instrument, and before those of the next one. */
+/**
+ * Returns a key that sorts after all waiting single records of the same instrument, and before those of the next
+ * instrument.
+ */
 export const afterInstrumentOf = (waitingKey: string): string => `${waitingKey.slice(0, waitingKey.indexOf(' '))}!`
 
 export function queuedOfKey(key: string): { readonly number: number; readonly member: string | undefined } {

@@ -29,7 +29,10 @@ interface Marker {
   readonly network: string
   /** This gateway's MQTT client id. */
   readonly id: string
-  /** `false` until the gateway first uses that id. Absent in folders from release 0.2.0, which may have used it. */
+  /**
+   * `false` while `id` is still the random placeholder of a new folder, which `DataFolder.name` replaces. Absent in
+   * folders from release 0.2.0, whose gateway may already have connected with `id`.
+   */
   readonly isNamed?: boolean
   /** Set once the archive has been moved to a database. */
   readonly isMoved?: boolean

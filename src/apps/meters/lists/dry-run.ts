@@ -51,7 +51,7 @@ export class DryRun {
     const { bytes, validUntilMs: timeMs } = await client.encode('pki', method, {}, 0)
     const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)
     if (isRefused(call)) throw new EtalonError(call.refused, call.detail)
-    // Load only `pki`, because the genesis may name other contracts that this program does not have.
+    // Load only `identity` and `pki`, because the genesis may name other contracts that this program does not have.
     const contracts = { pki: genesis.contracts?.pki ?? pki.version }
     const runtime = createRuntime({
       contracts: [identity, pki],

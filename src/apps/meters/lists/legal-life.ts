@@ -3,7 +3,10 @@ import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/
 import type { Refusal } from './action.js'
 import { event, KEY_FIELDS, refusal } from './events.js'
 
-/** List actions for an instrument's legal life cycle. A public key in a row only confirms the instrument's identity. */
+/**
+ * List actions for an instrument's legal life cycle. A public key in a row confirms the instrument's identity. For
+ * `correctEndorsement`, it also selects the key whose endorsement is corrected.
+ */
 
 const FIELDS = ['instrument', 'public-key', 'curve', 'reason'] as const
 

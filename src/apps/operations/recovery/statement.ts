@@ -22,7 +22,7 @@ export interface Statement {
   readonly signatures: readonly RecoverySignature[]
   /** Number of organizations that must sign. */
   readonly needed: number
-  /** Hash of the signed bytes, in hexadecimal. */
+  /** The statement's digest, which the administrators sign, in hexadecimal. */
   readonly digest: string
   readonly light: LightClient
 }
@@ -71,7 +71,7 @@ function readLink(path: string, document: unknown): ViewLink {
     const link = readViewLink(sha256, document as ViewLinkDocument)
     if (link !== undefined) return link
   } catch {
-    // The header is in a different format. The link is reported as malformed below.
+    // The cast is unchecked, so a document with the wrong shape can throw. It is reported as malformed below.
   }
   throw badFile(path, 'a link between views is malformed')
 }
