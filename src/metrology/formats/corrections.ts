@@ -1,6 +1,28 @@
+import type { Problem } from './frozen/problem.js'
+import type { RegisterCorrection } from './frozen/records/isa-edl40.js'
+import { readWithIsoTimes } from './frozen/records/iso-times.js'
+import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './frozen/records/record.js'
+import { readSml } from './frozen/records/sml.js'
+
 /**
- * Released contracts depend on the parsers in frozen/, so their results must never change. Offline verification reads
- * records through this file instead, where a parsing mistake can be corrected without changing the frozen code. pki
- * 2.2.0 includes all current corrections.
+ * Truncates each field of an ISA-EDL40P register to the width that the meter signs. SML allows wider integers, so anyone
+ * could otherwise move a time by 2^32 seconds, or make a value unreadable, without breaking the signature.
  */
-export { readWithIsoTimes as readCorrected } from './frozen/records/iso-times.js'
+const asSigned: RegisterCorrection = (register) => ({
+  ...register,
+  seconds: ((register.seconds + register.offsetSeconds) >>> 0) - register.offsetSeconds,
+  unit: register.unit & 0xff,
+  scaler: (register.scaler << 24) >> 24,
+  value: BigInt.asIntN(64, register.value),
+})
+
+/**
+ * Parses a record for offline verification. Never throws.
+ *
+ * Released contracts depend on the parsers in frozen/, so their results must never change, and parsing mistakes are
+ * corrected here instead. pki 2.2.0 has adopted the ISO times, but no contract version uses `asSigned`.
+ */
+export function readCorrected(format: MeterFormatName, text: string): MeterRecord | Problem {
+  if (format === 'sml' && text.length <= RECORD_LENGTH_MAX) return readSml(text, asSigned)
+  return readWithIsoTimes(format, text)
+}

@@ -31,8 +31,14 @@ const REASONS: Readonly<Record<string, 'B' | 'C' | 'E'>> = {
   '8180816202ff': 'E',
 }
 
+/** Adjusts a register's fields before they become a reading. It does not affect the signed bytes. */
+export type RegisterCorrection = (register: Register) => Register
+
 /** Returns `undefined` if the list is not from such a meter, or lacks a signed field. */
-export function readIsaEdl40(list: SmlList): MeterRecord | undefined {
+export function readIsaEdl40(
+  list: SmlList,
+  correct: RegisterCorrection = (register) => register,
+): MeterRecord | undefined {
   const { serverId, listName, signature, notes } = list
   const reason = REASONS[toHex(listName ?? new Uint8Array())]
   if (reason === undefined || listName === undefined) return undefined
@@ -60,7 +66,7 @@ export function readIsaEdl40(list: SmlList): MeterRecord | undefined {
     publicKey: undefined,
     counter: view.getUint32(274, true),
     serials: serialsOf(serverId),
-    readings: [reading(begin, 'B'), ...(reason === 'B' ? [] : [reading(now, reason)])],
+    readings: [reading(correct(begin), 'B'), ...(reason === 'B' ? [] : [reading(correct(now), reason)])],
     notes,
   }
 }

@@ -13,14 +13,14 @@ import {
   SERVER_ID_LENGTH,
   serialsOf,
 } from './edl40.js'
-import { readIsaEdl40 } from './isa-edl40.js'
+import { type RegisterCorrection, readIsaEdl40 } from './isa-edl40.js'
 import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
 
 /**
  * SML files from electricity meters, in hexadecimal or base64. Signatures can be verified for EDL40 and ISA-EDL40P
  * meters. Other meters either do not sign or use an undocumented scheme, but their values are still parsed.
  */
-export const SML: MeterFormat = { recognises, read }
+export const SML: MeterFormat = { recognises, read: (text) => readSml(text) }
 
 /** The first four bytes of a file, in hexadecimal and in base64. */
 const BEGIN = /^\s*(?:1\s*b\s*){4}|^\s*GxsbGw/i
@@ -29,12 +29,12 @@ function recognises(text: string): boolean {
   return BEGIN.test(text) && isSmlFile(fromBinaryText(text) ?? new Uint8Array())
 }
 
-function read(text: string): MeterRecord | Problem {
+export function readSml(text: string, correct?: RegisterCorrection): MeterRecord | Problem {
   const file = fromBinaryText(text)
   if (file === undefined) return { problem: 'the SML file is neither hexadecimal nor base64' }
   const list = parseSmlList(file)
   if (isProblem(list)) return list
-  return readIsaEdl40(list) ?? readSignedList(list) ?? readUnsignedList(list)
+  return readIsaEdl40(list, correct) ?? readSignedList(list) ?? readUnsignedList(list)
 }
 
 const SIGNED_VALUE = '0100011100ff'
