@@ -25,6 +25,7 @@ import {
   type ReplicaContext,
   type SnapshotOptions,
 } from '../replica/index.js'
+import { TRANSPORT_PREFIX } from './api/counter-families.js'
 import { createApi } from './api/index.js'
 import type { Whereabouts } from './api/modules.js'
 import { TrustedProxies } from './api/proxies.js'
@@ -347,7 +348,7 @@ function warnOfUnknownPeers(config: NodeConfig, known: readonly ReplicaInfo[], l
 function* allCounters(counters: CounterMap, transport: Transport): Iterable<readonly [string, number]> {
   counters.add('log-lines-dropped', droppedLines() - counters.get('log-lines-dropped'))
   yield* counters.entries()
-  for (const [name, count] of Object.entries(transport.counters())) yield [`p2p.${name}`, count]
+  for (const [name, count] of Object.entries(transport.counters())) yield [TRANSPORT_PREFIX + name, count]
 }
 
 /** Wraps a file system to skip `datasync`. For benchmarks only: a machine crash loses data. */

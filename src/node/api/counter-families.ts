@@ -25,7 +25,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   forwarded: 'Transactions that this observer forwarded, or tried to',
   'forwarding-failed': 'Forwarded transactions that voters refused, or that ended with another error',
   frames: 'Messages to and from peers, by kind',
-  framesDiscarded: 'Messages discarded because a newer one replaced them',
+  framesDiscarded: 'Queued messages that were lost because their connection closed',
   history: 'Backfill progress and failures, and pruning steps that removed blocks which a full replica lacks',
   'ledger-rolled-back': 'Blocks found missing from a damaged ledger at startup',
   'ledger-sync-seconds': 'Time spent writing and syncing blocks to the ledger',
@@ -63,8 +63,12 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'wal-syncs': 'Write-ahead log syncs',
 }
 
+/** Prefix of the transport's counters in `etalon_events_total`. It is not part of their family. */
+export const TRANSPORT_PREFIX = 'p2p.'
+
 /** Returns the family of a counter, and its kind if it has one. */
-export function familyOf(counter: string): readonly [family: string, kind: string | undefined] {
+export function familyOf(name: string): readonly [family: string, kind: string | undefined] {
+  const counter = name.startsWith(TRANSPORT_PREFIX) ? name.slice(TRANSPORT_PREFIX.length) : name
   const dot = counter.indexOf('.')
   return dot === -1 ? [counter, undefined] : [counter.slice(0, dot), counter.slice(dot + 1)]
 }

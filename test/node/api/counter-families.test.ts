@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { COUNTER_FAMILIES, familyOf, metricOf } from '../../../src/node/api/counter-families.js'
+import { RealNode } from '../../support/real-node.js'
 
 it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(familyOf('rejected.bad-signature')).toEqual(['rejected', 'bad-signature'])
@@ -9,6 +10,20 @@ it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(familyOf('wal-syncs')).toEqual(['wal-syncs', undefined])
   expect(metricOf('wal-syncs')).toBe('etalon_wal_syncs_total')
   expect(metricOf('dialFailures')).toBe('etalon_dial_failures_total')
+})
+
+it("a node exports the transport's counters under their own metrics, and keeps their deprecated names", async () => {
+  const files = await RealNode.create()
+  onTestFinished(() => files.close())
+  const { url } = await files.start()
+  const lines = (await (await fetch(`${url}/metrics`)).text()).split('\n')
+  for (const sample of [
+    'etalon_dials_total 0',
+    'etalon_routes_total{kind="hint"} 0',
+    'etalon_refused_total{kind="unknownPeer"} 0',
+    'etalon_events_total{name="p2p.dials"} 0',
+  ])
+    expect(lines).toContain(sample)
 })
 
 it('the metric families describe every counter that a replica has, and nothing else', () => {
