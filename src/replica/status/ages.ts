@@ -13,7 +13,7 @@ const TIMES_KEPT = 2
 export class Ages {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
-  readonly #times = new Map<Height, TimeMs | undefined>()
+  readonly #times = new Map<Height, TimeMs>()
 
   constructor(context: ReplicaContext, { ledger }: { readonly ledger: Ledger }) {
     this.#context = context
@@ -37,11 +37,14 @@ export class Ages {
   #before(first: Height | undefined): TimeMs | undefined {
     if (first === undefined) return undefined
     const height = first - 1
-    if (!this.#times.has(height)) {
-      if (this.#times.size >= TIMES_KEPT) this.#times.clear()
-      this.#times.set(height, this.#timeOf(height))
-    }
-    return this.#times.get(height)
+    const cachedMs = this.#times.get(height)
+    if (cachedMs !== undefined) return cachedMs
+    const timeMs = this.#timeOf(height)
+    // Do not cache a miss, because backfill or a repair may still bring the header.
+    if (timeMs === undefined) return undefined
+    if (this.#times.size >= TIMES_KEPT) this.#times.clear()
+    this.#times.set(height, timeMs)
+    return timeMs
   }
 
   #timeOf(height: Height): TimeMs | undefined {
