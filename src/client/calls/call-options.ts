@@ -51,9 +51,8 @@ export interface QueryOptions extends WaitOptions {
 }
 
 export function badOption(name: string, value: unknown, expected: string): EtalonError {
-  return new EtalonError('client/bad-arguments', `\`${name}\` cannot be ${String(value)}`, {
-    remedy: `Pass ${expected}.`,
-  })
+  const message = value === undefined ? `\`${name}\` is required` : `invalid \`${name}\` "${String(value)}"`
+  return new EtalonError('client/bad-arguments', message, { remedy: `Pass ${expected}.` })
 }
 
 /** @throws EtalonError `client/bad-arguments` */
@@ -73,7 +72,7 @@ export function checkCallOptions(options: CallOptions): void {
     throw new EtalonError('client/no-identity', 'the option `key` is undefined', { remedy })
   }
   if (key !== undefined && (typeof key !== 'string' || key === '' || key.length > IDEMPOTENCY_KEY_MAX))
-    throw badOption('idempotencyKey', key || 'empty', `a string of 1 to ${IDEMPOTENCY_KEY_MAX} characters`)
+    throw badOption('idempotencyKey', key, `a string of 1 to ${IDEMPOTENCY_KEY_MAX} characters`)
   if (key === undefined && validUntil === undefined) return
   if (validUntil === undefined || !Number.isSafeInteger(validUntil) || validUntil < 0)
     throw badOption('validUntil', validUntil, 'a deadline in Unix milliseconds, and repeat it in every retry')
