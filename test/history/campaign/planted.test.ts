@@ -175,10 +175,10 @@ describe('the replay of recorded histories', () => {
     expect(await replayWith([], CONTROLS)).toBe(UNCHANGED)
   })
 
-  it('passes with the same hashes after adding an unused function to base/bytes and a comment to formats/decimal', async () => {
+  it('passes with the same hashes after adding an unused function to base/bytes and a comment to formats/dlms', async () => {
     const edits: Edit[] = [
       ['export function fromHex(', 'export const unused = (): number => 1\nexport function fromHex('],
-      ['/** Exact decimal numbers.', '// A comment.\n/** Exact decimal numbers.'],
+      ['export function scaledValue(', '// A comment.\nexport function scaledValue('],
     ]
     expect(await replayWith(edits, CONTROLS)).toBe(UNCHANGED)
   })
