@@ -246,7 +246,7 @@ export class Cell<T extends Json> {
     this.#initial = initial
   }
 
-  /** Returns a copy of the value, or of the initial value if it has not been set. */
+  /** Returns a copy of the value, or of the initial value if it has not been set or was set to `null`. */
   get(state: StateView): T {
     return state.get<T>(this.key) ?? copyOf(this.#initial)
   }

@@ -3,7 +3,7 @@ import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 
-/** How long a round-trip sample remains valid, in ms. */
+/** Age at which a round-trip sample is no longer published, and is dropped when its peer next answers, in ms. */
 const SAMPLES_MS = 30_000
 /** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16
@@ -65,7 +65,7 @@ export class Measures {
 
   /**
    * Returns the round-trip time to a quorum, in ms: the median time of the (Q - 1)-th fastest peer, or 0 if too few
-   * peers have been measured.
+   * peers have been measured. A silent peer keeps its last samples, so that an outage does not shrink the timeouts.
    */
   roundTripMs(peers: readonly ReplicaId[], quorum: number): number {
     const medians = peers.map((id) => median(this.#samples.get(id))).filter((ms) => ms !== undefined)
