@@ -72,7 +72,7 @@ export interface Settings {
 }
 
 /**
- * Parses a connection URL and the environment variables as libpq does.
+ * Parses a connection URL and the environment variables in libpq's syntax. A few defaults differ from libpq's.
  * @throws Refused its message never quotes a value, which could be part of a password
  */
 export function settingsOf(url: string, env: NodeJS.ProcessEnv = process.env): Settings {

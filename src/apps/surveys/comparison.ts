@@ -21,7 +21,10 @@ import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
 export interface Series {
   readonly vehicle: string
   readonly observations: readonly Observation[]
-  /** Extra variance per station, for refuels there that differ from the vehicle's other refuels. */
+  /**
+   * Extra variance for each station: the uncertainty of correcting for how the vehicle's refuels there differ from its
+   * other refuels, for example in size (see adjustment.ts).
+   */
   readonly unmatched?: ReadonlyMap<Place, number>
 }
 

@@ -256,8 +256,8 @@ function optionsOf(
 }
 
 /**
- * Returns the stations where a later report has replaced this one's result. Without this check, a fleet could publish a
- * false report after an honest one, and show the inspector only the honest report.
+ * Returns the stations where the fleet's current result on the ledger comes from another of its reports. Without this
+ * check, a fleet could publish a false report after an honest one, and show the inspector only the honest report.
  */
 async function replacedOf(
   client: EtalonClient,

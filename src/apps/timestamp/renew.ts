@@ -19,8 +19,8 @@ import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './
 export type Renewal = 'due' | 'all' | 'rehash'
 
 /**
- * A renewal is postponed while a revocation list cannot be downloaded. It goes ahead anyway once the stamp has less
- * than this many ms left.
+ * A `due` renewal is postponed while a revocation list cannot be downloaded. It goes ahead anyway once the stamp has at
+ * most this many ms left.
  */
 const LAST_CALL_MS = 7 * DAY_MS
 

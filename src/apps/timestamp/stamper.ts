@@ -112,8 +112,8 @@ export class Stamper {
 
   /**
    * Renews stamps. Where possible, each round is renewed by the authority that first stamped it, so that the
-   * authorities' evidence records stay independent.
-   * @param early whether to also renew with an authority whose stamps are all in the first half of their lifetime
+   * authorities' evidence records stay independent. Rounds with the same authority and hash share one request.
+   * @param early whether to send a request even if none of its rounds has reached its `renewalDueMs`
    */
   renew(kind: Renewal, early = true): Promise<void> {
     return this.#request('renewal', async (embedder) => {

@@ -31,7 +31,7 @@ export interface OfflineVerdict {
     readonly clock: string
     readonly timeMs: number | null
     readonly findings: readonly RecordFinding[]
-    /** Parts of the record that could not be interpreted. */
+    /** Remarks, such as parts of the record that could not be interpreted, or records missing before it. */
     readonly notes: readonly string[]
   }
   /** `null` if no key is available. */

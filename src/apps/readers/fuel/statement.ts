@@ -54,7 +54,10 @@ export function allPaths(paths: readonly string[], { telematics = [], part = [] 
   return [...paths, ...telematics.filter((it) => !part.includes(it) && !given.has(resolve(it)))]
 }
 
-/** Reads the files of one fleet. They may overlap. @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
+/**
+ * Reads the files of one fleet. They may overlap.
+ * @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage`
+ */
 export async function readStatement(
   given: readonly string[],
   options: StatementOptions & RepeatOptions = {},

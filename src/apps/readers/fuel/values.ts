@@ -14,7 +14,8 @@ export function cachedByText<T>(compute: (text: string) => T): (text: string) =>
   return (text) => {
     const value = known.get(text)
     if (value !== undefined || known.has(text)) return value as T
-    // V8 stores a cell as a slice of the text that it was split from. Without a copy, the cache would keep all that text.
+    // V8 stores a cell as a slice of the text that it was split from. Without a copy, the cache would keep all that
+    // text.
     const copy = Buffer.from(text).toString()
     const computed = compute(copy)
     known.set(copy, computed)

@@ -133,7 +133,8 @@ function bestColumn({ header, headerLine }: Layout, candidates: readonly Candida
     ({ unit, title }) => (unit === undefined ? !says(POWER, title) : /wh$/i.test(unit)),
     ({ title }) => !isRegisterText(title),
   ]
-  // A single column with a title such as "Usage" may also hold feed-in, if another column names the direction of each row.
+  // A single column with a title such as "Usage" may also hold feed-in, if another column names the direction of each
+  // row.
   const fitting =
     own.length === 0 && wanted === 'export' && metered.length === 1
       ? metered

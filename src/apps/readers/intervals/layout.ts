@@ -103,7 +103,8 @@ function isRemark({ cells }: Row): boolean {
 
 /** Returns the header row, and any adjacent rows that extend it, such as a row of units. */
 function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; readonly parts: readonly Row[] } {
-  // The shape of a row has one character for each cell: `t` for a time, `n` for a number, and a space for anything else.
+  // The shape of a row has one character for each cell: `t` for a time, `n` for a number, and a space for anything
+  // else.
   const shapes = head.map(({ cells }) => cells.map((it) => (isAnyTime(it) ? 't' : isNumber(it) ? 'n' : ' ')).join(''))
   const shape =
     mostCommon(shapes.filter((it) => it.replaceAll(' ', '').length > 1)) ??
@@ -167,8 +168,8 @@ function mostCommon<T>(items: readonly T[]): T | undefined {
 }
 
 /**
- * Refuses a table whose cells do not line up with their titles, as happens if a number or a title contains the separator.
- * Text at the end of a row may be missing or extra, because that shifts no value.
+ * Refuses a table whose cells do not line up with their titles, as happens if a number or a title contains the
+ * separator. Text at the end of a row may be missing or extra, because that shifts no value.
  */
 function refuseShifted(headerRow: Row, rows: readonly Row[]): void {
   const width = widthOf(headerRow)

@@ -53,7 +53,11 @@ export function isSurelyRegister(values: readonly Value[], unit: Unit): boolean 
   return first > 100 && steps.every((it) => it >= 0 && it * 100 < first) && steps.filter((it) => it > 0).length >= 20
 }
 
-/** Returns whether there is energy in daylight only, and most of it around noon. @param locals local time of each value */
+/**
+ * Returns whether the values look like solar generation: all zero at night, but varying and mostly positive around
+ * noon.
+ * @param locals local time of each value
+ */
 export function looksLikeSolar(values: readonly Value[], locals: readonly number[]): boolean {
   const numbers = inKiloUnits(values, 'kWh')
   const between = (from: number, to: number): number[] =>
@@ -65,8 +69,9 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
 
 /**
  * Thresholds for outliers. A value is a jump if it is more than `times` times the next lower value. A jump gets a note
- * if its mean power exceeds `notedKw`. It is rejected if its mean power exceeds `refusedKw`, or exceeds `codeKw` and
- * the value looks like an error code. `refusedKw` is high because truck chargers draw up to 3.75 MW.
+ * if its mean power exceeds `notedKw`. Unless `--values intervals` is given, it is rejected if its mean power exceeds
+ * `refusedKw`, or exceeds `codeKw` and the value looks like an error code. `refusedKw` is high because truck chargers
+ * draw up to 3.75 MW.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
 /** Error codes that loggers write for a missing reading: all nines, or the largest 16-bit and 32-bit integers. */

@@ -57,7 +57,8 @@ export function amountBetween(start: Amount, stop: Amount): Amount | Problem {
 
 /**
  * Removes floating-point noise from an amount. If the amount has fewer than `places` decimal places, the result also
- * includes `padded`: the amount in kWh, padded with zeros to that many places.
+ * includes `padded`: the amount in kWh, padded with zeros to that many places. An amount that is ambiguous or too long
+ * is returned unchanged.
  */
 export function atPlaces(amount: Amount, places: number): { readonly billed: string; readonly padded?: string } {
   if (amount.kWh === undefined || amount.doubtfulMark !== undefined) return { billed: amount.billed }

@@ -185,8 +185,9 @@ async function finestPlaces(
   for await (const row of list.rows()) {
     const amount = energyOf(list, row, mark)
     if (isProblem(amount) || amount.kWh === undefined) continue
-    // Count the decimal places only if the mark is surely a decimal mark. In a household's bill, 1.048 kWh may be
-    // German notation for 1048 kWh, whereas no charging session is that large.
+    // If the mark could also be a thousands separator, count the decimal places only if it is the usual decimal mark
+    // for this file's column separator, or if the amount is a charging session in kWh. In a household's bill, 1.048 kWh
+    // may be German notation for 1048 kWh, whereas no charging session is that large.
     const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
     places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
   }

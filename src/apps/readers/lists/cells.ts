@@ -77,7 +77,7 @@ export function cellsReader(
   return (row) => new Cells(list, row, { defaults, zone, verbatim })
 }
 
-/** The values of one row. Every method throws `BadRow`. */
+/** The values of one row. Its methods throw `BadRow` if a value is invalid, or is required but missing. */
 export class Cells {
   readonly #list: ListFile
   readonly #cells: readonly string[]

@@ -48,7 +48,7 @@ const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
   [/[\uFF01-\uFF5E]/, 'text typed in full-width characters'],
 ]
 
-/** Returns whether a cell is a number with more digits than the 15 that a spreadsheet keeps. */
+/** Returns whether a cell is an integer with more significant digits than the 15 that a spreadsheet keeps. */
 export const hasAllDigits = (cell: string): boolean => /^[1-9]\d{14}0*[1-9]\d*$/.test(cell)
 
 /**

@@ -18,7 +18,10 @@ export interface Distances {
   at(line: number): number | undefined
   /** Returns the difference between the highest and the lowest reading on the lines from `first` to `last`. */
   over(first: number, last: number): number
-  /** Returns the distance from an earlier to a later sample, unless a reading is missing or the counter may have restarted. */
+  /**
+   * Returns the distance from an earlier to a later sample, unless a reading is missing or the counter may have
+   * restarted.
+   */
   between(earlier: number, later: number): number | undefined
 }
 

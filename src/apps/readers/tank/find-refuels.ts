@@ -149,8 +149,8 @@ function takeWhile(indexes: readonly number[], passes: (index: number) => boolea
 }
 
 /**
- * Returns the samples on one side of a refuel from the stop at the pump, when the vehicle was stationary. The result
- * may be empty.
+ * Returns the leading samples of one side of a refuel, for as long as the speed shows that the vehicle stood at the
+ * pump. The result may be empty.
  */
 const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): readonly number[] =>
   takeWhile(side, (i) => isStationary[i] === true)

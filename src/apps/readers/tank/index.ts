@@ -50,7 +50,8 @@ export interface TankLog {
  * Returns the refuels in a tank level log, as `etalon fuel read --json` prints them.
  * @param text a CSV table, or JSON with `before` and `after` arrays
  * @param tankMicrolitre capacity of the tank, from 1 to 2,000 litres
- * @throws EtalonError `cli/bad-table` or `cli/bad-arguments` for a damaged or ambiguous log, `cli/usage` for a bad option
+ * @throws EtalonError `cli/bad-table` or `cli/bad-arguments` for a damaged or ambiguous log, `cli/usage` for a bad
+ * option
  * @example
  * const { refuels, notes } = readTankLog(text, { dates: 'dmy' }, 50_000_000)
  */

@@ -19,7 +19,9 @@ export interface Timed {
   readonly value: number
 }
 
-/** The readings of one vehicle, the oldest first. The odometer is in km, the speed in km/h, and the ignition is 0 or 1. */
+/**
+ * The readings of one vehicle, the oldest first. The odometer is in km, the speed in km/h, and the ignition is 0 or 1.
+ */
 export type MergedLog<T extends Timed> = Readonly<Record<'level' | 'odometer' | 'speed' | 'ignition', readonly T[]>>
 
 export interface Rise<T> {

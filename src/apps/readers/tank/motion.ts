@@ -6,7 +6,9 @@ import type { Log, Sample } from './log.js'
 
 /** Reads the speed and the ignition state at each sample, if the log records them. */
 
-/** Speed below which a vehicle counts as stationary, km/h. It is above 0, because a GPS position drifts even at rest. */
+/**
+ * Speed below which a vehicle counts as stationary, km/h. It is above 0, because a GPS position drifts even at rest.
+ */
 export const STATIONARY_KMH = 5
 
 const SPEED = /speed|geschwindigkeit|veloci|vitesse|^km ?\/?h\b|^mph\b/

@@ -46,7 +46,9 @@ async function load(bytes: Uint8Array, budget: Budget): Promise<PDF> {
   }
 }
 
-/** Entries that lead from the catalog to attachments and signatures (ISO 32000-2, 7.11.4, 12.5.6.15, 12.8 and 14.13). */
+/**
+ * Entries that lead from the catalog to attachments and signatures (ISO 32000-2, 7.11.4, 12.5.6.15, 12.8 and 14.13).
+ */
 const PATHS = ['Names', 'EmbeddedFiles', 'Kids', 'AF', 'Pages', 'Annots', 'FS', 'AcroForm', 'Fields', 'V']
 
 function attachedTo(pdf: PDF, budget: Budget): Attached {

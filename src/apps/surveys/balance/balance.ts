@@ -10,8 +10,8 @@ import type { Loop } from './loops.js'
  *
  *     burnt = vehicle's gain × (all litres billed + error × litres billed at the station)
  *
- * so a shortage stands out in short loops, and is diluted in long ones. The station's litres also depend on how full the
- * tank got, which would bias least squares. The fit therefore uses 1 / refuels as an instrumental variable.
+ * so a shortage stands out in short loops, and is diluted in long ones. The station's litres also depend on how full
+ * the tank got, which would bias least squares. The fit therefore uses 1 / refuels as an instrumental variable.
  */
 
 export interface Balance extends Estimate {

@@ -102,8 +102,9 @@ function requireBalance(compared: StationResult, balances: readonly Balance[]): 
 }
 
 /**
- * Returns the most sensitive candidate. The credit for saturated sensors is ignored when deciding whether to use
- * odometers, because an odometer result can never make a station a suspect.
+ * Returns the most sensitive candidate. The credit for saturated sensors makes a level result less sensitive, but it
+ * counts only in the choice between level and counter. It must not tip the choice to the odometer, because odometer
+ * results alone can never make a station a suspect.
  */
 function mostSensitive(candidates: readonly Candidate[]): Candidate {
   const best = leastBy(candidates, (it) => it.blindPpm)

@@ -16,7 +16,7 @@ export interface BillReport {
   readonly tone: 'good' | 'bad' | 'open'
   /** The verdict in one sentence. */
   readonly sentence: string
-  /** What the findings mean for the energy, if there are any. */
+  /** What the findings mean for the energy, or `undefined` if there is nothing to point out. */
   readonly note: string | undefined
   /** The period, the energy and the bill. */
   readonly summary: readonly Row[]

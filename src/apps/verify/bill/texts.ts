@@ -1,4 +1,6 @@
-/** The texts of a verdict on a bill, in English, German and Brazilian Portuguese. wording.ts explains the placeholders. */
+/**
+ * The texts of a verdict on a bill, in English, German and Brazilian Portuguese. wording.ts explains the placeholders.
+ */
 export const TEXTS = {
   badSignatures: [
     'The file is not valid: it has records without a valid signature of the meter.',

@@ -3,7 +3,10 @@ import { type C14NOptions, type XmlDocument, type XmlElement, XmlError } from 'l
 import { attributeOf, children, only, select, textOf, XML_NAMESPACES_MAX } from './xml.js'
 import { CANONICAL_1_0, CANONICALIZATIONS, DIGESTS, DS, ENVELOPED, EXCLUSIVE, FILTER_2 } from './xml-algorithms.js'
 
-/** The references of an XML signature: which nodes each one selects, and their digest (W3C XML Signature, section 4.4.3). */
+/**
+ * The references of an XML signature: which nodes each one selects, and their digest (W3C XML Signature, section
+ * 4.4.3).
+ */
 
 /** Thrown for a signature that is neither valid nor invalid, because it cannot be verified here. */
 export class Unsupported extends Error {}

@@ -42,7 +42,8 @@ export const withMark = (file: string, position: number): string => `${file.trim
 const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
 
 /**
- * Returns the verdict in a state file, or `undefined` if its key is of another kind.
+ * Returns the verdict in a state file, or `undefined` if its key is of another kind or is a findings key without a
+ * value.
  * @param file the text that `readStateFile` has verified
  */
 export function fuelEvidenceOf(

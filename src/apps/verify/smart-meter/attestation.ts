@@ -41,8 +41,7 @@ export function attestKeys(
   proofs: Proofs,
   readings: readonly { readonly key: string | undefined; readonly timeMs: number }[],
 ): KeyAttestation | null {
-  // Always include at least one entry, even if it is `undefined`, so that the proofs are verified even if there are no
-  // readings.
+  // If there are no readings, the set holds just `undefined`, so that `attestationOf` still verifies the proofs.
   const keys = new Set([readings[0]?.key, ...readings.map(({ key }) => key)])
   const timesOf = (key: string | undefined): number[] => readings.filter((it) => it.key === key).map((it) => it.timeMs)
   const period = { fromMs: readings[0]?.timeMs ?? 0, toMs: readings.at(-1)?.timeMs ?? 0 }

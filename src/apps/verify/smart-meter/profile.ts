@@ -169,7 +169,10 @@ interface Element {
 const MARKUP =
   /([^<]*)<(?:!--[\s\S]*?-->|\?[\s\S]*?\?>|!\[CDATA\[([\s\S]*?)\]\]>|(\/?)(?:[\w.-]+:)?([\w.-]+)(?=[\s/>])([^<>]*)>)/y
 
-/** Calls `onEnd` at the end of each element. Text around the root, such as the rest of a container, is ignored. */
+/**
+ * Calls `onEnd` at the end of each element except the root. Text around the root, such as the rest of a container, is
+ * ignored.
+ */
 function forEachElement(text: string, onEnd: (element: Element, parents: readonly Element[]) => void): void {
   const open: Element[] = []
   for (let at = 0; ; ) {

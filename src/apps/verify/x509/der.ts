@@ -51,7 +51,9 @@ const FIXED_LENGTHS: Readonly<Record<number, number>> = { 1: 1, 5: 0 }
 /** X.509 and CMS use no context tag above [15]. The schema parser would mistake [16] and [17] for SEQUENCE and SET. */
 const isContextTag = (tag: number): boolean => (tag & 0xc0) === 0x80 && (tag & 0x1f) < 16
 
-/** Returns whether all types are known, all lengths are exact, and all UTF-8 is valid. The parser checks none of that. */
+/**
+ * Returns whether all types are known, all lengths are exact, and all UTF-8 is valid. The parser checks none of that.
+ */
 export function isWellFormed(value: AsnType): boolean {
   if (value instanceof Utf8String && !isUtf8(value.valueBlock.valueHexView)) return false
   const [tag, members] = [tagOf(value), membersOf(value)]

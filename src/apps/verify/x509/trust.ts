@@ -39,7 +39,10 @@ function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly B
     .map(([, , body = '']) => Buffer.from(body, 'base64'))
 }
 
-/** Reads trust anchors or other certificates, PEM or DER, also from a .p7c file. @throws EtalonError `dcc/bad-trust-file` */
+/**
+ * Reads trust anchors or other certificates, PEM or DER, also from a .p7c file.
+ * @throws EtalonError `dcc/bad-trust-file`
+ */
 export function readCertificates(path: string, file: Uint8Array): readonly X509Certificate[] {
   try {
     const found = documentsOf(file, 'CERTIFICATE', 'PKCS7', 'CMS').flatMap(

@@ -100,8 +100,9 @@ function mergeAll(entries: readonly Entry[], pairs: readonly Pair[], aheadMs: nu
 }
 
 /**
- * Returns a sort key that puts billing files first, starting with the most precise one. If two files both have a value
- * for a refuel, the file that sorts first wins.
+ * Returns a sort key that puts billing files first, starting with the one that has the most precise times. If two files
+ * both have a value for a refuel, the file that sorts first wins, except that `merge` keeps the more precise volume and
+ * the more detailed description of the station.
  */
 function precedenceOf({ file, refuels, stepLitres }: FileRefuels): string {
   const hasSeconds = refuels.some(({ timeMs }) => timeMs % 60_000 !== 0)

@@ -52,8 +52,8 @@ export const isSameSale = ({ known, added }: Pair): boolean =>
 export const reachMsOf = ({ hasClock }: Entry): number => (hasClock ? JOINED_APART_MS_MAX : DAY_REACH_MS)
 
 /**
- * Returns all pairs of rows that belong to the same vehicle and are at most `reachMs` apart. Both lists must be sorted
- * by vehicle and time.
+ * Returns the pairs of rows that belong to the same vehicle and are at most `reachMs` apart, up to `CANDIDATES_MAX` for
+ * each row in `entries`. Both lists must be sorted by vehicle and time.
  */
 export function candidatesOf(all: readonly Entry[], entries: readonly Entry[], reachMs = ZONES_MS): Pair[] {
   const pairs: Pair[] = []

@@ -124,7 +124,8 @@ function refuelsOf(tracks: readonly Track[]): Refuel[] {
 
 /** Returns the readings of one quantity, sorted by time. If several files have the same timestamp, only one is used. */
 function merged(tracks: readonly Track[], kind: Kind): Point[] {
-  // Ignore a speed or ignition channel that is always 0, because its input is not connected.
+  // Ignore a speed channel that never shows movement and an ignition channel that is always off, because their inputs
+  // are probably not connected.
   const least = kind === 'speed' ? STATIONARY_KMH : 1
   const isUsable = (it: LogChannel): boolean => it.kind === kind && it.values.some((value) => value >= least)
   // Use the same channel in all files, because a vehicle may have two odometers that show different values.
