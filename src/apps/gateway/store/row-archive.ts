@@ -20,7 +20,7 @@ import { migrate, reindex } from './migrate.js'
 import { type AnchoredGroup, numbersIn, pagesOf, type Span, streamName } from './rows.js'
 import { decodeRun, encodeRun, isListed, joinSpans, putRun, readRun, spanOf, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
-import { need, type Store } from './store.js'
+import { type Change, need, type Store } from './store.js'
 
 /** Number of rows that are read or deleted at once. */
 const ROWS_AT_ONCE = 64
@@ -301,11 +301,16 @@ export class RowArchive implements ArchiveStore {
         const done = need(change, key)
         for (const { height } of anchorsOf(change, done)) counts.trimmedHeight = Math.max(counts.trimmedHeight, height)
         if ('batch' in done) trimBatch(change, done.batch)
-        else for (const id of done.ids) change.delete(KEYS.record(id))
+        else deleteSingles(change, done.ids)
         change.delete(key)
       })
     }
   }
+}
+
+/** Deletes the rows of individually anchored records, but keeps the markers that `trimRecord` left to detect repeats. */
+function deleteSingles(change: Change, ids: readonly string[]): void {
+  for (const id of ids) if (change.get(KEYS.record(id)) !== 'trimmed') change.delete(KEYS.record(id))
 }
 
 /**

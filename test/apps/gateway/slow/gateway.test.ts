@@ -120,6 +120,22 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     // A counter can jump or begin again.
     expect(outcomes(await gateway.deliver(reading(meter, 1, Date.now())))).toEqual(['accepted'])
   })
+
+  it('recognizes a record with an implausible time after --keep has deleted its closing', async () => {
+    const record = reading(await world.enrol(), 1, 0)
+    const data = world.newFolder()
+    const closing = await world.startArchive({ mode, data })
+    expect(outcomes(await closing.deliver(record))).toEqual(['accepted'])
+    await closing.drained()
+    await closing.close()
+    await closing.stop()
+    const gateway = await world.start({ mode, data, keepMs: 1 })
+    await eventually(async () => {
+      await world.block()
+      return (await gateway.metric('deleted_total{kind="record"}')) === 1
+    }, 'the trim')
+    expect(outcomes(await gateway.deliver(record))).toEqual(['duplicate'])
+  })
 })
 
 describe('a batch', () => {
