@@ -32,6 +32,15 @@ export const namesOf = ({ serial, keys }: InstrumentRecord): readonly string[] =
 ]
 
 /**
+ * Returns whether one of the names currently belongs to an instrument. The directory also lists it under a serial number
+ * that has since been corrected, and that may be another instrument's.
+ */
+export function isNamedBy(record: InstrumentRecord, names: Iterable<string>): boolean {
+  const own = [idName(record.instrument), ...namesOf(record)]
+  return [...names].some((name) => own.includes(name))
+}
+
+/**
  * Yields the names under which a record's instrument may be listed, cheapest to look up first. If the sender gave an
  * instrument id, that is the only name.
  */
@@ -61,7 +70,7 @@ export const idIn = (name: string): readonly string[] | undefined =>
   name.startsWith(ID) ? [name.slice(ID.length)] : undefined
 
 /** Returns the ids of the instruments that a name may refer to. */
-export const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
+const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
 
 /**
  * Adds an instrument to the directory, or replaces it. Old names are not removed, so an instrument whose serial number

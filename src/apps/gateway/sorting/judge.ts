@@ -10,7 +10,7 @@ import type { InstrumentKey, InstrumentRecord } from '../../../metrology/rules/p
 import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
 import { CONTRACT_FORMATS, checkRecord, type SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
-import { idIn, idName, namesIn } from '../directory/names.js'
+import { idIn, idName, isNamedBy, namesIn } from '../directory/names.js'
 import { type TrackedFacts, trackedFactsOf } from '../findings.js'
 import { idPrefix, KEYS, type Key } from '../store/keys.js'
 import type { Accepted, Delivery, Mode, Reason } from '../store/rows.js'
@@ -137,7 +137,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
   }
   const basis = new Map<string, string | null>()
   const names = new Set<string>()
-  const found: string[] = []
+  const found: InstrumentRecord[] = []
   let reason: Reason | undefined
   for (const name of namesIn(delivery, read)) {
     names.add(name)
@@ -148,7 +148,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
       if (basis.has(byId)) continue
       const instrument = yield* lookUp(byId, basis)
       if (instrument === undefined) continue
-      found.push(id)
+      found.push(instrument)
       // If several instruments share a name, the signature determines the right one.
       const signer = signerOf(instrument, read)
       if (signer === undefined) continue
@@ -159,9 +159,10 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
       reason ??= against
     }
   }
+  const named = found.filter((record) => isNamedBy(record, names)).map(({ instrument }) => instrument)
   return {
-    reason: reason ?? unsigned([...names], found),
-    awaits: [...names, ...found.map(idName)],
+    reason: reason ?? unsigned([...names], named),
+    awaits: [...names, ...found.map(({ instrument }) => idName(instrument))],
     basis: [...basis],
     objected,
   }

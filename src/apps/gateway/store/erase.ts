@@ -18,7 +18,7 @@ import {
 } from '../archive/archive-store.js'
 import { leafOf } from '../archive/close.js'
 import { asidePages, takeAside } from '../aside.js'
-import { idsOf, namesIn } from '../directory/names.js'
+import { idName, isNamedBy, namesIn } from '../directory/names.js'
 import { dismiss, FindingTracker } from '../findings.js'
 import { unpack } from '../unpack.js'
 import { unclosedOf } from './anchored.js'
@@ -233,15 +233,17 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
  */
 function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection
+  const registered = rows.get(KEYS.instrument(instrument))
   return unpack(delivery).some(({ delivery: own, read }) => {
     const { receivedMs } = own
     if (!isProblem(read)) {
       const timed = { instrument, record: read.record, timeMs: chainTimeOf(read.signed), receivedMs }
       if (!covers(selection, timed)) return false
-      return [...namesIn(own, read)].some((name) => idsOf(rows, name).includes(instrument))
+      const stated = [...namesIn(own, read)]
+      return registered === undefined ? stated.includes(idName(instrument)) : isNamedBy(registered, stated)
     }
     if (!isWithin(selection, receivedMs)) return false
-    const names = [instrument, rows.get(KEYS.instrument(instrument))?.serial ?? instrument]
+    const names = [instrument, registered?.serial ?? instrument]
     return own.instrument === instrument || names.some((name) => own.text.includes(`"${name}"`))
   })
 }

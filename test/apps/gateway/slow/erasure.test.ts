@@ -6,7 +6,7 @@ import { isBinary } from '../../../../src/apps/gateway/store/keys.js'
 import { TABLES } from '../../../../src/apps/gateway/store/postgres/schema.js'
 import { ocmfOf, testKey } from '../../../contracts/pki-support.js'
 import { eventually } from '../../../support/processes.js'
-import { at, type Caller, codesOf, during, HOUR_MS, hourly, reading, World } from '../support.js'
+import { at, type Caller, codesOf, during, HOUR_MS, hourly, newMeter, reading, World } from '../support.js'
 
 const world = new World()
 const data = world.newFolder()
@@ -240,4 +240,20 @@ describe('a hold', () => {
       await world.series(gateway, `/v1/instruments/${meter.instrument}/series?from=${baseMs + 41}&to=${baseMs + 42}`),
     ).toMatchObject({ complete: true })
   })
+})
+
+it("an erasure spares the quarantined records of the meter that really has the instrument's former serial number", async () => {
+  const [meter, unregistered] = [newMeter(), newMeter()]
+  await world.enrol({ ...meter, serial: unregistered.serial })
+  const gateway = await world.start()
+  await gateway.pass(hourly(await world.enrol(), 1))
+  await world.call('correctSerial', { instrument: meter.instrument, serial: meter.serial, reason: 'mistyped' })
+  expect(await gateway.deliver(hourly(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
+  expect(await gateway.deliver(hourly(unregistered, 1))).toMatchObject([{ code: 'gateway/unknown-instrument' }])
+  const spared = await gateway.aside()
+  await gateway.deliver(hourly({ ...meter, key: testKey('p256', 1) }, 2))
+  expect([spared.length, (await gateway.aside()).length]).toEqual([1, 2])
+
+  await gateway.json(during(meter, 'records', 0, 3), 'DELETE')
+  expect(await gateway.aside()).toEqual(spared)
 })
