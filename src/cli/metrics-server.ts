@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Registry } from 'prom-client'
+import { hostAndPort } from '../net/host-and-port.js'
 import { readInteger, usage } from './output.js'
 
 /**
@@ -29,5 +30,5 @@ export async function serveMetrics(
   await once(server.listen(port, host).unref(), 'listening').catch(({ message }: Error) => {
     throw usage(`cannot serve metrics: ${message}`, 'Choose another --metrics-port or --metrics-host.')
   })
-  return `http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}/metrics`
+  return `http://${hostAndPort(host, (server.address() as AddressInfo).port)}/metrics`
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseJson } from '../metrology/formats/containers/json-span.js'
+import { hostAndPort } from '../net/host-and-port.js'
 import { readGenesisFile, readTextFile } from '../node/files/whole-file.js'
 import type { Genesis } from '../protocol/types/index.js'
 import type { NetworkOptions } from './command.js'
@@ -87,7 +88,7 @@ function endpointsOfFolder(folder: string): readonly Endpoint[] {
   const endpoints = replicas.flatMap(({ organization }) => {
     const path = join(folder, organization, 'config.json')
     const api = existsSync(path) ? apiOf(readTextFile(path)) : undefined
-    return api === undefined ? [] : [{ url: `${api.scheme}://${api.host}:${api.port}`, organization }]
+    return api === undefined ? [] : [{ url: `${api.scheme}://${hostAndPort(api.host, api.port)}`, organization }]
   })
   if (endpoints.length > 0) return endpoints
   throw usage(`${folder} contains no config with a replica address`, 'Use --url http://HOST:PORT.')

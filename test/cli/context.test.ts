@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { endpointsOf, genesisOf } from '../../src/cli/network.js'
 import { submitterOf } from '../../src/cli/submit/submitter.js'
@@ -31,6 +32,12 @@ it('a context sets the default network, which options can override', async () =>
   expect(endpointsOf({ url: ['http://192.0.2.2:1'] })).toEqual([{ url: 'http://192.0.2.2:1' }])
   vi.stubEnv('ETALON_URL', 'http://192.0.2.3:1')
   expect(endpointsOf({})).toEqual([{ url: 'http://192.0.2.3:1' }])
+})
+
+it('--up puts an IPv6 API address in brackets', () => {
+  const path = at('network', 'nmi', 'config.json')
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), api: { host: '::1', port: 8001 } }))
+  expect(endpointsOf({ up: at('network') })).toEqual([{ url: 'http://[::1]:8001', organization: 'nmi' }])
 })
 
 it('contexts can be listed and removed', async () => {

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
+import { hostAndPort } from '../../net/host-and-port.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import {
   createDevelopmentNetwork,
@@ -60,8 +61,7 @@ export function unloadedOf({ byzantine, replicas }: Settings, { attacker }: Foun
   return byzantine === undefined ? [] : faultyOf(replicas)
 }
 
-const urlOf = (address: string, port: number): string =>
-  `http://${address.includes(':') ? `[${address}]` : address}:${port}`
+const urlOf = (address: string, port: number): string => `http://${hostAndPort(address, port)}`
 
 /**
  * Creates a throwaway network, and starts its replicas and observers on the machines in round-robin order. The last

@@ -1,8 +1,8 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
-import { isIPv6 } from 'node:net'
 import { buffer, json } from 'node:stream/consumers'
 import { nativeSuite } from '../../base/crypto/native.js'
+import { hostAndPort } from '../../net/host-and-port.js'
 import type { ReplicaInfo } from '../../protocol/types/index.js'
 import type { NodeStatus } from '../api/responses.js'
 import type { NodeConfig } from '../config/config.js'
@@ -56,7 +56,7 @@ export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInf
  */
 function ownUrls({ api, data }: NodeConfig): readonly string[] {
   const host = LOOPBACK[api.host] ?? api.host
-  const configured = `http${api.tls === undefined ? '' : 's'}://${isIPv6(host) ? `[${host}]` : host}:${api.port}`
+  const configured = `http${api.tls === undefined ? '' : 's'}://${hostAndPort(host, api.port)}`
   return [...new Set([api.port === 0 ? [] : configured, readRunNote(data)?.url ?? []].flat())]
 }
 

@@ -3,6 +3,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { connect, isIP, isIPv6, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import WebSocket from 'ws'
+import { hostAndPort } from '../../net/host-and-port.js'
 import { type Names, unresolved } from '../../net/names.js'
 import type { PeerAddress } from '../../net/peer-address.js'
 import { DialError, dialStep } from './dial-error.js'
@@ -23,8 +24,7 @@ interface DialOptions {
   readonly signal: AbortSignal
 }
 
-const authorityOf = ({ host, port }: Pick<PeerAddress, 'host' | 'port'>): string =>
-  `${isIPv6(host) ? `[${host}]` : host}:${port}`
+const authorityOf = ({ host, port }: Pick<PeerAddress, 'host' | 'port'>): string => hostAndPort(host, port)
 
 /** Ignores a socket error that occurs between two dial steps. The next step then fails too, and reports the problem. */
 const ignoreError = (): void => undefined
