@@ -257,6 +257,11 @@ function htmlServer(): Promise<Server> {
 }
 
 describe('etalon bench', () => {
+  it('rejects a length that the logbook would refuse', async () => {
+    const { exit, stderr } = await inProcess('bench', '--length', '4097', '--up', up, '--key', key, '--yes')
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('invalid --length "4097"')])
+  })
+
   it('benchmarks a running network only when allowed to write to it', async () => {
     const options = ['bench', '--clients', '3', '--for', '300ms', '--up', up, '--key', key, '--json'] as const
     expect(await inProcess(...options)).toMatchObject({ exit: 2 })

@@ -21,6 +21,7 @@ import { collect, command, MODULE, type OptionsOf } from '../command.js'
 import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
+import { sleep } from '../sleep.js'
 import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.js'
 
 /** Largest value of `--replicas`. */
@@ -204,13 +205,10 @@ function welcome(
 
 /** Resolves when the time is over or the process is asked to stop. */
 function endOf(forMs: number | undefined): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = forMs === undefined ? undefined : setTimeout(resolve, forMs)
-    onceStopped(() => {
-      clearTimeout(timer)
-      resolve()
-    })
-  })
+  if (forMs === undefined) return new Promise((resolve) => void onceStopped(resolve))
+  const stop = new AbortController()
+  onceStopped(() => stop.abort())
+  return sleep(forMs, stop.signal)
 }
 
 function reportExit(cluster: LocalCluster, { id, organization }: ClusterReplica, cause: string): void {

@@ -1,8 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
+import { TIMER_MS_MAX } from '../../base/units.js'
 import { checkWaitOptions, type WaitOptions } from './call-options.js'
-
-/** The longest delay that `setTimeout` supports, in ms. With a longer one, it fires immediately. */
-const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** Why a program stopped waiting. */
 export interface Abandonment {

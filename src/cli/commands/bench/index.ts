@@ -1,20 +1,19 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { serveAgent } from '../../../apps/benchmark/host.js'
 import { Latencies } from '../../../apps/benchmark/latencies.js'
 import { Load } from '../../../apps/benchmark/load.js'
 import type { LoadResult } from '../../../apps/benchmark/measurement.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient, Submitted } from '../../../client/index.js'
+import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
 import { group, submittingAs } from '../../command.js'
 import { printResult, readDuration, readInteger, say, usage } from '../../output.js'
+import { sleep } from '../../sleep.js'
 import { submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { run } from './run.js'
 
 /** Largest value of `--clients`. */
 const CLIENTS_MAX = 10_000
-/** Largest value of `--length`, in characters. */
-const PAYLOAD_LENGTH_MAX = 10_000
 
 const agent = group('agent')
   .description('serve `etalon bench run`, which starts this command on each of its machines')
@@ -78,9 +77,8 @@ async function measure(client: EtalonClient, clients: number, forMs: number, pay
   })
   load.begin()
   load.setClients(clients)
-  try {
-    await pause(forMs, undefined, { signal: failure.signal })
-  } catch {
+  await sleep(forMs, failure.signal)
+  if (failure.signal.aborted) {
     load.close()
     throw failure.signal.reason
   }

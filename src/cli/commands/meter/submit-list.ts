@@ -10,6 +10,7 @@ import { inFile, quoted } from '../../../apps/readers/table/records.js'
 import { titleList } from '../../../apps/readers/table/table.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
+import { TIMER_MS_MAX } from '../../../base/units.js'
 import { Sender } from '../../../client/calls/sender.js'
 import { dialersOf } from '../../../client/transport/failover.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
@@ -130,7 +131,7 @@ function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => vo
       : line
   })
   // Count timer ticks instead of elapsed time, so that a paused process is not mistaken for a stalled network.
-  const checks = 10
+  const checks = Math.max(10, Math.ceil(timeoutMs / TIMER_MS_MAX))
   let [settled, idle] = [0, 0]
   const timer = setInterval(() => {
     idle = tally.settled === settled ? idle + 1 : 0

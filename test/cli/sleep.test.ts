@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest'
+import { DAY_MS } from '../../src/base/units.js'
+import { sleep } from '../../src/cli/sleep.js'
+
+it('a sleep of 30 days outlasts a short one although it exceeds the range of a timer, and ends when it is aborted', async () => {
+  const stop = new AbortController()
+  const [long, short] = [30 * DAY_MS, 50].map((ms) => sleep(ms, stop.signal).then(() => ms))
+  expect(await Promise.race([long, short])).toBe(50)
+  stop.abort()
+  expect(await long).toBe(30 * DAY_MS)
+})
