@@ -176,6 +176,8 @@ describe('reads', () => {
       inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
     expect(await run(4, 'org', 'list')).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('without proof') })
     expect(await run(1, 'org', 'list')).toMatchObject({ exit: 0, stderr: expect.stringContaining('without proof') })
+    expect(await run(4, 'meter', 'list')).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('one replica') })
+    expect((await run(1, 'meter', 'list')).stderr.match(/reported by one replica/g)).toHaveLength(1)
     const query = ['query', 'identity', 'organizations', '--confirm']
     expect(await run(2, ...query)).toMatchObject({ exit: 0, stderr: expect.stringContaining(`and ${urls[1]}`) })
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })

@@ -55,7 +55,7 @@ export const ranking = declared.action(async (region, options) => {
   const empty = { analysis: null, dispensers: [], register: null, stations: [], complete: true }
   const texts = [listed && stationsText(listed, limit, place), analysed && dispensersText(region, analysed)]
   printResult(options.json, { ...empty, ...analysed, ...listed }, texts.filter((it) => it !== undefined).join('\n\n'))
-  say('as reported by one replica, without proof; `etalon fuel verdict --out` writes the evidence with its proof')
+  say('this answer carries no proof; `etalon fuel verdict --out` writes the evidence with its proof')
 })
 
 const ignoring =

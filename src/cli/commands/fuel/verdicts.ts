@@ -21,7 +21,7 @@ export const verdict = reading('verdict')
     if (isStation) await printStation(client, id, options.json)
     else await printDispenser(client, id, options.json)
     if (options.out === undefined) {
-      say(`as reported by one replica, without proof; for a proof: etalon fuel verdict ${id} --out evidence.json`)
+      say(`this answer carries no proof; to get one: etalon fuel verdict ${id} --out evidence.json`)
       return
     }
     const file = isStation ? await client.stateFile(`fuel/${stationEvidence.key(id)}`) : await findingsFile(client, id)

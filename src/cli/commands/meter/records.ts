@@ -201,9 +201,7 @@ export const verifyRecord = withRecordOptions(
     const verdicts = await explainingFormat(record.format, () => client.query('pki', 'verify', args))
     printResult(options.json, verdicts, JSON.stringify(verdicts, undefined, 2))
     const { cryptographic, legal } = verdicts
-    say(
-      'as reported by one replica, without proof; `etalon meter proof` and `etalon meter check` prove the legal verdict',
-    )
+    say('this answer carries no proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
 
