@@ -28,7 +28,8 @@ const ASK_ARCHIVE = 'Use a replica that keeps all blocks. Its status shows `olde
 export const ERROR_GROUPS = {
   usage: {
     title: 'Command line',
-    intro: 'Exit status 2. The command changed nothing.',
+    intro:
+      'Most of these exit with status 2, which means that the command changed nothing. `cli/bug` and the `export/` codes exit with 1.',
     errors: {
       'cli/usage': {
         title: 'An option or argument is invalid, or conflicts with another',

@@ -174,7 +174,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     leader: number
     /** When it happened, by this replica's clock. */
     timeMs: number
-    /** Why this replica requested the change. Absent if the replica did not request it. */
+    /** Why this replica requested the change, or else the `barred` or `resign` reason that another replica gave. Absent if neither is known. */
     cause?: string
   }[]
   /** Batches in memory, including those that are ordered but not final. */
@@ -260,7 +260,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   keySinceMs?: number
   /** Time of the last block before this view. Absent if the ledger lacks the block. */
   viewSinceMs?: number
-  /** Free space on the data folder's disk. Absent in the first second. */
+  /** Free space on the data folder's disk. Absent until the first check, which runs during startup. */
   diskFreeBytes?: number
   /** Set while a disk operation has been pending for several seconds. */
   diskHung?: boolean

@@ -258,7 +258,7 @@ export interface FuelQueries {
     /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
     readonly errorPpm: number | null
     readonly deviationPpm: number | null
-    /** Smallest shortage that remains when any one organization's vehicles are left out. */
+    /** The shortage that remains when one organization's vehicles are left out. The organization is chosen to minimize that shortage minus its standard deviation. */
     readonly withoutOnePpm: number | null
     /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
     readonly eValueMilli: number
@@ -374,7 +374,7 @@ export interface FuelQueries {
     /** The prior share of fraudulent dispensers, and the weight of that prior as a number of dispensers. */
     readonly fraudSharePpm: number
     readonly priorDispensers: number
-    /** False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds the false discovery rate of the `suspect` verdict. */
+    /** False discovery rates of the sequential test (e-BH) and of the posterior rule. Their sum bounds the false discovery rate of the two tests together. It does not cover dispensers that only the CUSUM flags. */
     readonly sequentialRatePpm: number
     readonly posteriorRatePpm: number
     /** Thresholds for the CUSUM and for the evidence that a dispenser conforms, as natural logarithms in thousandths. */
