@@ -2,12 +2,12 @@ import type { AlgorithmDeclaration, ContractDeclaration, DeclaredQuery } from '.
 import type { Contract, Json, Method, Query } from '../../engine/contract.js'
 import { assertNotAsync } from '../../engine/promises.js'
 
-/** Runs in the sandbox while a file is built, and is no part of the file. */
+/** This module runs in the sandbox at build time, to extract the declaration. It is not included in the code file. */
 
-/** The cost of a method that states none. It buys enough fuel for a few dozen reads and writes. */
+/** Cost of a method that does not declare one. It buys enough fuel for a few dozen reads and writes. */
 const DEFAULT_COST = 10
 
-/** Returns the declaration of a contract or an algorithm, without its engine. */
+/** Returns the declaration of a contract or an algorithm, except for the `engine` field, which the build adds. */
 export function declare(code: object): Omit<ContractDeclaration, 'engine'> | Omit<AlgorithmDeclaration, 'engine'> {
   if ('methods' in code) return declareContract(code as Contract)
   const { name, summary = '' } = code as Pick<AlgorithmDeclaration, 'name'> & { readonly summary?: string }

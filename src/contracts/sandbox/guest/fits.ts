@@ -2,7 +2,10 @@ import type { Schema } from '../../engine/type.js'
 
 type Check = (value: unknown) => boolean
 
-/** Returns a check that uses less fuel than `explain`, because it does all that it can while the code is loaded. */
+/**
+ * Compiles a schema into a validator. It uses less fuel per call than `explain`, because the schema is interpreted only
+ * once, when the code is loaded.
+ */
 export function checkOf(schema: Schema): Check {
   if (schema.anyOf !== undefined) {
     const options = schema.anyOf.map(checkOf)
@@ -22,7 +25,7 @@ function textCheck({ minLength = 0, maxLength = 0, pattern }: Schema): Check {
   const expression = pattern === undefined ? undefined : new RegExp(pattern, 'u')
   return (value) => {
     if (typeof value !== 'string') return false
-    // A code point has one or two units, so most texts need not be counted.
+    // The limits count code points, each of which is one or two UTF-16 units. The length in units usually settles it.
     const isSure = value.length <= maxLength && value.length >= 2 * minLength
     const length = isSure ? value.length : [...value].length
     return length >= minLength && length <= maxLength && expression?.test(value) !== false

@@ -1,4 +1,7 @@
-/** What `etalon/contracts` is inside the sandbox: the tools of an author, without the built-in contracts. */
+/**
+ * The sandbox's version of `etalon/contracts`. It exports the API for writing contracts, but not the built-in
+ * contracts.
+ */
 export { Count, Cursor, Hash, Limit, Name, Time } from '../../engine/argument-types.js'
 export { canonicalBytes } from '../../engine/canonical.js'
 export { defineMethod, defineQuery } from '../../engine/contract.js'

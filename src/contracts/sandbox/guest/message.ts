@@ -1,10 +1,13 @@
-/** The function of the host. It answers in JSON, or with an empty text for `undefined`. */
+/** Sends a request to the host. Returns the response as JSON, or an empty string for `undefined`. */
 export type HostFunction = (request: string) => string
 
-/** The function `etalon` of a file of code. */
+/** A code file's entry point, which the file exposes to the host as the global `etalon`. */
 export type Entry = (request: string, host: HostFunction) => string
 
-/** The host takes no deeper value, and the limit ends the check of a circular one. */
+/**
+ * Maximum nesting depth to check. The host rejects deeper values anyway, and the limit stops the recursion on a
+ * circular one.
+ */
 const DEPTH_MAX = 40
 const { getPrototypeOf, prototype: PLAIN, values } = Object
 const { isArray } = Array
@@ -17,7 +20,10 @@ interface Loss {
 
 const lost = (what: string): Loss => ({ what, path: [] })
 
-/** Returns whether instances can have data besides their own members: as a built-in, in private fields, or behind getters. */
+/**
+ * Returns whether instances of a class may hold data that JSON cannot see: in a built-in's internal slots, in private
+ * fields, or behind getters.
+ */
 function hidesData(prototype: object | null): boolean {
   if (prototype === PLAIN || prototype === null) return false
   const hasGetter = Object.values(Object.getOwnPropertyDescriptors(prototype)).some(({ get }) => get !== undefined)
@@ -41,9 +47,9 @@ function lossIn(value: unknown, depth: number): Loss | undefined {
   const items = isList ? value : values(members)
   for (let i = 0; i < items.length; i++) {
     const item = items[i]
-    // Most items are texts or numbers, and a call for each would double the fuel.
+    // Check strings and numbers inline. They are the most common items, and a call for each would double the fuel used.
     if (typeof item === 'string' || (typeof item === 'number' && item - item === 0)) continue
-    // An object without the member reads the same. A list would get `null`.
+    // An `undefined` property is dropped, and still reads as `undefined`. In an array, it would become `null`.
     const loss = item === undefined && !isList ? undefined : lossIn(item, depth + 1)
     if (loss === undefined) continue
     loss.path.unshift(isList ? i : Object.keys(members)[i])

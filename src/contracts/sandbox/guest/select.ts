@@ -1,4 +1,7 @@
-/** A source exports one contract or algorithm: by default, as the last of a list of versions, or as its only such export. */
+/**
+ * Picks the contract or algorithm from a module's exports. That is the default export, or its last element if it is a
+ * list of versions. Without a default export, the module must export exactly one contract or algorithm.
+ */
 export function select(exported: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const isCode = (value: unknown): value is Readonly<Record<string, unknown>> =>
     typeof value === 'object' && value !== null && ('methods' in value || 'compute' in value)

@@ -11,7 +11,7 @@ function problemOf(what: string, schema: Schema | undefined): (value: unknown) =
   return (value) => (fits(value) ? undefined : `in the ${what}, ${explain(schema, value)}`)
 }
 
-/** Returns the function `etalon` of a measuring algorithm. */
+/** Returns the entry point of a measuring algorithm's code file. It validates the input before it computes a result. */
 export function serveAlgorithm(algorithm: AlgorithmDefinition): Entry {
   const ofParameters = problemOf('parameters', algorithm.parameters)
   const ofInputs = problemOf('raw data', algorithm.inputs)

@@ -8,14 +8,14 @@ import { type Entry, encodeJson, type HostFunction } from './message.js'
 let host: HostFunction
 let args: unknown
 let isQuery = false
-/** The first refusal of a method. A handler that catches it cannot undo it. */
+/** The method's first refusal. It takes effect even if the handler catches the exception. */
 let refusal: Refusal | undefined
-/** The last message of a query. */
+/** The call's final message to the host: its result, refusal or error. Unset while a query is still running. */
 let answer: readonly unknown[] | undefined
-/** The pages that a query waits for. */
+/** The query's pending `ctx.list` requests, which the host answers in order. */
 const pages: { readonly request: readonly unknown[]; readonly resolve: (page: unknown) => void }[] = []
 
-/** The host takes no longer detail of a refusal. */
+/** Maximum length of a refusal's detail that the host accepts. */
 const DETAIL_LENGTH_MAX = 512
 const cut = (detail: unknown): string => String(detail).slice(0, DETAIL_LENGTH_MAX).toWellFormed()
 
@@ -56,11 +56,13 @@ const crypto = {
 
 const copyOf = (value: unknown): unknown => JSON.parse(encodeJson(value ?? null))
 
-/** The context of methods and queries. The host refuses what the kind of the call does not permit. */
+/**
+ * The `ctx` of both methods and queries. The host rejects what a kind of call may not do, such as a write in a query.
+ */
 const context = {
   crypto,
   state: {
-    // These are the most frequent requests, and the engine needs much fuel to encode a list.
+    // Build these frequent requests by concatenation, because `JSON.stringify` on an array costs much more fuel.
     get: (key: string): unknown => send(`["get",${JSON.stringify(key)}]`),
     set: (key: string, value: Json): void => send(`["set",${JSON.stringify(key)},${encodeJson(value)}]`),
     delete: (key: string): void => ask('delete', key),
@@ -107,7 +109,7 @@ function nextOfQuery(): readonly unknown[] {
   return next
 }
 
-/** Returns the function `etalon` of a contract. */
+/** Returns the entry point of a contract's code file, through which the host runs its methods and queries. */
 export function serveContract(contract: Contract): Entry {
   const withChecks = <D extends Method | Query>(calls: Readonly<Record<string, D>>) =>
     new Map(Object.entries(calls).map(([name, call]) => [name, { call, fits: checkOf(call.args) }]))

@@ -2,7 +2,7 @@ import { install } from './install.js'
 
 /**
  * The engine compares a negative BigInt with a negative floating-point number as if both were positive. In a file that
- * uses BigInt, these functions stand for the operators, and compare such a pair by its negation.
+ * uses BigInt, the build replaces the comparison operators with these functions, which negate such a pair first.
  */
 
 const isMixedNegative = (a: number, b: number): boolean =>

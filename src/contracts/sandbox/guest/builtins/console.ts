@@ -1,4 +1,4 @@
-/** A replica discards what code logs. A debug run supplies a console of its own. */
+/** Installs a `console` that discards all output, unless a debug run has already supplied a real one. */
 
 const METHODS =
   'assert clear count countReset debug dir error group groupCollapsed groupEnd info log table time timeEnd timeLog trace warn'

@@ -6,7 +6,9 @@ const { toString: dateText, toTimeString: timeText } = NativeDate.prototype
 
 const withZoneName = (text: string): string => (text === 'Invalid Date' ? text : `${text} (Coordinated Universal Time)`)
 
-/** Returns the only argument of `new Date` in a form that the engine does not have to parse. */
+/**
+ * Converts the argument of `new Date(value)`, so that strings go through `parseDate` instead of the engine's parser.
+ */
 function timeValueOf(value: unknown): unknown {
   if (typeof value === 'string') return parseDate(value)
   if (Object(value) !== value || value instanceof NativeDate) return value

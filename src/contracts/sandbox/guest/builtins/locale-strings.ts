@@ -1,6 +1,6 @@
 import { install, typedArrayPrototype } from './install.js'
 
-/** The engine ignores the locale, the time zone and all other options of these methods. */
+/** Makes `toLocaleString` and its date variants throw, because the engine silently ignores their locale and options. */
 
 function unsupported(method: string, advice: string): Record<string, () => never> {
   return {
@@ -14,7 +14,7 @@ for (const prototype of [Number.prototype, BigInt.prototype, typedArrayPrototype
   install(prototype, unsupported('toLocaleString', 'Use toFixed or String'))
 }
 
-// A file that does not mention dates has none.
+// `Date` exists only if the bundle references it.
 if ('Date' in globalThis) {
   for (const method of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']) {
     install(Date.prototype, unsupported(method, 'Use the UTC methods, and pass the offsets of the zone as parameters'))

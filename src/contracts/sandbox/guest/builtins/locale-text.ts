@@ -1,6 +1,9 @@
 import { install } from './install.js'
 
-/** The engine compares code points, and ignores the locale. These methods cover English, and throw for the rest. */
+/**
+ * The engine's locale-aware string methods ignore the locale. These replacements support English, and throw for other
+ * locales.
+ */
 
 /** The collation order of ASCII in Unicode's root locale. Case decides only between texts that are otherwise equal. */
 const ORDER = '\t\n\v\f\r _-,;:!?.\'"()[]{}@*/\\&#%`^+<=>|~$0123456789abcdefghijklmnopqrstuvwxyz'
@@ -21,7 +24,7 @@ function collate(a: string, b: string): number {
   if (lowerA === lowerB) return a > b ? -1 : 1
   let at = 0
   while (lowerA[at] === lowerB[at]) at++
-  // The end of a text has the rank -1.
+  // A string that has ended ranks lowest, so a prefix sorts first.
   const rank = (text: string): number => (at < text.length ? ORDER.indexOf(text.charAt(at)) : -1)
   return rank(lowerA) < rank(lowerB) ? -1 : 1
 }

@@ -9,7 +9,7 @@ const MONTHS = 'january february march april may june july august september octo
 const ISO =
   /^(?<year>\d{4}|[+-]\d{6})(?:-(?<month>\d\d)(?:-(?<day>\d\d))?)?(?:T(?<hour>\d\d):(?<minute>\d\d)(?::(?<second>\d\d)(?:\.(?<fraction>\d{1,9}))?)?(?:Z|(?<sign>[+-])(?<zoneHour>\d\d):?(?<zoneMinute>\d\d))?)?$/
 
-/** These are compiled only when a text needs them. */
+/** Patterns for the non-ISO formats. They are compiled on first use, to save fuel. */
 const YEAR = '(?<year>[1-9]\\d{3})'
 const WEEKDAY = '(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?'
 const DATES = [
@@ -26,7 +26,7 @@ let otherFormats: readonly RegExp[] | undefined
 
 /** The calendar repeats every 400 years. */
 const CYCLE_MS = 146_097 * 86_400_000
-/** A date is invalid beyond this distance from 1970. */
+/** The range of a JavaScript date, in ms before or after 1970. */
 const TIME_MS_MAX = 8.64e15
 const { UTC } = Date
 
@@ -52,21 +52,22 @@ function timeOf(fields: Fields): number | undefined {
   if (number('zoneHour') > 23 || number('zoneMinute') > 59 || fields.year === '-000000') return undefined
   const offsetMinutes = (sign === '-' ? -1 : 1) * (number('zoneHour') * 60 + number('zoneMinute'))
   const ms = Number(fraction.padEnd(3, '0').slice(0, 3))
-  // `Date.UTC` would take the years 0 to 99 for 1900 to 1999.
+  // `Date.UTC` maps the years 0 to 99 to 1900 to 1999, so shift the year by whole 400-year cycles, and then back.
   const cycles = Math.floor(number('year') / 400) - 5
   const time =
     UTC(number('year') - 400 * cycles, month, day, hour, minute - offsetMinutes, second, ms) + cycles * CYCLE_MS
   return Math.abs(time) <= TIME_MS_MAX ? time : Number.NaN
 }
 
-/** @throws RangeError for a text that Node might read in another way */
+/** Replaces `Date.parse`. @throws RangeError if Node might parse the string differently */
 export function parseDate(text: string): number {
   const iso = ISO.exec(text)?.groups
   if (iso === undefined && !/\d/.test(text)) return Number.NaN
   const fields = iso ?? otherFields(text)
   const time = fields === undefined ? undefined : timeOf(fields)
   if (time !== undefined) return time
-  // Node would try a small year as a month or a day.
+  // An out-of-range ISO date is invalid in Node too, unless its year is so small that Node retries it as a month or a
+  // day.
   if (iso !== undefined && /^[1-9]/.test(text)) return Number.NaN
   throw new RangeError(
     `the sandbox does not guess the date in ${JSON.stringify(text)}. Write it as 2026-07-01T12:00:00Z`,

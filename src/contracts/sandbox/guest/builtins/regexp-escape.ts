@@ -1,6 +1,9 @@
 import { install } from './install.js'
 
-/** The engine also escapes control characters, the letters of Latin-1 and surrogate pairs. Node leaves them as they are. */
+/**
+ * Makes `RegExp.escape` match Node's. The engine needlessly escapes control characters, Latin-1 letters and surrogate
+ * pairs.
+ */
 
 const nativeEscape: (text: string) => string = Reflect.get(RegExp, 'escape')
 const ESCAPE = /\\(?:ud[89ab]..\\ud[c-f]..|x..|.)/g

@@ -2,7 +2,8 @@ import { install, typedArrayPrototype } from './install.js'
 
 /**
  * Many comparators never return 0, such as `(a, b) => (a.x > b.x ? 1 : -1)`, and then the order of ties depends on the
- * engine. Node only ever asks whether a later element belongs before an earlier one. Asking the same gives the same order.
+ * engine. Node only tests whether a later element belongs before an earlier one. These replacements break ties in the
+ * same way, so they produce Node's order.
  */
 
 type Compare = (a: unknown, b: unknown) => number
@@ -23,7 +24,9 @@ function isUnambiguous(sorted: readonly unknown[], compare: Compare): boolean {
   return true
 }
 
-/** Returns the values in Node's order, for three times the fuel of the engine's sort. */
+/**
+ * Sorts the values, breaking ties by position as Node does. This costs about three times the fuel of the engine's sort.
+ */
 function sortedByPosition(values: readonly unknown[], compare: Compare): unknown[] {
   let sawNaN = false
   const byPosition = (i: number, j: number): number => {
@@ -36,7 +39,7 @@ function sortedByPosition(values: readonly unknown[], compare: Compare): unknown
     Array.from(values, (_, i) => i),
     byPosition as Compare,
   ) as number[]
-  // NaN counts as a tie, which can contradict the other answers. No order is right then.
+  // A NaN counts as a tie, which can contradict the comparator's other results. In that case no order is consistent.
   const isOrdered = (earlier: number, at: number): boolean =>
     positions.slice(at + 1).every((later) => byPosition(earlier, later) < 0)
   if (sawNaN && !positions.every(isOrdered)) throw new RangeError('the comparator of a sort has returned NaN')

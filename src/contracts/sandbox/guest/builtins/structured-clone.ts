@@ -17,13 +17,13 @@ function clone(value: unknown, copies: Copies): unknown {
   if (known !== undefined) return known
   const tag = tagOf(value)
   const copy = shellOf(value, tag, copies)
-  // Registered before it is filled, because its contents may refer to it.
+  // Register the copy before filling it, so that circular references resolve to it.
   copies.set(value, copy)
   fill(copy, value, tag, (part) => clone(part, copies))
   return copy
 }
 
-/** Returns a copy that still lacks the values which the original contains. */
+/** Creates the copy of an object. Containers start out empty, and `fill` adds their contents. */
 function shellOf(value: object, tag: string, copies: Copies): object {
   if (tag === 'Object') return {}
   if (Array.isArray(value)) return new Array(value.length)

@@ -3,10 +3,10 @@ import { install } from './install.js'
 const UTF_8_LABELS = ['utf-8', 'utf8', 'unicode-1-1-utf-8']
 const LATIN_1_LABELS = ['latin1', 'iso-8859-1', 'ascii', 'us-ascii', 'windows-1252']
 
-/** A multi-byte sequence, or as much of its beginning as is valid, or else one stray byte. See table 3-7 of Unicode. */
+/** Matches a multi-byte UTF-8 sequence, the valid prefix of a truncated one, or one stray byte (Unicode, table 3-7). */
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]?|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{0,2}|[\x80-\xff]/g
-/** A function takes only so many arguments. */
+/** Chunk size for `String.fromCharCode`, because the number of arguments in a call is limited. */
 const BYTES_PER_CALL = 4_096
 
 /** Returns a string with one character for each byte. */
@@ -82,7 +82,8 @@ class TextDecoder {
     this.#pending = ''
     this.#isAtStart = true
     const text = this.#textOf(binary, isStream)
-    // Node takes such a character for the byte order mark, although the standard says otherwise.
+    // In this case Node treats the later U+FEFF as a byte order mark, contrary to the standard. Throw rather than
+    // differ from it.
     if (wasAtStart && isResumed && text.includes('\ufeff', 1))
       throw new TypeError('the stream splits its first character, and has a byte order mark after it')
     if (isStream) this.#isAtStart = wasAtStart && text === ''
@@ -93,7 +94,7 @@ class TextDecoder {
     try {
       return decodeURIComponent(escape(binary))
     } catch {
-      // Malformed input is rare, and needs far more fuel.
+      // The input is malformed or truncated, so fall back to the slow path, which costs far more fuel.
     }
     return binary.replace(SEQUENCE, (sequence, offset: number) => {
       const length = sequenceLength(sequence.charCodeAt(0))

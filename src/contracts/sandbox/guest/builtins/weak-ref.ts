@@ -1,6 +1,9 @@
 import { install } from './install.js'
 
-/** The engine frees an object as soon as its last reference ends. Node keeps the target of a WeakRef for the whole call. */
+/**
+ * Keeps the target of every `WeakRef` alive until the call ends, as Node does. The engine counts references, so it
+ * would free the target immediately.
+ */
 
 const kept: object[] = []
 
