@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { compare, hasPython } from '../support/compare-interface.js'
+import { ALL_PLANTS } from '../support/interface-plants.js'
 
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
@@ -14,4 +17,12 @@ describe('the public interface', () => {
       findings: [expect.stringContaining('never recorded again')],
     })
   })
+})
+
+it('every change that the campaigns plant to test the interface check still applies to the compiled program', () => {
+  const stale = ALL_PLANTS.filter(([file, from, to]) => {
+    const text = readFileSync(join('dist/src', file), 'utf8')
+    return text.replace(from, to) === text
+  })
+  expect(stale).toEqual([])
 })
