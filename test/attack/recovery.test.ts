@@ -134,7 +134,7 @@ describe('a recovery', () => {
     expect(problem({ ...good, sealed: below })).toMatch(/certificate is of another block/)
   })
 
-  it('cannot be based on a forged header, even one forged by its signers', async () => {
+  it('cannot be based on a forged header, even if a quorum of admins signs the recovery', async () => {
     const header = { ...base.header, timeMs: base.header.timeMs + 1 }
     const sealed = sealHeader(sha256, header)
     const certificate: FinalityCertificate = { ...good.certificate, header: sealed.hash }
@@ -161,7 +161,7 @@ describe('a recovery', () => {
     expect(problem(await resigned((link) => ({ ...link, view: { id: 1, replicas: twice } })))).toMatch(/one peerId/)
   })
 
-  it('must follow the view that it replaces', async () => {
+  it('must start the next view, without skipping a view number', async () => {
     const view = { ...good.view, id: 2 }
     expect(problem(await resigned((link) => ({ ...link, view })))).toMatch(/no link to view 1/)
   })

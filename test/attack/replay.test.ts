@@ -79,7 +79,7 @@ it('a replica returns the first receipt for a transaction that is resent after t
   expect(place(await network.submit(2, transaction))).toBe(first)
 })
 
-it("a replica does not treat a transaction's copy with a different signature as a second transaction", async () => {
+it('a replica does not execute a transaction again if it is resent with a different signature', async () => {
   const transaction = await encode('copy')
   const first = place(await network.submit(0, transaction))
   const copy = { ...transaction, bytes: transaction.bytes.with(-1, (transaction.bytes.at(-1) ?? 0) ^ 1) }
@@ -112,7 +112,7 @@ it('replicas skip an already executed transaction that a member puts into anothe
   await member.leave()
 })
 
-it('a client gets the same receipt if it resends its transaction to another replica after a failure', async () => {
+it('a client fails over from an unreachable replica, and a resend to another replica returns the same receipt', async () => {
   const urls = [await network.serve(0), await network.serve(1)]
   const identity = network.identity(0)
   const { genesis } = network

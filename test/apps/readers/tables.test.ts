@@ -24,14 +24,14 @@ describe('the table reader', () => {
     ['a declared separator', 'sep=|\nserial|kWh\nA1|1,5\nB2|2,5', [3, 4]],
     ['titles and a sum', 'Meters, north\nOwner;Utility\nYear;2026\nserial;kWh\nA1;1,5\nB2;2,5\nTotal;4', [5, 6]],
     ['a repeated header', 'serial;kWh\nA1;1,5\nserial;kWh\n# pause\nB2;2,5', [2, 5]],
-  ])('reads %s', (_, text, lines) => {
+  ])('reads a table with %s', (_, text, lines) => {
     const { header, rows } = tableOf(text)
     expect(header).toEqual(['serial', 'kWh'])
     expect(rows.map(({ cells }) => cells.slice(0, 2).join(' '))).toEqual(['A1 1,5', 'B2 2,5'])
     expect(rows.map(({ line }) => line)).toEqual(lines)
   })
 
-  it('preserves the positions of empty cells, and counts line breaks within a cell', () => {
+  it('preserves the positions of empty cells, and keeps line numbers correct after a multi-line cell', () => {
     expect(tableOf('serial\tnote\tkWh\n\t\t1\nB\t"x\ny"\t2\nC\t\t3').rows).toEqual([
       { line: 2, cells: ['', '', '1'] },
       { line: 3, cells: ['B', 'x\ny', '2'] },

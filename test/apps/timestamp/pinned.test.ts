@@ -15,7 +15,7 @@ it('the stamped fixture folder is unchanged since it was recorded', () => {
   )
 })
 
-it('attaching time stamps from the fixture folder yields the recorded bytes, which still verify after the first certificate has expired', async () => {
+it('attached time stamps match the fixture byte for byte, and still verify after the first certificate expires', async () => {
   vi.setSystemTime('2026-06-01')
   onTestFinished(() => void vi.useRealTimers())
   for (const file of [`${RELEASE}/receipts/logbook.json`, `${RELEASE}/receipts/after-recovery.json`]) {

@@ -27,7 +27,7 @@ const timed = (from, to, kWh, card = 'A') => `${card},2026-03-01 ${from},2026-03
 const dated = (day, kWh, last = day) => `A,2026-03-0${day},2026-03-0${last},${kWh}`
 const results = async (meter, rows) => (await billingRun(meter, rows)).map(({ result }) => result).join(' ')
 
-describe('a billing run on a list with dates but no times', () => {
+describe('a billing run with date-only rows', () => {
   const NIGHTS = [
     [18, 31, 11_200],
     [42, 55, 23_500],
@@ -70,7 +70,7 @@ it.each([
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
 ])(
-  'a billing run checks the amounts %s and %s as written, and at the finer of their two precisions',
+  "a billing run checks the billed amounts %s and %s both as written and at the list's finest precision",
   async (first, second, expected) => {
     const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
     const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
@@ -99,7 +99,7 @@ it.each([
   ])
 })
 
-it('a billing run matches by time if the meter signs no card, and still detects a charge billed to two cards', async () => {
+it('a billing run matches by time if the records have no card id, and still detects a charge billed to two cards', async () => {
   const meter = station([1, 2, 5_000, ''], [3, 4, 6_000, ''])
   const checked = await billingRun(meter, [
     timed('01:00', '02:00', 5),

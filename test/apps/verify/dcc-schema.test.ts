@@ -29,7 +29,7 @@ describe('validation against an XML schema', () => {
     expect(() => problemOf('<a>1</a>', INCLUDING)).toThrow('failed to load "1.xsd"')
   })
 
-  it("expands a schema's entities, but never reads one from disk", () => {
+  it("expands a schema's internal entities, but never reads an external entity from disk", () => {
     const declaring = (entity: string): string => `<!DOCTYPE schema [<!ENTITY e ${entity}>]>${schema('&e;')}`
     writeFileSync(at('element'), ELEMENT)
     expect(problemOf('<a>1</a>', declaring(`'${ELEMENT}'`))).toBeUndefined()

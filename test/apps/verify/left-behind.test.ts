@@ -29,12 +29,12 @@ describe('a block discarded by a recovery', () => {
     ['the state proof inside a record, given a newer proof', (it) => verdictOn(kept.batchRecord(it.state), state)],
     ['a receipt with a newer proof', (it) => verdictOn(it.receipt, state)],
     ['an export of blocks that ends with the recovery', (it) => verdictOn(`${it.block}\n${linkLine}\n`)],
-  ])('does not prove %s', async (_, verdictOf) => {
+  ])('is rejected as the basis of %s', async (_, verdictOf) => {
     expect(await verdictOf(kept)).toBe(true)
     expect(await verdictOf(lost)).toMatch(/recovery/)
   })
 
-  it('cannot prove an entry in a logbook export whose end proof contains the recovery', async () => {
+  it('cannot prove an entry in a logbook export whose final state proof shows the recovery', async () => {
     const log = JSON.parse(lost.log)
     expect(await verdictOn(lost.log)).toBe(true)
     const end = JSON.parse(inNewView(JSON.stringify(log.end)))

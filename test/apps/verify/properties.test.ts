@@ -89,7 +89,7 @@ describe('the encoding of an XML file', () => {
 })
 
 describe('a damaged file', () => {
-  it('is never valid if a known prefix is followed by random bytes', async () => {
+  it('is never valid if it consists of the start of a known format followed by random bytes', async () => {
     const starts = [
       '',
       '\xff\xfe',
@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('never causes a revoked signer to be reported as not revoked, whether the damage is in the revocation list or the trust anchor', async () => {
+  it('never makes a revoked signer appear unrevoked when used as the revocation list or trust anchor', async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'

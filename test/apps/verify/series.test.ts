@@ -40,7 +40,7 @@ describe('the records of one file', () => {
     expect(summaryOf(begin, stationRecord('T9', session(300, 101)))).toEqual(['good end-missing', 'good'])
   })
 
-  it('are reported to have a gap if the start and end belong to different transactions', () => {
+  it('are reported to have a counter gap if records are missing between a start record and an end record', () => {
     expect(summaryOf(begin, stationRecord('T8', [END]))).toEqual(['good', 'good counter-gap'])
   })
 

@@ -89,7 +89,7 @@ describe('an XML signature', () => {
     expect(signatureOf(signed(keyInfo(other, authority), covered))).toEqual(SWAPPED)
   })
 
-  it('ignores properties and certificates that it does not cover', () => {
+  it('prefers signed certificates to unsigned ones, and ignores unsigned properties', () => {
     const forged = properties([other]).replace('Id="p"', 'Id="q"')
     expect(signatureOf(signed(keyInfo(other) + forged, properties([named])))).toEqual(SWAPPED)
     expect(signatureOf(signed(keyInfo(other) + forged))).toMatchObject({ ...KEY_ONLY, signingTime: null })
@@ -97,12 +97,12 @@ describe('an XML signature', () => {
     expect(signatureOf(signed(crowd, keyInfo(named)))).toMatchObject(AS_SIGNED)
   })
 
-  it('is not checked if it names its certificate by an unknown digest', () => {
+  it('is not checked if it references its certificate with an unsupported digest algorithm', () => {
     const file = signed(keyInfo(other), properties([named], 'SigningCertificateV2', 'md5'))
     expect(signatureOf(file)).toMatchObject({ state: 'unsupported' })
   })
 
-  it('that does not cover its certificate proves only the key, and is reported as such', async () => {
+  it('is reported as proving only the key if it does not cover its certificate', async () => {
     for (const [name, text] of Object.entries({ dcc: signed(keyInfo(other)), trust, list }))
       writeFileSync(at(name), text)
     const { exit, stdout } = await inProcess('verify', at('dcc'), '--trust', at('trust'), '--crl', at('list'))
@@ -138,7 +138,7 @@ describe('a signed container', () => {
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)
   })
 
-  it('proves only the signing key if it has no signing-certificate attribute, and is not checked if that attribute uses an unknown digest', () => {
+  it('proves only the key without a signing-certificate attribute, and is not checked if that attribute uses MD5', () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })

@@ -114,7 +114,7 @@ describe('the reader of smart meter exports', () => {
 })
 
 describe('a bill', () => {
-  it('is checked against the readings at both ends of its period, which are listed', async () => {
+  it('is checked against the readings at both ends of its period, and the verdict lists those readings', async () => {
     const { checked, entries, key } = await check(xmlOf(DAY.with(NOON, { ...(DAY[NOON] as Entry), seal: '00' })))
     expect(checked).toEqual([
       { timeMs: MIDNIGHT_MS + 1_000, kWh: '4123', signature: 'good' },
@@ -146,7 +146,7 @@ describe('a bill', () => {
     expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])
   })
 
-  it('is checked against a range only after the readings that bound it are verified', async () => {
+  it('is not checked against a range if one of the bounding readings is signed by a different key', async () => {
     expect(await outcome(xmlOf([...DAY.slice(0, END), stranger.reading(25)]))).toBe('several-keys')
   })
 
@@ -175,7 +175,7 @@ describe('a bill', () => {
 })
 
 describe("the gateway's key", () => {
-  it('is either attested by a proof or supplied by the user', async () => {
+  it('can be attested by a proof or supplied by the user, and must then match the key in the file', async () => {
     expect(await check(XML, { genesis, proof: gateway.proof() })).toMatchObject({
       key: { source: 'attested' },
       attestation: { entitled: true, instrument: 'smgw-1', endorsedBy: ['notified'] },
@@ -200,7 +200,7 @@ describe("the gateway's key", () => {
     expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
   })
 
-  it('is not attested by a copy of its record under another state key', async () => {
+  it('is not attested by a proof of an instrument record that was copied outside the instrument registry', async () => {
     const record = JSON.parse(atob(JSON.parse(gateway.proof()).answer.value))
     const proof = stateFile('notes/smgw-1', record, 5, MIDNIGHT_MS)
     await expect(check(XML, { genesis, proof })).rejects.toThrow('not for a registered instrument')
@@ -224,7 +224,7 @@ describe('several exports', () => {
   const morning = xmlOf(DAY.slice(0, NOON + 1))
   const evening = xmlOf(DAY.slice(NOON))
 
-  it('settle one bill together, in any order', async () => {
+  it('can be combined in any order to check one bill', async () => {
     expect(await outcome(morning)).toBe('undecided')
     expect(await outcome(morning, { moreExports: [inContainer(evening)] })).toBe('matches')
     expect(await outcome(evening, { moreExports: [morning, morning], billed: '13 kWh' })).toBe('differs')
@@ -271,7 +271,7 @@ describe('a renewed key', () => {
     return stateFile('pki/instruments/smgw-1', { instrument: 'smgw-1', type: 'gateway', keys, history }, 5, timeMs)
   }
 
-  it('is accepted if the proof attests each key at the time of its readings', async () => {
+  it('is accepted if the proof shows that the old and the new key were each entitled when they signed', async () => {
     expect(await check(xml, { genesis, proof: proofWith(12) })).toMatchObject({
       key: { key: gateway.point, source: 'attested' },
       laterKeys: [renewed.point],

@@ -92,7 +92,7 @@ it('the verdict names an organization whose admin was the sole signer of a recov
   expect(soleSigners(GENESIS, { finality, views: alone })).toEqual(link(2, 'maker'))
 })
 
-it('the sole-signer test cases are shared with the Python verifier', async () => {
+it('the sole-signer test cases match the file that is shared with the Python verifier', async () => {
   const lines = CASES.map(([name, members, expected]) => {
     const { genesis, file } = receiptAfter(members)
     return `${JSON.stringify({ name, expected, genesis, receipt: JSON.parse(file) })}\n`

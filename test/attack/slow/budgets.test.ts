@@ -65,7 +65,7 @@ const small = (of: FrameClass, rate: Partial<(typeof perSecond)[FrameClass]>): P
   perSecond: { ...perSecond, [of]: { ...perSecond[of], ...rate } },
 })
 
-describe('P1: when a peer floods a replica, the replica', () => {
+describe('P1: a replica flooded by a peer', () => {
   it("verifies the peer's forged votes only within the peer's budget, and stops reading while that budget is exceeded", async () => {
     await begin()
     for (let i = 0; i < 4_000; i++) attacker.say(vote(next() + (i % 8)), { sender: 1 }, 0)

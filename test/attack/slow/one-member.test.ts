@@ -62,7 +62,7 @@ describe('one Byzantine member', () => {
       records.map((record) => ({ ...record, body: new Uint8Array(record.body).fill(1, -64) })),
     ))
 
-  it('T2: cannot skip correct leaders by reporting a lost disk to one member after another', async () => {
+  it('cannot cause correct leaders to be skipped by reporting a lost disk to each member in turn (T2)', async () => {
     const attack = await new ScriptedAttack(3).start()
     while (attack.status(0).finalized < 2) expect(await attack.serves()).toBe(true)
     await attack.run(10_000)
@@ -77,7 +77,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(2)
   })
 
-  it('L4: cannot extend its time as leader by proposing above a gap', async () => {
+  it('cannot extend its time as leader by skipping a height and proposing later blocks (L4)', async () => {
     const attack = await new ScriptedAttack(1).start()
     attack.send(attack.correct, attack.batch(1))
     for (let height = 2; height <= 5; height++) {
@@ -87,7 +87,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(2)
   })
 
-  it("T1: cannot stall a restarted replica's vote recovery by forging STOPDATA in a SYNC", async () => {
+  it("cannot stall a restarted replica's vote recovery by forging STOPDATA in a SYNC (T1)", async () => {
     const attack = await new ScriptedAttack(3).start()
     const message = stopDataOf(Number.MAX_SAFE_INTEGER)
     const signature = new Uint8Array(64)
@@ -102,7 +102,7 @@ describe('one Byzantine member', () => {
     expect(await attack.serves()).toBe(true)
   })
 
-  it("L3: cannot depose a correct leader by filling the leader's copy of its lane behind a gap", async () => {
+  it('cannot depose a correct leader by flooding the leader with batches while withholding the first (L3)', async () => {
     const attack = await new ScriptedAttack(3).start()
     for (let number = 2; number <= 100; number++) attack.send([1], attack.batch(number))
     await attack.run(500)
@@ -112,7 +112,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).finalized).toBeGreaterThan(0)
   })
 
-  it('L3: cannot hide a batch from a correct leader behind an evicted batch with the same number', async () => {
+  it('cannot depose a correct leader by sending two batches with the same number and getting one evicted (L3)', async () => {
     const attack = await new ScriptedAttack(3).start()
     const hidden = attack.batch(2)
     const filling = Array.from({ length: 62 }, (_, i) => attack.batch(4 + i))
@@ -146,7 +146,7 @@ describe('one Byzantine member', () => {
     expect(openWhole(context, ingress, ledger.whole(1) ?? expect.fail(), ledger.tip().hash)).toBeDefined()
   })
 
-  it('L3: cannot make voters track lanes that do not exist', async () => {
+  it('cannot make voters track lanes that do not exist (L3)', async () => {
     const attack = await new ScriptedAttack(1).start()
     attack.claim(attack.correct, { lanes: [{ lane: 99, incarnation: 1, number: 1 }] })
     await attack.run(30_000)

@@ -60,7 +60,7 @@ describe('the config', () => {
     await expectRefusal('config/unreadable')
   })
 
-  it('must have all the fields in its schema and no others', async () => {
+  it('must have all required fields, valid values and no unknown fields', async () => {
     const whole = node.config()
     for (const field of ['format', 'replica', 'genesis', 'keys', 'data', 'listen', 'api'] as const) {
       const { [field]: _, ...rest } = whole
@@ -160,7 +160,7 @@ describe('the config', () => {
 })
 
 describe('the data folder', () => {
-  it('is refused and left unmodified if it belongs to another network', async () => {
+  it("is refused by another network's node, and remains usable by its own node", async () => {
     const height = await grow()
     const other = await RealNode.create()
     renameSync(node.path('data'), other.path('data'))
@@ -262,7 +262,7 @@ describe('the write-ahead log', () => {
     await expectRefusal('wal/format', 'record')
   })
 
-  it('is required once the key has voted', async () => {
+  it('is required once the replica has voted', async () => {
     await grow(1)
     rmSync(wal())
     await expectRefusal('node/votes-lost')

@@ -138,7 +138,7 @@ describe('frames', () => {
     await counted(0, 'rejected.malformed-frame', whole.length)
   })
 
-  it("above their class's size limit close the sender's connection, but the sender may reconnect", async () => {
+  it('that exceed the size limit of their class close the connection, but the sender may reconnect', async () => {
     attacker.send(new Uint8Array(2 * 1024 * 1024), 0, 'consensus')
     await until(() => (attacker.counters().connectionsClosed ?? 0) > 0, 'the cut')
     await until(() => attacker.connected().length === 3, 'the connection back')
@@ -237,7 +237,7 @@ describe('votes', () => {
 describe('a leader', () => {
   const value = () => makeValue(sha256, Date.now(), [])
 
-  it('cannot be impersonated: proposals that another replica makes in its regency get no votes', async () => {
+  it('cannot be impersonated: proposals from another replica get no votes', async () => {
     const height = next()
     attacker.say({ kind: 'propose', height, regency: 1, value: value() })
     attacker.say({ kind: 'propose', height, regency: 1, value: value() }, { sender: 1 })
@@ -305,7 +305,7 @@ describe('a regency change', () => {
     await expectNoChange()
   })
 
-  it('rejects a STOPDATA that claims more than it proves', async () => {
+  it('is not triggered by a STOPDATA with forged or missing certificates', async () => {
     const { replica } = network.get(1)
     // Replica 1 leads regency 5.
     attacker.say(stopData(5, { base: baseAt(1_000) }), { proofs: [forgedFinality(1_000)] }, 1)
@@ -320,7 +320,7 @@ describe('a regency change', () => {
     expect(replica.status()).toMatchObject({ regency: 1, finalized: 0 })
   })
 
-  it('rejects a SYNC that contains forged certificates or forged STOPDATA', async () => {
+  it('is not triggered by a SYNC that contains forged certificates or forged STOPDATA', async () => {
     const sync = { kind: 'sync', regency: 3, stopData: [attacker.sign(stopData(3))], proofs: [] } as const
     const borrowed = [0, 1].map((sender) => attacker.sign(stopData(3), { sender }))
     attacker.say({ ...sync, proofs: [forgedFinality(7)] }, {}, 0)
@@ -416,7 +416,7 @@ describe('batches', () => {
     await counted(0, 'rejected.bad-batch', 4)
   })
 
-  it('with expired or unknown-key transactions are still executed: expired transactions are skipped, and an unknown key gets a refusal receipt', async () => {
+  it('are executed despite expired transactions, which are skipped, and unknown signers, which are refused', async () => {
     const { dedupWindowMs } = network.genesis.parameters
     const expired = await network.encode(network.identity(3), 'logbook', 'append', entry('old'), -1_000)
     const long = await network.encode(network.identity(3), 'logbook', 'append', entry('long'), 2 * dedupWindowMs)
@@ -433,7 +433,7 @@ describe('batches', () => {
     }
   })
 
-  it('are executed only if they continue their lane, so gaps and duplicates affect only their author', async () => {
+  it('are executed only in lane order, and gaps or duplicates do not block other lanes', async () => {
     const [first, twin, second, beyond, old] = await Promise.all([
       good('1'),
       good('1b'),
@@ -458,7 +458,7 @@ describe('batches', () => {
     }
   })
 
-  it("cannot crowd out other replicas' batches", async () => {
+  it("from a flooding member cannot crowd out other replicas' batches", async () => {
     for (let i = 0; i < 400; i++) attacker.sendBatch(attacker.batch([(await good(`flood ${i}`)).bytes]).bytes)
     const outcomes = await Promise.all(CORRECT.map((id) => network.append(id, 'between')))
     for (const outcome of outcomes) expect(outcome).toMatchObject({ kind: 'final' })
@@ -521,7 +521,7 @@ describe('fetch requests', () => {
     expect(await outcome).toMatchObject({ kind: 'final' })
   })
 
-  it('for blocks get responses that omit exactly the batches that the member already holds', async () => {
+  it('for blocks are answered without the batches that the requester already holds', async () => {
     await network.append(0, 'one')
     const answered = async (held: readonly string[]) => {
       const { length } = attacker.replies()
@@ -561,7 +561,7 @@ describe('fetch requests', () => {
   })
 })
 
-describe('a status', () => {
+describe('a status message', () => {
   it('with false heights does not keep the other replicas from finalizing blocks, even after one of them restarts', async () => {
     const status = statusOf({ final: FAR, snapshot: FAR })
     for (let i = 0; i < 50; i++) attacker.send(encodeFrame({ kind: 'status', status }), [0, 1, 2], 'transfer')

@@ -47,7 +47,7 @@ afterEach(async () => {
 
 describe('P3: a peer', () => {
   it.each(['batches', 'pulls'] as const)(
-    'cannot exceed its CPU time budget for %s by making a replica verify useless batches',
+    'cannot exceed its "%s" CPU time budget by making a replica verify useless batches',
     async (of) => {
       const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
       const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))

@@ -112,7 +112,7 @@ describe('the signer', () => {
     await expectRefusal(small, 401, 'transaction/bad-signature')
   })
 
-  it('may use a client token instead of a signature, but only at a replica of its own organization', async () => {
+  it('can be vouched for only with its own token, and only by a replica of its own organization', async () => {
     const own = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
     await expectRefusal(await forge({ authentication: own }), 401, 'api/unauthorized')
@@ -122,7 +122,7 @@ describe('the signer', () => {
     await expectRefusal(foreign, 403, 'transaction/foreign-vouching', headers)
   })
 
-  it('must sign calls that do not allow vouching, and has only the permissions of its member kind', async () => {
+  it('cannot enroll a member with only a token, or with a client key', async () => {
     const authentication = { mode: 'vouched', client: TEST_CLIENT } as const
     const enroll = { contract: 'identity', method: 'enroll' }
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -202,7 +202,7 @@ describe('the signature', () => {
 })
 
 describe('an encoded transaction', () => {
-  it('is refused when the bytes are not a transaction', async () => {
+  it('is refused if it consists of random bytes', async () => {
     const random = new Random(7)
     const codes = new Set<string>()
     for (let i = 0; i < 500; i++) codes.add(await outcome(random.bytes(random.below(400))))
@@ -236,12 +236,12 @@ describe('an encoded transaction', () => {
   })
 })
 
-describe('the network and validity period checks', () => {
-  it('refuse a transaction for another network with a specific code', async () => {
+describe('a replica', () => {
+  it('refuses a transaction for another network with the code transaction/wrong-network', async () => {
     await expectRefusal(await forge({ network: sha256(networkId) }), 422, 'transaction/wrong-network')
   })
 
-  it('refuse a transaction that has expired or is valid for too long', async () => {
+  it('refuses a transaction that has expired or is valid for too long', async () => {
     await expectRefusal(await forge({ validUntilMs: Date.now() - 1 }), 422, 'transaction/expired')
     await expectRefusal(await forge({ validUntilMs: 0 }), 422, 'transaction/expired')
     const { dedupWindowMs, clockDriftMsMax } = network.genesis.parameters

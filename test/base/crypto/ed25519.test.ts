@@ -98,7 +98,7 @@ describe('signatures that satisfy the cofactored equation', () => {
   })
 })
 
-describe('the crypto suites, on forged edge cases,', () => {
+describe('all crypto suites', () => {
   const random = new Random(25519)
   const pair = () => {
     const secret = random.bytes(32)
@@ -132,7 +132,7 @@ describe('the crypto suites, on forged edge cases,', () => {
     }
   })
 
-  it('reject S + kL', () => {
+  it('reject a signature if a multiple of the group order is added to S', () => {
     for (let i = 0; i < 20; i++) {
       const it = signed()
       const s = fromLittleEndian(it.signature.subarray(32))
@@ -150,7 +150,7 @@ describe('the crypto suites, on forged edge cases,', () => {
     ...Array.from({ length: 19 }, (_, i) => toLittleEndian(BigInt(i))),
   ].flatMap((it) => [it, flip(it, 31, 0x80)])
 
-  it('agree on an R or A with small order or a non-canonical encoding, and reject such an A with a small-order R and S = 0', () => {
+  it('give the same verdict if R or the public key has small order or a non-canonical encoding', () => {
     const it = signed()
     const zero = new Uint8Array(32)
     for (const point of ODD) {

@@ -70,7 +70,7 @@ function signed(): Signed {
 const compactOf = (r: bigint, s: bigint) => concatBytes(bigEndian(r), bigEndian(s))
 const derOf = (r: bigint, s: bigint) => sequence(integer(r), integer(s))
 
-describe('the crypto suites, for transactions (compressed key, r || s, low S),', () => {
+describe('for transactions, all crypto suites', () => {
   it('accept low S and reject high S', () => {
     for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, r, s } = signed()
@@ -106,7 +106,7 @@ describe('the crypto suites, for transactions (compressed key, r || s, low S),',
     }
   })
 
-  it('give the same verdict after a bit is flipped', () => {
+  it('reject a signature after a bit flip in the key or the signature', () => {
     for (let i = 0; i < shortOrLong(12, 60); i++) {
       const { message, compressed, r, s } = signed()
       const signature = compactOf(r, s)
@@ -118,8 +118,8 @@ describe('the crypto suites, for transactions (compressed key, r || s, low S),',
   })
 })
 
-describe('the crypto suites, for instruments (any key encoding, DER, low or high S),', () => {
-  it('accept both encodings of the key and both values of S', () => {
+describe('for instrument records, all crypto suites', () => {
+  it('accept compressed and uncompressed keys, and both low and high S', () => {
     for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, uncompressed, r, s } = signed()
       for (const key of [compressed, uncompressed]) {
@@ -221,7 +221,7 @@ describe('the crypto suites, for instruments (any key encoding, DER, low or high
   })
 })
 
-describe('the crypto suites, when they decode points,', () => {
+describe('for public keys, all crypto suites', () => {
   const { message, compressed, uncompressed, r, s } = signed()
   const x = uncompressed.subarray(1, 33)
   const y = uncompressed.subarray(33)
@@ -262,7 +262,7 @@ describe('the crypto suites, when they decode points,', () => {
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('are tested with a data set that includes off-curve x coordinates, and an on-curve x that is small enough to be encoded as x + p', () => {
+  it('are tested with sound data: many small x coordinates are off the curve, and x = 5 is on it', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })
@@ -273,12 +273,12 @@ describe('the crypto suites, when they decode points,', () => {
     expect(p256Point(uncompressed)).toEqual(point)
   })
 
-  it("all reject a signature if the key's y parity is flipped", () => {
+  it("reject a signature if the key's y parity is flipped", () => {
     const mirrored = concatBytes(Uint8Array.of(3 - parity), x)
     expect(verdict('verifyP256', mirrored, message, compactOf(r, s))).toBe(false)
   })
 
-  it('agree on random points', () => {
+  it('reject a signature if the key is replaced by random bytes', () => {
     for (let i = 0; i < shortOrLong(12, 60); i++) {
       const key = concatBytes(Uint8Array.of(2 + random.below(3)), random.bytes(random.chance(0.5) ? 32 : 64))
       expect(verdict('verifyP256Der', key, message, derOf(r, s))).toBe(false)

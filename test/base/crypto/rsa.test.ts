@@ -58,7 +58,7 @@ describe('RSA signatures made by OpenSSL', () => {
     expect(verifyRsa(scheme, modulus, message, pss)).toBe(false)
   })
 
-  it('need a modulus within the limits', () => {
+  it('are rejected if the modulus is too short or too long', () => {
     const short = generateKeyPairSync('rsa', { modulusLength: 1_024 })
     const shortModulus = Buffer.from(short.publicKey.export({ format: 'jwk' }).n ?? '', 'base64url')
     expect(verifyRsa(scheme, shortModulus, message, sign('sha256', message, short.privateKey))).toBe(false)

@@ -69,7 +69,7 @@ const TOP_UPS: World = {
   sensor: blindAtTop,
 }
 
-describe('a station whose customers refuel in an atypical way', () => {
+describe('a station with atypical customers', () => {
   it.each<[string, World]>([
     ['top-ups', TOP_UPS],
     ["a club's top-ups", { ...TOP_UPS, isPool: true }],
@@ -107,7 +107,7 @@ describe('a station whose customers refuel in an atypical way', () => {
     expect((await oddStation({ ...world, shortage: 0.15 })).verdict).toBe('lead')
   })
 
-  it('gets a large uncertainty if its refuels resemble none at other stations', async () => {
+  it('gets a large uncertainty if no other station has similar refuels', async () => {
     const fixed = (odd: number): World => ({ tank: ({ isOdd }) => [isOdd ? odd : 40, 100], sensor: blindAtTop })
     const [alike, unlike] = [await oddStation(fixed(40)), await oddStation(fixed(75))]
     expect(unlike.verdict).toBe('inconclusive')
@@ -121,7 +121,7 @@ describe('a station whose customers refuel in an atypical way', () => {
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('is not given a false shortage by the statistical adjustment when partial fills distort the fuel counter readings', async () => {
+  it('gets no large false shortage from the statistical adjustment when partial fills skew fuel-counter results', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]

@@ -62,7 +62,7 @@ describe('version 4 of the survey calculation', () => {
     expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
   })
 
-  it('understates a shortage unless a fuel balance confirms it, and then reports it in full', async () => {
+  it('understates an unconfirmed shortage, but reports the full shortage once a fuel balance confirms it', async () => {
     const plain: Habit = (random) => () => ({ station: random.below(4) })
     const alone = oddStation(await fleet(plain, ['level'], 0.12))
     expect(alone.deviationPpm).toBeGreaterThan(-80_000)
@@ -78,7 +78,7 @@ describe('version 4 of the survey calculation', () => {
     expect(balanceTexts([{ ...honest, verdict: 'lead' }])).toEqual([expect.stringContaining('does not confirm it')])
   })
 
-  it('finds no evidence either way if fill levels vary and vehicles always return to the station after the same number of refuels', async () => {
+  it('finds no evidence either way if fill levels vary and vehicles visit the station at a fixed interval', async () => {
     const alternating: Habit = (random) => (day) =>
       day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
     const result = oddStation(await fleet(alternating, ['counter']))

@@ -209,7 +209,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'does not cover the file'))
   })
 
-  it('is determined by its newest part, because that part could be forged', async () => {
+  it('is the age of the most recently stamped part of the file', async () => {
     const stamps = await folderOf(own).stamp(authority, [series])
     const forged = seriesWith(instrumentAt(2_000))
     expect(await verdictOn(forged, { ...stamped, timestamps: stamps.filesFor(series) })).toMatchObject({
@@ -314,7 +314,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it("is proven again if the authority's certificate is first put on hold and then retired", async () => {
+    it("is not proven while the authority's certificate is on hold, but is proven once it is retired instead", async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -326,7 +326,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     })
   })
 
-  it('requires a trusted authority, not just a matching name', async () => {
+  it('is proven only by a trusted authority, not by another authority with the same name', async () => {
     expect(
       await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) }),
     ).toEqual(error('bad-time-stamp', 'no chain leads'))
@@ -340,7 +340,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
-  it('is checked by the command without verifying more headers than the library does', async () => {
+  it('takes the same number of header verifications to check with the command as with the library', async () => {
     const check = vi.spyOn(LightClient.prototype, 'headerProblem')
     onTestFinished(() => check.mockRestore())
     await verifyEvidence(state, stamped)
@@ -351,7 +351,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(check).toHaveBeenCalledTimes(2 * once)
   })
 
-  it('must be proven to predate --distrust-after, or no verdict is printed and no page is written', async () => {
+  it('must be proven if --distrust-after is given, or the command prints no verdict and writes no page', async () => {
     const page = newPath()
     const flags = ['--genesis', saved(JSON.stringify(own)), '--distrust-after', day(0), '--page', page]
     const { stdout, stderr } = await inProcess('verify', saved(series), ...flags)
@@ -377,7 +377,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect((await inProcess(...line, '--tsa-trust', authority.rootPath)).stdout).toContain(`existed by ${day(0)}`)
   })
 
-  it('includes the accuracy that the authority states', async () => {
+  it('allows for the margin of error that the authority states', async () => {
     const vague = await newAuthority({ settings: ['accuracy = secs:60, millisecs:500, microsecs:100'] })
     const timestamps = (await folderOf(own).stamp(vague, [state])).filesFor(state)
     expect(await verdictOn(state, { genesis: own, tsaTrust: anchorsOf(vague), timestamps })).toMatchObject({
@@ -390,7 +390,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
   ])(
-    'is verified with trust anchors that were saved with %s, but a time-stamp file saved that way is rejected',
+    'can be proven if the trust anchors were saved with %s, but not if a time-stamp file was',
     async (_, save) => {
       expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
       const [name = ''] = Object.keys(stamped.timestamps)

@@ -73,7 +73,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(await stamp({ '/ca.cer': bundle(foreign, ca.raw) }, [root])).toMatchObject(whole())
   })
 
-  it('omits an issuer whose download contains no certificate, and the omission can be detected from the stored token', async () => {
+  it('is reported as incomplete if the download of an issuer contains no certificate', async () => {
     const { token, missingData } = await stamp({ '/root.cer': bundle() })
     const missing = 'the issuer of CN=Example CA is not known (--tsa-trust)'
     expect(missingData).toEqual([

@@ -105,7 +105,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
   const changed = () =>
     pairs.filter(({ name }) => shortOrLong(/single 1 plain|tree 1 rehashed and/, / 1 /).test(name)).flatMap(changesOf)
 
-  it("are invalid if a space in the signer's unsigned identifier is replaced by a Latin-1 space", () => {
+  it("are invalid if a space in the signer's identifier, which is not signed, is changed to a non-breaking space", () => {
     const pair = named('single 1 plain')
     const damaged = []
     for (let i = pair.record.indexOf('Other '); i >= 0; i = pair.record.indexOf('Other ', i + 1))
@@ -123,7 +123,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
   })
 
   it.skipIf(JARS === undefined)(
-    'get the same verdicts from Bouncy Castle, which rejects no mutation that etalon accepts',
+    'are accepted by Bouncy Castle if etalon accepts them, and rejected if a file, hash or signature is changed',
     () => {
       const bases = ['single 1 plain', 'tree 1 plain', 'tree 3 renewed', ...shortOrLong([], ['tree 7 rehashed'])].map(
         named,

@@ -125,7 +125,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper)).toEqual({ healthy: true, failures: [], warnings: [] })
   })
 
-  it('falls back to another authority for the whole history while the first is offline', async () => {
+  it('has a second authority stamp the whole history while the first authority is offline', async () => {
     await pass(0, 2)
     start([a, b])
     a.intercept = ({ socket }) => new Promise(() => socket.destroy())
@@ -153,7 +153,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(a.requests).toBe(15)
   })
 
-  it('does not store late, refused or malformed responses', async () => {
+  it('stores no stamp if a request times out, is refused or gets an invalid response', async () => {
     let earlier: Buffer = Buffer.of()
     let timeout = new AbortController()
     vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => timeout.signal)

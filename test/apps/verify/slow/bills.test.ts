@@ -93,7 +93,7 @@ describe('several series for one bill', () => {
     expect((await sum('9.8 kWh', whole(next), whole(old))).bill?.verdict).toBe('differs')
   })
 
-  it('do not reject a bill while a meter or part of the period is missing', async () => {
+  it('leave the bill undecided if a meter or part of the period is missing', async () => {
     const undecided = { complete: false, bill: { verdict: 'undecided', mostKWh: null } }
     expect(await sum('19.2 kWh', whole(old), whole(other))).toMatchObject({ ...undecided, missing: ['meter-8'] })
     expect(await sum('9.6 kWh', hours(0, 6), hours(12, 24))).toMatchObject(undecided)
@@ -129,7 +129,7 @@ describe('several series for one bill', () => {
     expect([await toneWith('ann'), await toneWith('bob')]).toEqual(['good', 'open'])
   })
 
-  it('do not count overlapping periods of one meter twice', async () => {
+  it('are rejected if two of them overlap for the same meter', async () => {
     await expect(sum('19.2 kWh', whole(other), hours(6, 12))).rejects.toThrow('two series of meter-9 overlap')
   })
 })

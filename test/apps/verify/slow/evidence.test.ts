@@ -177,7 +177,7 @@ describe('a calibration certificate', () => {
     },
   )
 
-  it('is found in PEM, in UTF-16, and after a long comment', async () => {
+  it('is recognized in PEM, in UTF-16, and after a long XML comment', async () => {
     const wide = files.xml.replace('UTF-8', 'UTF-16')
     const forms = [
       `-----BEGIN CMS-----\n${files.cms.toString('base64')}\n-----END CMS-----\n`,
@@ -193,7 +193,7 @@ describe('a calibration certificate', () => {
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })
 
-  it('is rejected if it or any file in its options is too large', async () => {
+  it('is rejected if it is too large, or if a --trust or --crl file is', async () => {
     writeFileSync(at('large'), files.xml)
     truncateSync(at('large'), 2 ** 30)
     for (const words of ['verify', 'log dcc check', 'log dcc register']) {

@@ -53,7 +53,7 @@ describe('a dishonest operator', () => {
     }
   })
 
-  it('cannot choose between two energies by hiding one of two signed versions', async () => {
+  it('cannot prove two different energy totals by choosing which of two conflicting records to hide', async () => {
     let complete = 0
     for (const world of worlds) {
       for (const write of choicesOf(world)) {
@@ -67,7 +67,7 @@ describe('a dishonest operator', () => {
   })
 })
 
-it('the verifier handles seeded series mutations without crashing, and most mutations get past the proof check', async () => {
+it('the verifier does not crash on seeded series mutations, most of which keep the proofs valid', async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.series`
   const count = out ? shortOrLong(1_000, 20_000) : 400
   const random = new Random(37)

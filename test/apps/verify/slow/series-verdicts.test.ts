@@ -59,7 +59,7 @@ describe('a series is refused', () => {
   })
 })
 
-describe('a series at its size limits', () => {
+describe('a large series', () => {
   const judge = (records: Signed[], toMs: number) => {
     const closings = [{ timeMs: START_MS + DAY_MS, records }]
     const text = seriesText(new Meter(), START_MS, toMs, { closings, form: () => 'shown' })

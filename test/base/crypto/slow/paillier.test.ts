@@ -72,7 +72,7 @@ describe('a Paillier modulus', () => {
     expect(modulusProblem(bad)).toBe(problem)
   })
 
-  it('with a small factor fails the proof', () => {
+  it('fails the validity proof if it has a small factor', () => {
     expect(smallFactorOf(n)).toBeUndefined()
     for (const factor of [3n, 65_521n]) expect(smallFactorOf(secret.p * factor)).toBe(factor)
     // 65537 is the first prime above the bound
@@ -82,7 +82,7 @@ describe('a Paillier modulus', () => {
     expect(verifyModulus(sha256, small.p * small.q, proveModulus(sha256, small))).toBe(false)
   })
 
-  it('passes the proof only with the correct n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
+  it('passes the validity proof only with the correct n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
     const roots = proveModulus(sha256, secret)
     expect(roots).toHaveLength(MODULUS_ROOTS)
     expect(verifyModulus(sha256, n, roots)).toBe(true)
@@ -92,7 +92,7 @@ describe('a Paillier modulus', () => {
     expect(verifyModulus(sha256, n, [(roots[0] ?? 0n) + n, ...roots.slice(1)])).toBe(false)
   })
 
-  it('fails the proof if it is a square, which would let sums be opened in several ways', () => {
+  it('fails the validity proof if it is a perfect square', () => {
     const { p } = secret
     const square = p * p
     // what an owner can do: φ(p²) = p (p - 1) is divisible by p, so most numbers have no p²-th root
@@ -139,11 +139,11 @@ describe('a Paillier ciphertext', () => {
   })
 })
 
-describe('arithmetic', () => {
+describe('the arithmetic helper', () => {
   const big = fc.bigInt({ min: 0n, max: 1n << 256n })
   const positive = fc.bigInt({ min: 2n, max: 1n << 200n })
 
-  it('modPow equals repeated multiplication', () => {
+  it('modPow gives the same result as repeated multiplication', () => {
     fc.assert(
       fc.property(big, fc.integer({ min: 0, max: 300 }), positive, (base, exponent, modulus) => {
         let expected = 1n % modulus
