@@ -22,7 +22,7 @@ const timeline = [...Array(40).fill(0), ...Array(20).fill(75)]
 const STALLED = run({}, load(1_500, 8, { timeline, refused: 1_000, unanswered: 500, gapMs: 10_000 }))
 
 describe('the attack chart', () => {
-  it('covers the whole run, so that a stall cannot look like a gain', () => {
+  it('counts transactions over the whole run, so the burst after a stall does not look like a higher throughput', () => {
     const [control, stalled] = barsOf(run({ byzantine: 'none' }, load(3_000, 2, { gapMs: 100 })), STALLED)
     expect(control.map(({ share }) => share)).toEqual([1, 0.25, 0.25, 0.01])
     expect(stalled.map(({ share }) => share)).toEqual([0.5, 1, 1, 1])
@@ -46,7 +46,7 @@ describe('the attack chart', () => {
     expect(attacked[0]).toEqual({ share: 0.25, caption: '100/s' })
   })
 
-  it('never rounds a loss up to 100 %', () => {
+  it('never rounds the served share up to 100 % if a transaction was refused', () => {
     expect(servedPercentOf(run({}, load(9_999, 2, { refused: 1 })))).toBe(99.9)
   })
 

@@ -51,7 +51,7 @@ describe('the figures of a run', () => {
     expect([{ replicas: 4 }, { replicas: 16 }, { replicas: 5, dead: 1 }].map(lettersOf)).toEqual([[], ['w'], []])
   })
 
-  it('are marked in the plots if the ledgers were in memory, or if the cost per transaction fell during the warm-up or a fault-free run', () => {
+  it('are flagged in the plots if the ledgers were in memory, or if the CPU cost per transaction was still falling', () => {
     const falling = [100, 190, 270, 320].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const lettersOf = (settings, more, inMemory = false) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, inMemory }]

@@ -26,7 +26,7 @@ function machines() {
 
 const addressesOf = async (...places) => (await sitesAt(places, machines().open)).map(({ address }) => address)
 
-it('the benchmark logs in to fewer machines at once than sshd allows by default', async () => {
+it("the benchmark keeps the number of concurrent ssh logins below sshd's default limit", async () => {
   const { logins, open } = machines()
   expect(await sitesAt(Array(33).fill({ destination: 'node2' }), open)).toHaveLength(33)
   expect(logins.most).toBeLessThan(10)

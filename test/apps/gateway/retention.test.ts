@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
 import { initialCounts } from '../../../src/apps/gateway/store/counts.js'
 
-it('the longest --keep among the gateways applies until they all agree, even while one of them is down', () => {
+it('if gateways disagree on --keep, the longest value applies, even while the gateway that set it is down', () => {
   const { sharing } = initialCounts()
   const beat = (member: string, keepMs: number, ...others: string[]) => {
     sharing.members = Object.fromEntries([member, ...others].map((it) => [it, 1]))
@@ -13,7 +13,7 @@ it('the longest --keep among the gateways applies until they all agree, even whi
   expect([beat('c', 40, 'b'), beat('b', 40), beat('d', 0, 'b')]).toEqual([40, 40, 0])
 })
 
-it('a crashed gateway causes no retention conflict', () => {
+it("a crashed gateway's longer --keep still applies, but is not recorded as a conflict", () => {
   const { sharing } = initialCounts()
   Object.assign(sharing, { members: { old: 1, new: 2 }, keeps: { old: 400 } })
   noteKeep(sharing, 'new', 40, [])

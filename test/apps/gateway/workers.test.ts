@@ -7,7 +7,7 @@ import { at, hourly, newMeter, outcomes, World } from './support.js'
 
 const world = new World()
 
-it('processing gives the same outcomes with and without worker threads', async () => {
+it('a delivery has the same outcomes with and without worker threads', async () => {
   const meter = await world.enrol()
   const forged = hourly({ ...meter, key: testKey('p256', 1) }, 9)
   const body = [

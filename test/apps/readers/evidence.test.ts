@@ -31,7 +31,7 @@ const BOTH = pairs('Zeit;Register;Volume;Unit', 'Offtake;0,1;kWh', 'Injection;0,
 const METERS = pairs('Zeit;Meter;kWh', 'A;0,1', 'B;0,4')
 const FACTOR = day('Wandlerfaktor;40\nZeit;kWh', '0,01')
 
-describe('the energy read from interval data', () => {
+describe('the interval data reader', () => {
   it.each<[string, string | null, string, IntervalOptions?]>([
     ['the unit in the rows', 'import', day('Zeit;Read Value;Read Type', '400;Import (W)')],
     ['a sum without a label', null, `${day('Zeit;kWh', '0,4')}\n;9,6`],
@@ -81,14 +81,14 @@ describe('the energy read from interval data', () => {
       `Unit;kWh\nDate;${list(24, (i) => `${i + 1}:00`).join(';')};Total\n2026-01-14${';0,4'.repeat(24)};9,6`,
     ],
     ['Unix times and steps of 5 minutes', null, table('timestamp,W', 288, (i) => `${MIDNIGHT + i * 300},400`)],
-  ])('totals 9.6 kWh for a file with %s', async (_, direction, text, options) => {
+  ])('finds a total of 9.6 kWh in a file with %s', async (_, direction, text, options) => {
     expect(await outcome(text, options)).toBe(`01-13T23:00 9600 ${direction}`)
   })
 
   it.each([
     ['kWh', (i: number) => (i === 9 ? 1_200 : 1 + (i % 2)), 1_234_000],
     ['Zählerstand kWh', (i: number) => 50 + i + (i < 9 ? 0 : 1_200), 1_223_000],
-  ])('includes a single genuine peak in the column %s, with a note', async (title, value, total) => {
+  ])('keeps a single genuine peak in the column %s, and adds a note about it', async (title, value, total) => {
     const { energy, notes } = await read(day(`Zeit;${title}`, value))
     expect(energy.energyWattHour.reduce((a, b) => a + b)).toBe(total)
     expect(notes).toContainEqual(expect.stringContaining('line 11: the jump'))
@@ -130,11 +130,11 @@ describe('the energy read from interval data', () => {
     [/line 2: a number seems to continue/, day('Zeit,kWh,Notes', '0,4').replaceAll(';', ',')],
     [/line 5: "#REF!" is not a number/, day('Zeit;kWh', (i) => (i === 3 ? '#REF!' : '0,4'))],
     [/end at .*23:20:00Z, within an interval of 15/, table('start,Wh', 4, (i) => `${MIDNIGHT + i * 300},7`)],
-  ])('is refused with an error that matches %s', async (cause, text, options) => {
+  ])('rejects an invalid or ambiguous file with an error that matches %s', async (cause, text, options) => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('is the increase of a cumulative register, or only the import if a file has both import and export', async () => {
+  it('returns the increase of a cumulative register, and only the import if a file also has export', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
     expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')
@@ -144,19 +144,19 @@ describe('the energy read from interval data', () => {
     ['29/03/2026', 23, '03-28T23:00 230 null'],
     ['25/10/2026', 25, '10-24T22:00 250 null'],
   ])(
-    'covers the whole daylight saving changeover day %s, whose hours are numbered up to %i',
+    'reads all of the daylight saving changeover day %s, whose hours are numbered up to %i',
     async (date, hours, expected) => {
       expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
     },
   )
 
-  it('has the repeated daylight saving hour in the right order if the table is sorted by local time', async () => {
+  it('restores the order of the repeated daylight saving hour if the table is sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
     const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
     expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])
   })
 
-  it('comes with a report of the values that are not marked as measured', async () => {
+  it('reports values whose status is substitute, missing or unknown', async () => {
     const marks = ['Ersatzwert', 'E', 'Fehlender Wert', 'Q9']
     const { marked, notes } = await read(day('Zeit;kWh;Status', (i) => `0,4;${marks[i] ?? 'Wahrer Wert'}`))
     expect(marked).toEqual([
@@ -193,7 +193,7 @@ describe('etalon measure read SERIES', () => {
     ['does not end a regular interval', () => firstDays(household(3, 7_200_000), 3)],
     ['the series has 1-0:1.8.0', () => good, '--direction=export'],
     ['--unit does not apply', () => good, '--unit=kW'],
-  ])('fails with "%s"', async (cause, text, option = '--json') => {
+  ])('rejects an unsuitable series or option with "%s"', async (cause, text, option = '--json') => {
     const { exit, stderr } = await run(text(), option)
     expect([exit > 0, stderr]).toEqual([true, expect.stringContaining(cause)])
   })

@@ -62,7 +62,7 @@ describe('a register of stations', () => {
     expect(await idsOf(...lines.with(0, 'Leon;VILLA;Calle Una 1;NUEVO').reverse())).toEqual(ids.toReversed())
   })
 
-  it('takes a formatted tax number as the id', async () => {
+  it("may use a tax number as a station's id, in which case the punctuation is removed", async () => {
     expect((await read('id;name;address', '12.345.678/0001-90;A;x')).rows).toEqual(['12345678000190|A|x|||'])
   })
 
@@ -73,7 +73,7 @@ describe('a register of stations', () => {
     },
   )
 
-  it('reports the rows that it skips, and truncates long strings', async () => {
+  it('is read with invalid rows skipped and reported, and with long names truncated', async () => {
     expect(
       await read('id,name,address', `1,${'n'.repeat(130)},x`, '01,A,x', '1.0,A,y', ',B,x', '1.2E+11,C,x', '5,D'),
     ).toEqual({

@@ -96,7 +96,7 @@ describe('interval data', () => {
       table('Start,Wh', (at, _, __, i) => `2026-03-13 ${at},${[250.4, 1004.4, 70.4][i]}`),
       { round: true },
     ],
-  ])('is read with %s', (_, text, options = {}) => {
+  ])('is read correctly from a table with %s', (_, text, options = {}) => {
     expect(outcome(text, { ...BERLIN, ...options })).toBe('2026-03-12T23:00 15 250,1005,70')
   })
 

@@ -17,7 +17,7 @@ const sampled = (value: string): string => line('MeterValues', { sampledValue: [
 const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
-it('the log reader lists an announced key, but lists the serial number only once it appears in a record signed with that key', () => {
+it('the log reader lists an announced key, and adds the serial number only if a signed record confirms it', () => {
   expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
@@ -58,7 +58,7 @@ it.each([
     'a log with a heading line before each message',
     (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`,
   ],
-])('the log reader traces a transaction to its connector in %s', (_, entry) => {
+])('the log reader traces a transaction to its connector (log format: %s)', (_, entry) => {
   const log = [
     entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),
     entry('CP2', [
@@ -86,7 +86,7 @@ it('the log reader does not mistake a timestamp or log level for a station', () 
 })
 
 it.each([0, 2])(
-  "the log reader identifies the meter for EVerest's `MeterPublicKey2` by signature, with an indent of %i",
+  "the log reader uses a signed record to match EVerest's `MeterPublicKey2` to its meter (JSON indent: %i)",
   (indent) => {
     const configurationKey = [other, key].map((it, i) => ({
       key: `MeterPublicKey${i + 1}`,

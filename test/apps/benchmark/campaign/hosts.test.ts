@@ -54,7 +54,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(leftBehind()).toEqual([])
   })
 
-  it('runs an attacker, a restart and limited uplinks on remote hosts, and fetches their logs', async () => {
+  it("supports an attack, a restart and bandwidth limits on remote hosts, and fetches the replicas' logs", async () => {
     const faults = ['--byzantine', 'equivocate', '--fault', 'restart:3@4s', '--bandwidth', '10', '--keep']
     const load = ['--rate', '30', '--warm-up', '0s', '--for', '15s']
     const { exit, stderr } = await bench('attacked', '--hosts', 'node1,node2', ...faults, ...load).ended

@@ -48,7 +48,7 @@ if (isLong)
   })
 
 if (isLong)
-  it('the benchmark applies a link delay, a dead replica and a batch size, with signing clients on two load generators', async () => {
+  it('the benchmark applies --delay, --dead and --batch to a run with signed transactions from two load generators', async () => {
     const settings = [
       '--delay',
       '100',
@@ -74,7 +74,7 @@ if (isLong)
   })
 
 if (isLong)
-  it('the benchmark anchors the readings of a fleet that is split between two load generators, with an observer running', async () => {
+  it('the benchmark runs the readings workload with two load generators and an observer', async () => {
     const settings = [
       '--workload',
       'readings',
@@ -153,7 +153,7 @@ if (isLong)
     expect(processesIn(folder)).toEqual([])
   })
 
-it("the benchmark runs the manual's custom workload with a delay matrix, even if the shell's banner has no line break", async () => {
+it("the benchmark runs the manual's custom workload over ssh, even if the login banner does not end in a newline", async () => {
   const [module, ssh] = [join(folder, '=my, bench.mjs'), join(folder, 'ssh')]
   writeFileSync(module, /```js\n(.*?)```/s.exec(readFileSync('docs/how-to/benchmark.md', 'utf8'))[1])
   writeFileSync(ssh, '#!/bin/sh\nfor command; do :; done\nprintf Welcome\nexec sh -c "$command"\n', { mode: 0o755 })

@@ -81,7 +81,7 @@ describe('the figures of a run', () => {
 })
 
 describe('a schedule of faults', () => {
-  it('is sorted by time, and formatted so that spreadsheets treat it as text', () => {
+  it('is sorted by time, and converted to a canonical string that can be parsed again', () => {
     const text = readFaults(['restart:2@1m', 'partition:0,1@4500ms-9s', 'kill:2@4s', 'heal@30s'], 90_000)
     expect(text).toBe('kill:2@4s partition:0+1@4.5s-9s heal@30s restart:2@60s')
     expect(scheduleOf(text)[1]).toEqual({ kind: 'partition', replicas: [0, 1], atMs: 4_500, untilMs: 9_000 })

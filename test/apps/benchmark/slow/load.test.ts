@@ -58,7 +58,7 @@ it('the open-loop percentiles reflect a two-second replica pause', async () => {
   expect(Math.abs(done + refused + unanswered - RATE * seconds)).toBeLessThanOrEqual(2)
 })
 
-it('unanswered transactions are counted with the time that they have waited so far', async () => {
+it('unanswered transactions count in the latency percentiles with the time that they have waited so far', async () => {
   const load = await connect('entry')
   signalAll('SIGSTOP')
   load.begin()

@@ -66,7 +66,7 @@ afterAll(async () => {
 })
 
 describe('the tables exported from a network', () => {
-  it("all have rows, and are identical whether exported as Parquet from the network or as CSV from a stopped replica's folder", async () => {
+  it('are all non-empty, and match between a live Parquet export and an offline CSV export', async () => {
     const tables = await parquet.tables()
     expect(TABLE_NAMES.filter((name) => tables[name].length === 0)).toEqual([])
     expect(await csv.tables()).toEqual(tables)
@@ -119,7 +119,7 @@ describe('the tables exported from a network', () => {
     ])
   })
 
-  it('find a meter by its current serial number', async () => {
+  it('can be searched for a meter by its current serial number', async () => {
     const [sql = ''] = questions('Find a meter')
     for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
   })
@@ -163,7 +163,7 @@ describe('the tables exported from a network', () => {
     ])
   })
 
-  it("contain a program's versions and attesters, but not its file", async () => {
+  it("contain a measuring program's versions and attesters, but not its binary", async () => {
     const changes = `SELECT change, organization, member, algorithm, code_hash, source_hash, reason FROM measuring_versions
       WHERE software = 'heat' ORDER BY height, event_index`
     expect(await parquet.query(changes)).toEqual([
@@ -185,7 +185,7 @@ describe('the tables exported from a network', () => {
     expect(JSON.stringify(await parquet.tables())).not.toContain('BwcHBwcH')
   })
 
-  it("contain a program's profile and ranges, each calibration, and the values behind each result", async () => {
+  it("contain a measuring program's profile, parameter ranges and calibrations, and the device values used for each result", async () => {
     expect(await parquet.query('SELECT software, version, profile FROM measuring_profiles')).toEqual([
       ['heat', '1.0.0', 1],
     ])
@@ -227,7 +227,7 @@ describe('the tables exported from a network', () => {
     ['0.6.0', 5, DEVICE_TABLES],
     ['0.7.0', 6, NEWEST_TABLES],
   ])(
-    'gain the tables that release %s lacked, backfilled for the blocks that were already exported',
+    'are upgraded from the schema of release %s by adding and backfilling the missing tables',
     async (older, schemaVersion, lacked) => {
       cpSync(at('stopped'), at(older), { recursive: true })
       const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))

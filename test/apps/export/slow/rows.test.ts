@@ -35,7 +35,7 @@ const blockWith = (calls: readonly Call[]): ProvenBlockDocument => ({
 const folderAt = (name: string, fileFormat: 'csv' | 'parquet') =>
   new TableFolder(at(name), { network: BLOCK.network, fileFormat, from: BLOCK.height })
 
-describe('cells', () => {
+describe('exported cells', () => {
   it.each([
     ['-0.50', '-0.5'],
     ['+1.5E3', '1500'],
@@ -58,7 +58,7 @@ describe('cells', () => {
   })
 })
 
-describe('the schema', () => {
+describe('the export schema', () => {
   it('reads only events that the contracts declare', () => {
     const known = BUILT_IN_CONTRACTS.flatMap(({ events }) => Object.keys(events))
     expect(EVENTS.filter((name) => !known.includes(name))).toEqual([])

@@ -192,7 +192,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     return await task(opened).finally(opened.close)
   }
 
-  it("proves, in each closing, an instrument's chain or its absence, even as the tree grows to 1,024 buckets", () =>
+  it("proves an instrument's records, or their absence, against every closing as the tree grows to 1,024 buckets", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       const closings = [await close(archive)]
       for (const [records, instruments] of [
@@ -231,7 +231,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(all.filter(({ isClosed }) => !isClosed).map(({ archived }) => archived.counter)).toEqual([2, 5_101])
     }))
 
-  it('still proves the remaining records after a period is erased, and after a closing expires for all instruments that are not under a hold', () =>
+  it("can still prove a held instrument's remaining records after an erasure and after an old closing expires", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(2, 1, 5), 2)
       const first = await close(archive)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps the hashes of records that follow a period under a hold, because they are needed to prove late records in that period', () =>
+  it('keeps the hashes of expired records that come after a period under a hold', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)
@@ -301,7 +301,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
           ? archive.erase(erasure)
           : archive.finishInterrupted().then(() => archive.purge()),
     ],
-  ])('reaches the same state if it is killed at any write of %s', async (_, task) => {
+  ])('recovers to the same state no matter which write of %s is interrupted by a crash', async (_, task) => {
     const prepared = newPlace()
     await using(prepared, async ({ archive, anchor }) => {
       await anchor(fleet(100, 1, 3), 100)

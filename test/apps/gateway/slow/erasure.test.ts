@@ -49,7 +49,7 @@ async function filesWith(pieces: readonly Buffer[]): Promise<readonly string[]> 
 }
 
 describe('an erasure', () => {
-  it('removes closed, anchored, waiting and refused records from all files, and keeps all other proofs', async () => {
+  it('removes closed, anchored, waiting and refused records from all files, and leaves the other records provable', async () => {
     const [meter, neighbour] = [await world.enrol(), await world.enrol()]
     const [kept, closed, anchored, waiting] = [
       hourly(meter, 1, 9),
@@ -159,7 +159,7 @@ describe('an erasure', () => {
 describe('a record with an implausible timestamp', () => {
   const WILD_MS = Date.UTC(2099, 0, 1)
 
-  it('appears in no later series, and is permanently erased based on its arrival time', async () => {
+  it("is left out of a later period's series, and is erased for good with the period in which it arrived", async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const wild = reading(meter, 2, WILD_MS)
@@ -242,7 +242,7 @@ describe('a hold', () => {
   })
 })
 
-it("an erasure spares the quarantined records of the meter that really has the instrument's former serial number", async () => {
+it("erasing a meter's records spares the quarantined records of another meter whose serial number it once had by mistake", async () => {
   const [meter, unregistered] = [newMeter(), newMeter()]
   await world.enrol({ ...meter, serial: unregistered.serial })
   const gateway = await world.start()

@@ -24,7 +24,7 @@ function folderWith(files: readonly (readonly [string, string, number?])[]): str
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1)
 
-describe('files in the input backlog', () => {
+describe('files waiting in the input folder', () => {
   it.each([
     ['regardless of their modification times', 1_000, (counter: number) => [`${counter}`, 100 - counter] as const],
     [
@@ -48,7 +48,7 @@ describe('files in the input backlog', () => {
     expect(await gateway.aside()).toEqual([])
   })
 
-  it('are counted while the gateway is full, and subfolders cause a warning', async () => {
+  it('are counted in the health report and the metrics while the gateway is full', async () => {
     const meter = await world.enrol()
     const path = folderWith(upTo(3).map((it) => [`${it}`, reading(meter, it)]))
     mkdirSync(join(path, 'monday'))
@@ -64,8 +64,8 @@ describe('files in the input backlog', () => {
   })
 })
 
-describe('the input folder', () => {
-  it('preserves files whose long names differ only at the start, and moves files already read by 0.2.0 to the done folder', async () => {
+describe('the input folder watcher', () => {
+  it('moves files to done/ without losing any, including those with similar long names and those read by 0.2.0', async () => {
     const texts = upTo(20).map((it) => `text ${it + 10}`)
     const path = folderWith(texts.map((text) => [`${text} ${'Зарядная станция '.repeat(6)}.ocmf`, text]))
     mkdirSync(join(path, 'taken'))
@@ -120,7 +120,7 @@ describe('the input folder', () => {
   })
 })
 
-describe('a large container', () => {
+describe('a large file of records', () => {
   const sample = reading(newMeter({ serial: 'SERIAL' }), 1)
   const records = (count: number): string[] => upTo(count).map((it) => sample.replace('SERIAL', `M${it}`))
   const base64 = (text: string): string => Buffer.from(text).toString('base64')
@@ -147,7 +147,7 @@ describe('a large container', () => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 
-  it('yields its records and keys despite exceeding the element limit, and reports that it is truncated', async () => {
+  it('yields its records and keys, followed by an error, if it is truncated XML that exceeds the element limit', async () => {
     const all = records(7_000)
     const text = `${values(all).replace('</values>', '')}${' '.repeat(DELIVERY_BYTES_MAX)}<value>`
     const path = Buffer.from(join(folderWith([['day', text]]), 'day'))

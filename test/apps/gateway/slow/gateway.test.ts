@@ -121,7 +121,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect(outcomes(await gateway.deliver(reading(meter, 1, Date.now())))).toEqual(['accepted'])
   })
 
-  it('recognizes a record with an implausible time after --keep has deleted its closing', async () => {
+  it('recognizes a duplicate of a record with an implausible timestamp, even after --keep has deleted the original', async () => {
     const record = reading(await world.enrol(), 1, 0)
     const data = world.newFolder()
     const closing = await world.startArchive({ mode, data })
@@ -138,7 +138,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
   })
 })
 
-describe('a batch', () => {
+describe('a gateway that batches records', () => {
   it('never exceeds the configured batch size', async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ batchSize: 3, waitMs: 3_600_000 })
@@ -206,7 +206,7 @@ describe("a record's instrument", () => {
     expect(await gateway.json(`${at(instrument, 1)}/proof`)).toMatchObject({ code: 'gateway/ambiguous' })
   })
 
-  it('may be enrolled after its records have arrived', async () => {
+  it('may be enrolled after the record has arrived', async () => {
     const gateway = await world.start({ mode: 'single' })
     const meter = newMeter()
     expect(outcomes(await gateway.deliver(reading(meter, 1)))).toEqual(['gateway/unknown-instrument'])
@@ -219,7 +219,7 @@ describe("a record's instrument", () => {
     expect(await gateway.aside()).toEqual([])
   })
 
-  it("is checked against the key rotations and revocations that preceded the record's arrival", async () => {
+  it('can no longer use a key that was retired or revoked before the record arrived', async () => {
     const meter = await world.enrol()
     const { instrument } = meter
     const gateway = await world.start()
@@ -239,7 +239,7 @@ describe("a record's instrument", () => {
     ])
   })
 
-  it('is found even if the instrument list spans several pages, whether the gateway lists instruments or follows blocks', async () => {
+  it('is found among several pages of instruments, whether they were registered before or after the gateway started', async () => {
     const following = await world.start()
     await following.deliver('the directory is current')
     const { key } = newMeter()
@@ -304,7 +304,7 @@ describe('a quarantined record', () => {
     expect(answers.map(outcomes)).toEqual([[unreadable], [unreadable, unreadable, 'accepted']])
   })
 
-  it('is listed in pages', async () => {
+  it('appears in a paginated list with 100 entries per page', async () => {
     const gateway = await world.start()
     await gateway.deliver(Array.from({ length: 120 }, (_, i) => `OCMF|${i}`).join('\n'))
     const { entries, after } = await gateway.json<{ entries: unknown[]; after: number }>('/v1/aside')
@@ -312,7 +312,7 @@ describe('a quarantined record', () => {
   })
 })
 
-describe('the input folder', () => {
+describe('the input folder watcher', () => {
   it("yields each record once, even if the file's writer pauses", async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()

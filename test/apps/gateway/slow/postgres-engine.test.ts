@@ -108,7 +108,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     },
   )
 
-  it('reads rows that are consistent with its counts, despite concurrent writes', async () => {
+  it('reads from a snapshot, and does not see a concurrent write', async () => {
     const store = await open((await newDatabase()).url)
     await put(store, [KEYS.holds], '"before"')
     const read = await store.engine.read(async (transaction) => {
@@ -118,7 +118,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     expect(read).toEqual(['"before"'])
   })
 
-  it("does not lose another gateway's write, whatever the default isolation level", async () => {
+  it("does not lose another gateway's write, even if the default isolation level is repeatable read", async () => {
     const { url } = await newDatabase("default_transaction_isolation = 'repeatable read'")
     const [first, second] = [await open(url), await open(url)]
     const count = (store: Store) => store.update(({ counts }) => ++counts.instruments)
@@ -243,7 +243,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect({ counts: store.counts, texts: await store.texts(keys) }).toMatchObject(content)
   })
 
-  it("are migrated after a 0.3.0 gateway's pending write, and block its later writes", async () => {
+  it('are migrated only after a pending 0.3.0 write has committed, and can then no longer be used by 0.3.0', async () => {
     const { name, url, client, owner, content } = await restored()
     await client.query(`BEGIN; ${lockOfWriters(namesIn(undefined))}`)
     const opening = open(url, owner)
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('are not migrated if a move into their database is rejected', async () => {
+  it('are not migrated by a rejected attempt to move another archive into the same database', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')
@@ -282,7 +282,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
   })
 })
 
-describe.skipIf(!hasPostgres)("a VACUUM that exceeds the database's timeouts", () => {
+describe.skipIf(!hasPostgres)("a gateway's VACUUM", () => {
   const ranges = [RANGES.records('')]
   const timeout = /VACUUM etalon_gateway_records: .*(statement|transaction) timeout/
 
@@ -302,7 +302,7 @@ describe.skipIf(!hasPostgres)("a VACUUM that exceeds the database's timeouts", (
     return { name, url }
   }
 
-  it.each(['purge', 'compact'] as const)('still runs to completion when it is started by %s', async (method) => {
+  it.each(['purge', 'compact'] as const)("runs to completion despite the database's timeouts when it is started by %s()", async (method) => {
     const { name, url } = await withDeletedRows()
     const { engine } = await open(url)
     await engine[method](ranges)
@@ -310,14 +310,14 @@ describe.skipIf(!hasPostgres)("a VACUUM that exceeds the database's timeouts", (
     expect(await postgres.query(vacuums, name)).toEqual([[1]])
   })
 
-  it("preserves the session's timeouts", async () => {
+  it("leaves the session's timeout settings unchanged", async () => {
     const client = await connected((await withDeletedRows()).url)
     const before = await client.query('SHOW ALL')
     await queryWithoutTimeouts(client, 'VACUUM etalon_gateway_pages')
     expect((await client.query('SHOW ALL')).rows).toEqual(before.rows)
   })
 
-  it.skipIf(!hasPgBouncer)('does not make compaction fail behind PgBouncer', async () => {
+  it.skipIf(!hasPgBouncer)('does not make compaction fail if it times out behind PgBouncer', async () => {
     const { engine } = await open(await pooled((await withDeletedRows()).name))
     await expect(engine.compact(ranges)).resolves.toBeUndefined()
   })

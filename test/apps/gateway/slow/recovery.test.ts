@@ -33,7 +33,7 @@ async function provenKinds(gateway: Caller, { instrument }: Meter, ...counters: 
 describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
   const kind = mode === 'batch' ? 'fleet-record' : 'receipt'
 
-  it('anchors the records of lost blocks again, and no others, although the network is idle', async () => {
+  it('re-anchors only the records from lost blocks, even if the network is idle', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     const gateway = await world.start({ mode })
     await anchor(gateway, meter, 1)
@@ -54,7 +54,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect(outcomes(await gateway.deliver(readings(meter, 2, 4)))).toEqual(['duplicate', 'accepted'])
   })
 
-  it('repairs the losses from two recoveries that it missed, even if interrupted, and withholds proofs from the lost blocks', async () => {
+  it('re-anchors lost records even if it missed two recoveries and is interrupted, and withholds their proofs until then', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     const options = { mode, data: world.newFolder() }
     const before = await world.start(options)
@@ -136,7 +136,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(gateway, meter, count)).toEqual(['fleet-record'])
   })
 
-  it('re-evaluates a record that is waiting for its batch, and reports lost records that --keep deleted', async () => {
+  it('re-checks a record that is waiting for its batch, and warns about lost records that --keep has already deleted', async () => {
     const [meter, lost] = [await world.enrol(), newMeter()]
     const gateway = await world.start({ batchSize: 2, waitMs: 3_600_000, keepMs: 1 })
     const recover = await world.backUp()

@@ -23,7 +23,7 @@ function session(meter: Meter, counter: number, ID: string, TX: string, RV: numb
 
 describe('a series from a gateway', () => {
   it.each(['batch', 'single'] as const)(
-    'is complete across closings, and closings do not affect proofs or duplicate detection (%s mode)',
+    'is complete across several closings in %s mode',
     async (mode) => {
       const [meter, neighbour] = [await world.enrol(), await world.enrol()]
       const gateway = await start({ mode })
@@ -52,7 +52,7 @@ describe('a series from a gateway', () => {
     },
   )
 
-  it('reports a gap until the late records are closed, and a missing end until the end record arrives', async () => {
+  it('reports a counter gap and an unproven end until the missing records have arrived and been closed', async () => {
     const meter = await world.enrol()
     const gateway = await start({ waitMs: 3_600_000 })
     await gateway.deliver(hourly(meter, 1, 3))
@@ -248,7 +248,7 @@ describe("a gateway's archive", () => {
     expect(await gateway.health()).toMatchObject({ healthy: true, closing: { archive: 1 } })
   })
 
-  it('puts each record in exactly one final closing, even if the gateway is killed before or after any write of a closing', async () => {
+  it('puts each record in exactly one closing, even if the gateway is killed at any point while closing', async () => {
     const meter = await world.enrol()
     const update = Store.prototype.update
     onTestFinished(() => {
@@ -290,7 +290,7 @@ describe("a gateway's archive", () => {
     expect((await second.health()).healthy).toBe(true)
   })
 
-  it('resubmits its closings and closed records after a network recovery', async () => {
+  it('has its closings and closed records resubmitted after a network recovery', async () => {
     const [meter, other] = [await world.enrol(), await world.enrol()]
     const recover = await world.backUp()
     for (const [mode, it] of [

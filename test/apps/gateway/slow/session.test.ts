@@ -64,7 +64,7 @@ describe('the MQTT broker session', () => {
     expect(await (await start(broker)).warning('session-expires')).toContain('60 s')
   })
 
-  it('resubscribes after a refused subscription, and keeps its old topics until then', async () => {
+  it('retries a refused subscription, and keeps its old topics until the retry succeeds', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     await visit(broker, { data, topics: ['old/#', 'both'] })
     broker.grants.push(1, 0, ...Array<number>(100_000).fill(0x97))
@@ -76,7 +76,7 @@ describe('the MQTT broker session', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('keeps unknown subscriptions if 0.2.0 created it, and the gateway warns until the operator removes them', async () => {
+  it('keeps unknown subscriptions left by 0.2.0, with a warning, until the operator removes them', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
     broker.sessions.set(id, new Set(['site/+/records']))
     const gateway = await start(broker, { data })
@@ -136,7 +136,7 @@ describe('an UNSUBSCRIBE', () => {
     await gateway.stop()
   }
 
-  it('is never sent in a session that the gateway created, even after a restart', async () => {
+  it('is not sent if the topics have not changed, even after a restart', async () => {
     const broker = await Broker.start()
     const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }
     await take(broker, options)
@@ -164,7 +164,7 @@ describe('an UNSUBSCRIBE', () => {
     expect(broker.filters).toEqual([wanted])
   })
 
-  it('is not sent in a session that the gateway inherited, although a shared topic causes a warning at the first start', async () => {
+  it('is not sent for subscriptions that the gateway inherited from an existing session', async () => {
     const broker = await Broker.start()
     broker.sessions.set('one', new Set(['meters/#', '+/+/+']))
     const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }
@@ -175,7 +175,7 @@ describe('an UNSUBSCRIBE', () => {
   })
 
   it.each(['reason code', 'disconnect'] as const)(
-    'that is refused by a %s causes a warning, does not delay the others, and is retried at the next start',
+    'that is refused with a %s causes a warning, does not block the next UNSUBSCRIBE, and is retried after a restart',
     async (refusal) => {
       const [broker, data] = [await Broker.start(), world.newFolder()]
       await visit(broker, { data, topics: ['refused/#', 'old/#'] })
@@ -189,8 +189,8 @@ describe('an UNSUBSCRIBE', () => {
   )
 })
 
-describe('the client id', () => {
-  it('is the same for a replacement gateway with an empty data folder, and does not change with the topics', async () => {
+describe('the MQTT client id', () => {
+  it("is the same for a replacement gateway with the same topics, and is kept if a gateway's topics change later", async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     await visit(broker, { topics: ['a', 'b'] })
     await visit(broker, { data, topics: ['b', 'a'] })
@@ -203,7 +203,7 @@ describe('the client id', () => {
     })
   })
 
-  describe.each([true, false])('(broker sends a disconnect reason: %s)', (givesReason) => {
+  describe.each([true, false])('(disconnect reason sent: %s)', (givesReason) => {
     it('is reported as the cause of the disconnects if two gateways share it', async () => {
       const broker = Object.assign(await Broker.start(), { givesReason })
       const pair = [await start(broker, { clientId: 'twin' }), await start(broker, { clientId: 'twin' })]

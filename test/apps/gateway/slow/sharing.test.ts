@@ -57,7 +57,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
   const world = new World()
 
   it.skipIf(!hasPgBouncer)(
-    'let a non-leader close, hold and erase, behind PgBouncer and with a restricted role',
+    'accept closing, hold and erasure requests at a non-leader, even behind PgBouncer with a restricted role',
     async () => {
       await postgres.query(`CREATE ROLE plain LOGIN; CREATE SCHEMA plain; GRANT USAGE, CREATE ON SCHEMA plain TO plain;
       REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC`)
@@ -122,7 +122,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(outcomes(await gateway.deliver(hourly(meter, 1)))).toEqual(['accepted'])
   })
 
-  it('accept strings that PostgreSQL cannot store verbatim', async () => {
+  it('quarantine invalid deliveries even if they contain characters that PostgreSQL cannot store verbatim', async () => {
     const gateway = await world.start(newPlace())
     for (const serial of ['a\0b', '\ud800', `'"\\{,}`]) {
       expect(outcomes(await gateway.deliver(hourly(newMeter({ serial }), 1)))).toEqual([
@@ -227,7 +227,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     },
   )
 
-  it('keep records for the longest --keep, and warn until they agree', async () => {
+  it('apply the longest --keep, and warn until all gateways use the same value', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const patient = await world.startArchive({ ...place, keepMs: 400 * 24 * HOUR_MS })
     const hasty = await world.start({ ...place, keepMs: 1 })
@@ -261,7 +261,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
   })
 
-  it("do not reread a hold's data for each closing that they delete", async () => {
+  it("do not reread a held instrument's summaries for every closing that they delete", async () => {
     const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     for (let counter = 1; counter <= 6; counter++) {

@@ -51,7 +51,7 @@ function ocmfSession({ key, serial }: Meter, counter: number, times: readonly st
 const PRINTED = '1TST0000000042'
 const [short, long] = [testKey('secp192r1', 5_101), testKey('p256', 5_102)]
 
-describe('a bill that matches a file of signed records', () => {
+describe('a bill', () => {
   it.each<[string, Partial<Meter>, string, (meter: Meter) => string[]]>([
     ['Mennekes', { key: short, serial: '0901545354000000002a' }, '250 Wh', ({ key }) => [mennekesXml(key)]],
     ['Isabellenhütte', { key: long, serial: PRINTED }, '500 Wh', ({ key }) => [isaSml(key)]],
@@ -69,7 +69,7 @@ describe('a bill that matches a file of signed records', () => {
       (meter) => [ocmfSession(meter, 1, ['2026-03-01T10:00:00,000+0100 U', '2026-03-01T11:00:00,000+0100 R'])],
     ],
   ])(
-    'also matches their series, both for a period and as a single session (%s)',
+    "that matches a file of signed records also matches the gateway's series of those records (%s)",
     async (_, traits, billed, recordsOf) => {
       const meter = newMeter(traits)
       const records = recordsOf(meter)
@@ -104,7 +104,7 @@ describe("a charging station's series", () => {
     expect((await ask(today, { billed: '5 kWh', session: true })).bill?.verdict).toBe('differs')
   })
 
-  it("assumes the user's time zone if the meter signs none, and does not reject a bill that another zone would explain", async () => {
+  it("uses the user's time zone if the records have none, and leaves a bill undecided if it would match in another zone", async () => {
     const key = testKey('secp192r1', 5_104)
     const records = [
       edl40Sml(key, { pagination: 1, value: 1_000 }),
@@ -117,7 +117,7 @@ describe("a charging station's series", () => {
     expect(await inZone(-3)).toMatchObject({ energy: { kWh: '0' }, bill: { verdict: 'undecided' } })
   })
 
-  it('leaves a mismatched bill undecided if the meter signs no time zone and a record is near a period boundary', async () => {
+  it('leaves a mismatched bill undecided if a record has no time zone and is near a period boundary', async () => {
     const key = testKey('secp192r1', 5_106)
     const onDay = (day: number, first: number) =>
       mennekesXml(key, 1_000 * (first + 2), [first, first + 1], 1_000 * first, 0, day)
@@ -127,7 +127,7 @@ describe("a charging station's series", () => {
     expect((await ask(days(3, 8.9), { billed: '400 Wh' })).bill?.verdict).toBe('undecided')
   })
 
-  it('assigns a session without start and end markers to the period in which it ends, and gives an exact amount only if both adjacent sessions are present', async () => {
+  it('gives an exact amount for a session without start and end markers only if both adjacent sessions are present', async () => {
     const key = testKey('secp192r1', 5_105)
     const values = [
       [1, 0],
@@ -172,12 +172,12 @@ describe("a charging station's series", () => {
   })
 })
 
-describe("the processing of a backend's log", () => {
+describe('a gateway fed by a charging backend', () => {
   const hours = (from: number) => [from, from + 1].map((it) => `2026-03-01T${it}:00:00,000+0000 S`)
   const line = (value: string) =>
     `10:00 received ${JSON.stringify([2, '1', 'MeterValues', { format: 'SignedData', value }])}`
 
-  it('skips only a truncated line, and does not treat heartbeats as errors', async () => {
+  it('quarantines a truncated log line, accepts the lines around it, and ignores heartbeats', async () => {
     const meter = await world.enrol()
     const gateway = await world.start()
     const [first = '', second = '', third = ''] = [1, 2, 3].map((it) => line(ocmfSession(meter, it, hours(10 + it))))
@@ -188,7 +188,7 @@ describe("the processing of a backend's log", () => {
     expect(await gateway.aside()).toMatchObject([{ detail: expect.stringContaining('line 2 begins a message') }])
   })
 
-  it('gives a verdict on each charge from a meter whose counter never changes, and does not reveal other drivers', async () => {
+  it("serves a series that confirms one driver's bill without revealing other drivers, even if the counter never changes", async () => {
     const meter = newMeter()
     const records = [1, 2, 3].map((it) => ocmfSession(meter, it, hours(10 + 2 * it), { PG: 'T1', ID: `card-${it}` }))
     const ask = await wholeWay(meter, records)
@@ -200,7 +200,7 @@ describe("the processing of a backend's log", () => {
   it.each([
     ['counter-conflict', { ID: 'other' }],
     ['meter-error', { PG: 'F1', RD: undefined }],
-  ])("does not hide a %s from a driver's series", async (code, more) => {
+  ])("does not hide a %s finding from a driver's series", async (code, more) => {
     const meter = newMeter()
     const RD = [{ TM: '2026-03-01T10:30:00,000+0000 S', RV: 11, RU: 'kWh', RI: '1-b:1.8.0', ST: 'M' }]
     const against =
@@ -289,7 +289,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     expect((await inProcess('verify', ...files, '--genesis', genesis, '--billed', '24 kWh')).exit).toBe(0)
   })
 
-  it('flags both rows that bill the same charge as billed twice, and no others', async () => {
+  it('flags two rows as billed twice only if they cover the same charging session', async () => {
     const meter = newMeter()
     const times = (hour: number) => ['00:40', '59:50'].map((it) => `2026-03-01T${hour}:${it},000+0000 S`)
     await world.enrol(meter)

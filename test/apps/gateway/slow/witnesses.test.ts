@@ -3,8 +3,8 @@ import { newMeter, outcomes, reading, World } from '../support.js'
 
 const world = new World(4)
 
-describe('a gateway with the addresses of f + 1 replicas', () => {
-  it("does not trust a single replica for an instrument's key, whether it lists instruments or follows blocks", async () => {
+describe('a gateway connected to several replicas', () => {
+  it('ignores a forged key from one replica, whether the instrument was enrolled before or after the gateway started', async () => {
     const forger = newMeter()
     const [listed, followed] = [await world.enrol(), newMeter()]
     let lies = 0

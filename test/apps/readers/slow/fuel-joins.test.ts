@@ -42,7 +42,7 @@ const trueGaps = (rows) =>
 const ROWS = trips({ shortage: 0.1 })
 const DATES_ONLY = { ...CARD, Date: dayOf }
 
-describe('a refuel that is missing from every statement', () => {
+describe('an unbilled refuel', () => {
   const rows = trips({ depotShare: 0.85 })
 
   it.each([
@@ -54,7 +54,7 @@ describe('a refuel that is missing from every statement', () => {
     expect(await leads(paths)).toEqual([])
   })
 
-  it('still causes a station to be flagged when a report made by 0.5.0 is reproduced', async () => {
+  it('still causes a false lead when a report made by 0.5.0 is reproduced', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 
@@ -76,7 +76,7 @@ describe('a refuel that is missing from every statement', () => {
   })
 })
 
-describe('two files with volumes and stations', () => {
+describe('two statement files', () => {
   it.each([
     ['times', CARD, SENSOR],
     ['dates', DATES_ONLY, SENSOR],
@@ -86,7 +86,7 @@ describe('two files with volumes and stations', () => {
       { ...SENSOR, Date: shifted(7), Volume: (it) => Math.round((90 - it.before) * 1.057) },
     ],
   ])(
-    'are rejected if they disagree about the same refuels, unless one is declared as telematics: %s',
+    'are rejected if they give different volumes for the same refuels, unless one is declared as telematics (with %s)',
     async (_, card, sensor) => {
       const bill = file(ROWS, card)
       await expect(readStatement([bill, file(ROWS, { ...LEVELS, ...sensor })])).rejects.toThrow(
@@ -99,14 +99,14 @@ describe('two files with volumes and stations', () => {
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('keep all their refuels if they come from two fuel cards used on the same days, with %s', async (_, card) => {
+  ])('keep all their refuels if they come from two fuel cards used on the same days (rows have %s)', async (_, card) => {
     const both = [trips({ hours: [6, 8] }), trips({ hours: [17, 19], seed: 2 })]
     const { refuels } = await readStatement(both.map((rows) => file(rows, { ...LEVELS, ...card })))
     expect(refuels).toHaveLength(both.flat().length)
   })
 })
 
-describe('a statement with only dates', () => {
+describe('a statement without times of day', () => {
   it.each([-11, -5.5, 0, 6, 10])(
     "is matched with the same day's tank levels, even if the telematics clock is offset by %d hours",
     async (hours) => {
@@ -150,7 +150,7 @@ describe('joining a statement with telematics', () => {
     expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), UNSATURATED_LEVELS)])).toEqual([SHORT])
   })
 
-  it('does not mistake refuel events that have a fuel counter and a single level for periodic samples', async () => {
+  it('does not mistake a list of refuels for periodic samples if it has a fuel counter and one level column', async () => {
     expect(await leads([file(ROWS, CARD), file(ROWS, { ...COUNTERS, 'Fuel level (%)': () => 90 })])).toEqual([SHORT])
   })
 })
@@ -164,7 +164,7 @@ it.each(['ULSD', 'ULSD #2', 'ULSD2'])(
   },
 )
 
-describe('periodic samples', () => {
+describe('periodic tank level samples', () => {
   const rows = trips({ days: 12 }).slice(0, 12)
   const samples = samplesOf(rows)
   const of = (vehicle) => samples.filter((it) => it.vehicle === vehicle)
@@ -277,12 +277,12 @@ describe('periodic samples', () => {
     )
   })
 
-  it('show a refuel at the depot', async () => {
+  it('reveal unbilled refuels at the depot', async () => {
     const all = trips({ days: 20, depotShare: 0.5 })
     expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))
   })
 
-  it('do not cause a billed refuel during a sampling pause to be mistaken for a depot refuel', async () => {
+  it('do not suggest a depot refuel if a billed refuel falls in a gap between samples', async () => {
     const late = samples.map((it, i) => (i >= 25 && i < 30 ? { ...it, timeMs: it.timeMs + 20 * 3_600_000 } : it))
     const paths = [file(rows, CARD), file(late, WIDE)]
     expect(await rises(paths)).toEqual(trueRises(rows).with(2, 'NaN'))

@@ -34,7 +34,7 @@ function committed(text: string, options: LevelOptions = {}, tank = TANK): numbe
 }
 const volumes = (text: string) => readTankLog(text, {}, TANK).refuels.map((it) => it.volumeMicrolitre)
 
-describe('a log of tank levels', () => {
+describe('the tank log reader', () => {
   it.each([
     ['decimal commas', logOf('Zeit (s);Tankfüllstand (%)', (it, i) => `${i};${comma(it)}`)],
     ['one column', logOf('Füllstand in %', comma)],
@@ -48,7 +48,7 @@ describe('a log of tank levels', () => {
         (it, i) => `04-Mar-2026 10:00:${10 + i}.500,50,${i === 2 ? '-' : it}`,
       ),
     ],
-  ])('gives the same volume with %s', (_, text) => {
+  ])('finds the same volume, with or without explicit row ranges, in a log with %s', (_, text) => {
     expect([committed(text, ROWS), committed(text), ...volumes(text)]).toEqual(times(3, 30_000_000))
   })
 
@@ -66,7 +66,7 @@ describe('a log of tank levels', () => {
       'samples while filling',
       plain([...times(9, 20.5), ...times(119, 0).map((_, i) => 21 + i / 2), ...times(9, 80.5)]),
     ],
-  ])('yields its refuel when written with %s', (_, text) => {
+  ])('finds the refuel in a log with %s', (_, text) => {
     expect([committed(text), ...volumes(text)]).toEqual(times(2, 30_000_000))
   })
 
@@ -80,7 +80,7 @@ describe('a log of tank levels', () => {
     ['a long remark below the rows', `${plain()}Stopped, by hand, at noon\n`],
     ['an open quote below the rows', `${plain()}"cut off`],
     ['a remark in the title', logOf('Time,Level (sensor 1)', (it, i) => `${i},${it}`)],
-  ])('is read from explicit row ranges, with %s', (_, text, rows = ROWS.rows) => {
+  ])('computes the volume from explicit row ranges despite %s', (_, text, rows = ROWS.rows) => {
     expect(committed(text, { ...ROWS, rows })).toBe(30_000_000)
   })
 
@@ -117,7 +117,7 @@ describe('a log of tank levels', () => {
     ['over 150 km (rows 2 to 7)', stuck('# Car 7\nOdometer (km);Fuel (%)', (i) => `${i * 30}`), { rows: '2-7,8-13' }],
     ['over 150 km', stuck('Kilometerstand;Tank (%)', (i) => `48.${100 + i * 30}`), {}],
     ['over 64 km', stuck('Trip Distance(miles);Fuel (%)', (i) => `${i * 8}`), {}],
-  ])('is refused with "%s"', (cause, text, options) => {
+  ])('rejects invalid input with "%s"', (cause, text, options) => {
     const refusal = (): string => {
       try {
         return String(committed(text, options))
@@ -139,18 +139,18 @@ describe('a log of tank levels', () => {
     expect(readTankLog(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
   })
 
-  it('is read from the specified column, or from the last column if only row ranges are given', () => {
+  it('uses the specified column, or the last column if only row ranges are given', () => {
     const text = logOf('a,b,c', (it, i) => `${i},${it},${it / 2}`)
     const options = [{ column: 'B' }, { column: '2' }, {}]
     expect(options.map((it) => committed(text, { ...ROWS, ...it }))).toEqual([30_000_000, 30_000_000, 15_000_000])
   })
 
-  it('treats unitless levels as percentages if they match OBD steps, and reports this', () => {
+  it('treats unitless levels as percentages if they are multiples of the OBD step 100/255, and notes this', () => {
     const text = logOf('RUN_TIME (),FUEL_TANK ()', (_, i) => `${i}, ${i < 6 ? '25.098' : '85.49'},`)
     expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
 
-  it('yields every refuel, with row ranges that reproduce its volume', () => {
+  it('finds every refuel, and reports row ranges that give the same volumes when they are passed back', () => {
     const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
     const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
     const { refuels } = readTankLog(text, {}, TANK)
@@ -164,14 +164,14 @@ describe('a log of tank levels', () => {
     expect(volumes(plain([...drive(20), ...times(40, 20), ...times(40, 80), ...drive(80)]))).toEqual([30_000_000])
   })
 
-  it('gives a refuel no time if its dates are ambiguous, unless the date order is specified', () => {
+  it("omits a refuel's time if the dates are ambiguous, unless the date order is specified", () => {
     const text = logOf('Data;Hora;Tanque (%)', (it, i) => `04/03/2026;10:${10 + i};${it}`)
     const timeIn = (dates?: string) => readTankLog(text, { dates }, TANK).refuels[0]?.time
     expect([timeIn(), timeIn('dmy'), timeIn('mdy')]).toEqual([null, '2026-03-04T10:16:00', '2026-04-03T10:16:00'])
     expect(readTankLog(text, {}, TANK).notes).toEqual([expect.stringContaining('--dates')])
   })
 
-  it('gives a result or a coded error after random edits', () => {
+  it('returns a result or throws an EtalonError for a randomly edited log', () => {
     const piece = fc.oneof(
       fc.constantFrom(...',;\t"\n\r-%#{', '1e999', '1.234', '31/02/2026', '2026-03-04 25:61', 'PID,VALUE', 'Odometer'),
       fc.string({ unit: 'binary', maxLength: 8 }),
@@ -194,7 +194,7 @@ describe('a log of tank levels', () => {
   })
 })
 
-describe('fuel that is burnt around a refuel', () => {
+describe('fuel consumption around a refuel', () => {
   const falling = times(70, 0).map((_, i) => (i < 35 ? 2_306 - 9 * i : 7_315 - 9 * i) / 100)
   const apart = (title: string, cells: readonly [string, string]) =>
     logOf(`${title},Fuel (%)`, (it, i) => `${cells[Number(i >= 6)]},${it}`)
@@ -215,11 +215,11 @@ describe('fuel that is burnt around a refuel', () => {
     ['6 days lie between', apart('Date', ['46036.5', '46042.5']), {}],
     ['3 hours lie between', apart('Time,Trip distance (km)', ['08:00,0', '11:00,0']), {}],
     ['from one sample to the next', plain([24, 23, 22, 21, 20, 70, 69, 68, 67, 66]), {}],
-  ])('causes the log to be refused with "%s"', (cause, text, options) => {
+  ])('that cannot be accounted for causes the error "%s"', (cause, text, options) => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
-  it('causes a warning that the volume may be too low, unless the log rules that out', () => {
+  it('that the log cannot rule out causes a warning that the volume may be too low', () => {
     const warning = [expect.stringContaining('too low')]
     expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
     expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
@@ -227,7 +227,7 @@ describe('fuel that is burnt around a refuel', () => {
   })
 })
 
-describe('a tank log with additional columns', () => {
+describe('refuel detection', () => {
   const clock = (i: number) => new Date(Date.UTC(2026, 1, 17, 9) + i * 10_000).toISOString()
   /** Each part has a number of samples and the cells after their time. */
   function timed(header: string, ...parts: readonly (readonly [number, string])[]): string {
@@ -257,7 +257,7 @@ describe('a tank log with additional columns', () => {
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
   })
 
-  it('is evaluated using only stationary samples, and a refuel is flagged if there are none before or after it', () => {
+  it('uses only stationary samples, and flags a refuel that has none after it', () => {
     const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
       readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
     expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])
@@ -270,7 +270,7 @@ describe('a tank log with additional columns', () => {
   })
 
   it.each(['deviceId', 'IMEI', 'Unit ID', 'License plate', 'Fahrzeug-Nr.'])(
-    'is refused if the column %s has several values',
+    'rejects a log as covering several vehicles if the column %s has several values',
     (title) => {
       const text = logOf(`Vehicle,${title},Fuel (%)`, (it, i) => `van,${i < 6 ? 7 : 8},${it}`)
       expect(() => volumes(text)).toThrow('several vehicles')
@@ -283,7 +283,7 @@ describe('a tank log with additional columns', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])(
-    'yields a refuel across a change in the column %s only if that change cannot indicate a different vehicle',
+    'accepts a refuel at which the column %s changes only if the change cannot mean a different vehicle',
     (title, before, after, count) => {
       const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
       const { refuels, dropped } = readTankLog(text, {}, TANK)
@@ -295,7 +295,7 @@ describe('a tank log with additional columns', () => {
   )
 
   it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])(
-    'detects a long pause when the month is written as %s',
+    'notices a long pause even if the month is written as %s',
     (month) => {
       const text = logOf(
         'Device Time,Fuel (%)',

@@ -90,7 +90,7 @@ describe.each<[string, (text: string) => unknown]>([
     }
   }
 
-  it('returns a result or a coded error for randomly edited files', () => {
+  it('returns a result or throws cli/bad-table for randomly edited files', () => {
     const piece = fc.oneof(
       fc.constantFrom(...',;\t"\n\r-#:', '1e999', '1.234', '0000', '9999', '24:00', '+99:99', ' - ', '(UTC+99)'),
       fc.string({ unit: 'binary', maxLength: 8 }),
@@ -105,7 +105,7 @@ describe.each<[string, (text: string) => unknown]>([
     expect([...outcomes].sort()).toEqual(['cli/bad-table', 'result'])
   })
 
-  it('returns a result or a coded error for random bytes', () => {
+  it('returns a result or throws an EtalonError for random bytes', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(outcomeOf(tableText(bytes))).toMatch(/^(?:result|cli\/bad-(?:table|arguments))$/)
     })

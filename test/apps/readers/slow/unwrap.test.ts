@@ -82,7 +82,7 @@ describe('a workbook', () => {
     expect(await tableTextOf(workbook({ a: `<row>${cell}</row>` }, { settings }))).toBe(`${text}\n`)
   })
 
-  it('is read with its row numbers and cell positions preserved, even when it is opened as a table file', async () => {
+  it('keeps its row numbers and cell positions, whether it is read from memory or from a file', async () => {
     const strings = '<si><r><t>a;&quot;</t></r><r><t>_x000D_\nb</t></r><rPh><t>no</t></rPh></si>'
     const a = '<row r="2"><c r="B2" t="s"><v>0</v></c></row><row r="5"><c t="inlineStr"><is><t>007</t></is></c></row>'
     const bytes = workbook({ a }, { strings })
@@ -131,7 +131,7 @@ describe('merged cells', () => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 
-  it("supply each interval's date and meter, but never another interval's energy", async () => {
+  it('may share a date or a meter among several intervals, but not an energy value', async () => {
     const rows = hours((i, time) => `${i === 0 ? '4711;2026-02-17' : ';'};${time};${i === 5 ? '' : 0.5}`)
     const header = 'Meter;Date;Start;Consumption kWh'
     await expect(totalOf(sheet('A2:A25 B2:B25 D6:D7', header, ...rows))).rejects.toThrow('line 7: a value is merged')
@@ -145,7 +145,7 @@ describe('merged cells', () => {
     await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is not consumption')
   })
 
-  it('supply the type for every meter in a list that they span, overriding the default type', async () => {
+  it('in a meter list set the type of every meter that they span, overriding the default type', async () => {
     const rows = ['gas meter;17', ';18', ';'].map((cells, i) => `m${i};${spkiOf(testKey('p256', i + 1))};${cells}`)
     writeFileSync(at('list.xlsx'), sheet('C2:C4 D3:D4', 'instrument;public-key;type;approval', ...rows))
     const found = []
@@ -171,17 +171,17 @@ describe('a ZIP archive', () => {
     ['a name in UTF-8', unflagged('Zähler.csv'), 'Zähler.csv'],
     ['a name as macOS writes it', unflagged('Zähler.csv'.normalize('NFD')), 'Zähler.csv'],
     ['a name as 0.3.0 showed it', unflagged('Zähler.csv'), 'Z├ñhler.csv'],
-  ])('is read with %s', async (_, bytes, part) => {
+  ])('can be read even if it has %s', async (_, bytes, part) => {
     expect(await tableTextOf(bytes, { part })).toBe('1')
   })
 
-  it('may exceed the size limit for tables', async () => {
+  it('may exceed the size limit for tables if the table inside it does not', async () => {
     writeFileSync(at('large.zip'), zip({ a: '1', 'scan.jpg': new Uint8Array(TABLE_BYTES_MAX) }, 0))
     expect(await readTableText(at('large.zip'))).toBe('1')
   })
 })
 
-it('an HTML or XML file is recognized even if it was saved with a spreadsheet extension', () => {
+it('an HTML or XML file is recognized by its content, and is refused as a table', () => {
   for (const start of [
     '<html>',
     '\n<TABLE border=1>',
@@ -275,7 +275,7 @@ describe('evidence inside a ZIP or PDF file', () => {
     }
   })
 
-  it('gets different errors for encrypted and for damaged PDF objects', async () => {
+  it('is refused with an error that distinguishes an encrypted PDF from a damaged one', async () => {
     const fileOf = (more: string) =>
       Buffer.from(
         `%PDF-1.7\n1 0 obj\n<</Type/ObjStm/N 1/First 4/Filter/FlateDecode/Length 4>>\nstream\nabcd\nendstream\nendobj\ntrailer<<${more}>>`,
