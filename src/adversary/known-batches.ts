@@ -6,7 +6,7 @@ import type { Tools } from './actor.js'
 /** Maximum number of batches to remember. The oldest are forgotten first. */
 const REMEMBERED_MAX = 500
 
-/** Tracks which batches exist, and their lanes. */
+/** Remembers the most recently seen batches, and the lane of each. */
 export class KnownBatches {
   readonly #tools: Tools
   readonly #lanes = new Map<Digest, ReplicaId>()

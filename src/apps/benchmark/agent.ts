@@ -82,7 +82,7 @@ export interface Usage {
   readonly faultActions: number
   /** The highest peak memory use of any correct replica, in MiB. */
   readonly rssMiB: number
-  /** Whether any ledger was on an in-memory file system, where a sync costs nothing. */
+  /** Whether any correct voter's ledger was on an in-memory file system, where a sync costs nothing. */
   readonly inMemory: boolean
 }
 
@@ -198,7 +198,7 @@ export class Agent {
     return forkReplica(configPath, log)
   }
 
-  /** Returns the total CPU time of all correct replicas so far, in µs. */
+  /** Returns the total CPU time that this machine's correct voters have used so far, in µs. */
   cpuMicros(): number {
     return cpuMicrosOf(this.#correct)
   }

@@ -7,7 +7,10 @@ import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.js'
 /** The service that clients received over a whole attack, in a real or a simulated network. */
 export interface AttackOutcome extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs'> {
   readonly name: string
-  /** `null` in a closed loop, whose chart shows the throughput instead. */
+  /**
+   * The percentage of the offered load that got a receipt. It is `null` for a closed loop, whose chart shows the
+   * throughput instead.
+   */
   readonly servedPercent: number | null
   /** The letters of the warning marks that apply (see marks.ts). */
   readonly letters?: string

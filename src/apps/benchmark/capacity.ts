@@ -4,8 +4,8 @@ import type { Settings } from './results.js'
 import type { Placement } from './run.js'
 
 /**
- * The capacity of a machine. With more replicas per core or less memory per replica, the replicas starve each other and
- * any other processes.
+ * Maximum number of replicas per core, and minimum memory per replica in GiB. Beyond these limits, the replicas starve
+ * each other and the machine's other processes.
  */
 const REPLICAS_PER_CORE = 8
 const REPLICA_GIB = 0.4

@@ -10,8 +10,8 @@ export interface CostSample {
 }
 
 /**
- * CPU time after which V8 has compiled most of a replica's code, in µs. Replicas that share a core take long to use
- * this much CPU time, and until then their cost may fall too slowly for the decline to be detected.
+ * CPU time per replica after which V8 has compiled most of its code, in µs. A falling cost alone does not reliably
+ * reveal cold replicas: on a shared core they warm up so slowly that the decline may be too small to detect.
  */
 const WARM_MICROS_MIN = 15_000_000
 

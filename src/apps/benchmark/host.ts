@@ -71,7 +71,7 @@ function listen<Message>(input: Readable, output: Writable, onMessage: (message:
     const lines = createInterface({ input }).on('close', end)
     lines.on('line', (line) => {
       silentBeats = 0
-      // A login shell may print a greeting, which need not end with a line break.
+      // Search for the start of the message, because a login shell may print a greeting before it on the same line.
       const start = line.indexOf('{"id":')
       if (start >= 0) onMessage(JSON.parse(line.slice(start)) as Message)
     })
@@ -156,7 +156,7 @@ export class Host {
     )
   }
 
-  /** Ends the link. Resolves when the agent has cleaned up, or cannot be reached. */
+  /** Ends the link. Resolves when the child process has exited, killing it if it takes longer than `CLOSE_MS`. */
   async close(): Promise<void> {
     this.#child.stdin.end()
     const timer = setTimeout(() => {

@@ -21,9 +21,9 @@ export interface LinksOrder {
 }
 
 /**
- * Emulates network links for one machine's replicas, using relays. A replica sends on the connections that it dials, so
- * everything it sends to other voters passes through its own relays, and the two directions of a link can have
- * different delays.
+ * Emulates network links for one machine's replicas, using relays. A replica sends to other voters on the connections
+ * that it dials, so each direction of a link is relayed on the sender's machine and can have its own delay. A link with
+ * no delay, bandwidth limit or scheduled partition needs no relay.
  */
 export class Links {
   readonly #relays = new Map<string, Promise<LinkRelay>>()

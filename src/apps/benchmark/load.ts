@@ -34,8 +34,8 @@ export interface Workload<Sent = Next> {
   readonly preparation?: readonly Step[]
   next(client: number): Sent | Promise<Sent>
   /**
-   * Called when a transaction is refused permanently, or when its connection closes. In the latter case, the
-   * transaction is resent.
+   * Called when a transaction is refused permanently, fails during execution, or loses its connection. Only in the last
+   * case is it resent.
    */
   failed?(client: number, submitted: Submitted): void
   /** Called when the load has ended. */
@@ -46,12 +46,12 @@ export interface Workload<Sent = Next> {
 export type MixedWorkload = Workload<Next | NextQuery>
 
 /**
- * Number of clients in a warm-up and in an open loop. A warm-up needs many clients even if the measurement uses only
- * one: under a single client's load, V8 would take half an hour to compile the replica's code.
+ * Number of clients per load generator in a warm-up and in an open loop. A warm-up needs many clients even if the
+ * measurement uses only one: under a single client's load, V8 would take half an hour to compile the replica's code.
  */
 export const USUAL_CLIENTS = 100
 /**
- * Number of unanswered transactions per load generator.
+ * Maximum number of unanswered open-loop transactions per load generator.
  * @limit transactions: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000

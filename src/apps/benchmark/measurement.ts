@@ -21,7 +21,7 @@ export interface LoadResult {
   readonly unanswered: number
   /** Why the first of the refused transactions was refused. */
   readonly refusal?: string | undefined
-  /** How many of the done transactions the contract refused, and its reason for the first one. */
+  /** How many of the transactions with a receipt were refused by the contract, and its reason for the first one. */
   readonly refusedByContract: number
   readonly contractRefusal?: string | undefined
   /** Number of queries that were due during the measurement and succeeded, and the number that failed. */

@@ -11,7 +11,10 @@ export interface Line {
   readonly dotted?: readonly (readonly Point[])[]
   /** The range of the values that each point summarizes, drawn as error bars. */
   readonly ranges?: readonly { readonly x: Range; readonly y: Range }[]
-  /** Warning letters to print beside each point, explained in the notes. A point with letters is drawn as a ring. */
+  /**
+   * Warning letters to print beside each point, explained in the notes. If the line is drawn with dots, a point with
+   * letters gets a ring instead.
+   */
   readonly letters?: readonly string[]
 }
 

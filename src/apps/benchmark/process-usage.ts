@@ -44,7 +44,7 @@ const writtenBytesOf = (path: string): number =>
 
 export function fieldsOf(path: string): readonly string[] {
   const stat = readFileSync(path, 'utf8')
-  // Skip the process name, which is in parentheses and can contain any character. The numeric fields follow it.
+  // Skip the process id and name. The name is in parentheses and can contain any character, so look for the last `)`.
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
 

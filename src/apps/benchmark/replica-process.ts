@@ -12,8 +12,8 @@ import { type ProcessUsage, processUsage } from './process-usage.js'
 export const START_TIMEOUT_MS = 180_000
 const LAST_WORDS_BYTES = 1_000
 /**
- * Size of the log that `etalon bench run --keep` saves for each replica.
- * @limit bytes: Only the end is saved, below a line that says so.
+ * Maximum size of the log that `etalon bench run --keep` saves for each replica.
+ * @limit bytes: Only the end is saved, after a line that says how much was omitted.
  */
 const KEPT_LOG_BYTES_MAX = 16 * MIB
 /** The file system types that `statfs` reports for tmpfs and ramfs. */
@@ -28,7 +28,7 @@ export class ReplicaProcess {
   readonly #data: string
   readonly #fork: Fork
   #child: ChildProcess | undefined
-  /** The process that is shutting down, if any. Exiting takes a while after SIGTERM. */
+  /** The process that `end` last signalled. It may still be running, because exiting takes a while after SIGTERM. */
   #ending: ChildProcess | undefined
   /** CPU time of this replica's previous processes, in µs. */
   #endedMicros = 0

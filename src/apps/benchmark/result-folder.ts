@@ -25,7 +25,10 @@ export class ResultFolder {
   readonly #setup: Setup
   readonly #runs: Run[] = []
 
-  /** @throws EtalonError `cli/usage` if the folder holds results from a different setup, `release/newer` */
+  /**
+   * @throws EtalonError `cli/usage` if the folder holds results from a different setup, or `release/newer` if their
+   * format requires a newer release
+   */
   constructor(path: string, { replicas, load }: Placement) {
     this.#path = path
     this.#setup = { etalon: RELEASE, replicas, load }

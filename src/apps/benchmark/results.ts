@@ -142,7 +142,7 @@ export interface Observed extends Partial<FaultReport> {
   readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[]; readonly isSteady?: boolean }
 }
 
-/** A generator that is busy for this share of the time is the bottleneck. */
+/** A generator counts as the bottleneck if it is busy for more than this share of the time. */
 const BUSY_MAX = 0.9
 /**
  * Normal delay of a timer. A generator also counts as the bottleneck if its p99 sending lag exceeds both this delay and

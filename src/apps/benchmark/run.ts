@@ -17,7 +17,7 @@ export interface Placement extends SshOptions {
   readonly modulePath?: string | undefined
 }
 
-/** How long the target load runs at the end of a warm-up, before the measurement starts. */
+/** Minimum time for which the target load runs before the measurement starts, unless the whole warm-up is shorter. */
 const SETTLE_MS = 2_000
 /**
  * If the warm-up has time left, the target load runs for up to this long, so that any backlog caused by switching loads

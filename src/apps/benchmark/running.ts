@@ -15,7 +15,8 @@ export interface Variation extends Founding {
   /**
    * Called, and awaited, after the replicas have started, before the leader is killed, and at the beginning, middle and
    * end of the measurement.
-   * @param living returns the correct replicas that are still running
+   * @param living returns the correct replicas, except a leader killed at `killLeaderAtMs`. Replicas killed by the
+   * fault schedule are still included
    */
   watch?(moment: 'started' | 'begin' | 'half' | 'kill' | 'end', living: () => readonly RunningReplica[]): Promise<void>
 }

@@ -13,7 +13,10 @@ export interface Site {
 
 /** Number of concurrent ssh logins. By default, sshd starts dropping connections beyond ten (`MaxStartups`). */
 const LOGINS_AT_ONCE = 8
-/** Maximum clock difference between machines. Replicas reject a block whose time is too far from their own clock. */
+/**
+ * Maximum difference between an agent's clock and this machine's. It is half the drift that replicas tolerate in a
+ * block's time, so that any two machines stay within that tolerance.
+ */
 const CLOCK_APART_MS_MAX = DEFAULT_PARAMETERS.clockDriftMsMax / 2
 
 const isLoopback = (address: string): boolean => /^(127\.|::1$|::ffff:127\.)/.test(address)

@@ -124,7 +124,7 @@ function replicaLines(runs: readonly Run[]): readonly Line[] {
   })
 }
 
-/** Describes the settings that some runs share. */
+/** Returns a label that lists the settings common to all the given runs. */
 export function commonLabelOf(runs: readonly Run[]): string {
   const varying = varyingIn(runs.map(({ settings }) => settings))
   const common = (Object.keys(LABELS) as Name[]).filter((name) => name !== 'repetition' && !varying.includes(name))

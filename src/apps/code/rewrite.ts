@@ -51,8 +51,8 @@ function escapeEdits(node: ESTree.Node, script: string): readonly Edit[] {
   const { start, end } = node
   const raw = script.slice(start, end)
   if (!ESCAPED.test(raw)) return []
-  // Build such a regular expression from a string. In a literal, an escape would be visible in `source`, and could
-  // combine with a preceding backslash.
+  // Build the regular expression from a string instead. In a regex literal, a `\u` escape would be visible in its
+  // `source` property, and could combine with a preceding backslash.
   if ('regex' in node) {
     const { pattern, flags } = node.regex
     return [{ start, end, text: `etalon$regExp(${JSON.stringify(pattern)}, "${flags}")` }]

@@ -19,7 +19,10 @@ export interface InventedDriver {
    * Returns how much farther a litre takes the car on the routes to a station, as the natural logarithm of the ratio.
    */
   readonly route: (station: InventedStation) => number
-  /** If set, it overrides the noise of both measuring methods, and disables the driver's per-station bias. */
+  /**
+   * If set, it replaces the `noise` of both the odometer and the fuel level readings, and removes the driver's constant
+   * error at each station (`habit`).
+   */
   readonly scatter?: number
   /** The driver's usual stations. By default, one to three are chosen at random. */
   readonly usual?: readonly InventedStation[]

@@ -25,7 +25,7 @@ export const governanceScene: Scene = {
     const open = await propose(stage, 'The notified body may watch the market', [
       { kind: 'roles', organization: 'notified', roles: ['notified-body', 'laboratory', 'enroller', 'surveillance'] },
     ])
-    // With fewer than four voters, these two votes would decide the proposal, which should stay open.
+    // The proposal should stay open, so cast no votes in a small network, where these two could decide it.
     const [first, second, ...others] = voters
     if (first === undefined || second === undefined || others.length < 2) return
     await stage.submit(first, 'governance', 'vote', { proposal: open, approve: true })

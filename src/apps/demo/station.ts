@@ -14,7 +14,7 @@ export const SESSION_FILE = 'session.json'
 const DRIVER = '04A2B3C4D5E680'
 
 /**
- * The charging sessions on the day before the network was founded. The last one belongs to the driver whose bill the
+ * The charging sessions, dated the day before the demo first ran. The last one belongs to the driver whose bill the
  * demo shows.
  */
 const SESSIONS = [

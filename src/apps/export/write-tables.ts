@@ -15,7 +15,10 @@ interface TablesRequest extends BlockRange {
   readonly to: Height
 }
 
-/** Adds the missing blocks to a table folder. After an error, it holds all blocks verified up to that point. */
+/**
+ * Adds the missing blocks to a table folder. If reading or verifying a block fails, the blocks before it are still
+ * written.
+ */
 export async function addToTables(
   source: BlockSource,
   { out, format, network, from, to, oldest, older = [], finalized, doubt }: TablesRequest,

@@ -19,18 +19,18 @@ import {
 import { copyText, type Position, type Run } from './copy-text.js'
 
 /**
- * Duration of one feed transaction.
- * @limit ms: The feed reconnects and retries it.
+ * Timeout for a PostgreSQL transaction in which a feed writes rows.
+ * @limit ms: The feed reconnects and retries the transaction.
  */
 const COMMIT_MS_MAX = 120_000
 /**
- * Time for a feed to read its cursor, which it does every second.
+ * Timeout for reading a feed's cursor, which an idle feed does every second.
  * @limit ms: The feed reports the database as unavailable, and reconnects.
  */
 const LOOK_MS_MAX = 15_000
 /**
- * Time a feed waits for a PostgreSQL lock.
- * @limit ms: The feed reports it, and retries the transaction.
+ * Maximum time that a feed waits for a PostgreSQL lock.
+ * @limit ms: The feed reports the timeout, and retries the transaction.
  */
 const LOCK_MS_MAX = 5_000
 /**
@@ -38,7 +38,7 @@ const LOCK_MS_MAX = 5_000
  * version). A block is never split.
  */
 const FILL_EVENTS = 4_096
-/** SQL expression, evaluated on the cursor row, for the height up to which the later tables have been backfilled. */
+/** SQL expression, evaluated on the cursor row, for the height up to which `LATER_TABLES` have been backfilled. */
 const FILLED = 'greatest(filled_height, first_height - 1)'
 /** Advisory lock key that serializes the setup of feeds that start together. The value is arbitrary. */
 const SET_UP_LOCK = 0x6574616c
@@ -61,8 +61,8 @@ interface Cursor {
   readonly hash: string | null
   readonly block_time: Date | null
   /**
-   * The height up to which the later tables have been backfilled. Earlier releases neither create this column nor
-   * update it when they advance `height`.
+   * The height up to which the tables added by a newer schema version have been backfilled. Earlier releases neither
+   * create this column nor update it when they advance `height`.
    */
   readonly filled_height?: string
   readonly read_only: boolean
@@ -195,7 +195,8 @@ export class Database {
   }
 
   /**
-   * Backfills the later tables for the next few blocks, with the rows that an earlier release did not write.
+   * Backfills the next few blocks into the tables added by a newer schema version, which an earlier release did not
+   * write.
    * @returns the number of blocks that remain, and the number of rows added to each table
    */
   fill(): Promise<{ readonly unfilled: number; readonly rows: ReadonlyMap<TableName, number> }> {

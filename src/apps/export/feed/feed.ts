@@ -40,7 +40,9 @@ export interface Progress {
   position: Position
   /** The newest final height that a replica has proven. */
   finalized: Height
-  /** Number of blocks copied by an earlier release that may still need backfilling into the later tables. */
+  /**
+   * Number of blocks, copied by an earlier release, that may still need backfilling into the tables added since then.
+   */
   unfilled: number
   /** Number of rows written to each table since startup. */
   readonly rows: Partial<Record<TableName, number>>
@@ -157,7 +159,7 @@ export class Feed {
     this.#succeeded('database', 'copy')
   }
 
-  /** Backfills the later tables for a limited time, so that a long history does not delay new blocks. */
+  /** Backfills newly added tables for about `FILL_MS` at most, so that a long history does not hold up new blocks. */
   async #fill(database: Database): Promise<void> {
     const { progress } = this
     const endMs = performance.now() + FILL_MS

@@ -10,7 +10,9 @@ export type Cell = string | number | boolean | null
 /** A decimal column's total digits, and its digits after the point. DuckDB supports no higher precision. */
 export const DECIMAL = { precision: 38, scale: 18 } as const
 
-/** The type of a column in DuckDB and PostgreSQL. JSON is also valid as `jsonb`. */
+/**
+ * The SQL type of each column type in DuckDB and PostgreSQL. The values in a `json` column can also be cast to `jsonb`.
+ */
 export const SQL_TYPES: Readonly<Record<ColumnType, string>> = {
   text: 'text',
   integer: 'bigint',
@@ -25,7 +27,10 @@ const LAST_MS = Date.parse('9999-12-31T23:59:59.999Z')
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value)
 
-/** Converts a JSON value to a cell, by column type. The cell is null if the column cannot hold the value exactly. */
+/**
+ * Converts a JSON value to a cell, by column type. The cell is null if the value is missing, has the wrong type, or
+ * exceeds the column's range or precision. In text and JSON, lone surrogates become U+FFFD.
+ */
 export const CELL_OF: Readonly<Record<ColumnType, (value: unknown) => Cell>> = {
   text: (value) => (typeof value === 'string' ? textCell(value) : null),
   integer: (value) => (isInteger(value) ? value : null),

@@ -14,7 +14,7 @@ import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js
 import { addPages } from './batches.js'
 
 /**
- * Number of instruments that can each have an individually anchored record in flight at the same time.
+ * Maximum number of instruments whose records a gateway anchors concurrently, when each record has its own transaction.
  * @limit instruments: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256
@@ -41,7 +41,10 @@ type Result =
   | { readonly kind: 'refused'; readonly reason: Reason }
   /** The transaction was not executed and never will be, so the record needs another one. */
   | { readonly kind: 'not-executed'; readonly error?: unknown }
-  /** The transaction may still be executed, so the next round asks for its outcome. */
+  /**
+   * The transaction may still be executed, so the next attempt for this record looks up its outcome instead of creating
+   * a new one.
+   */
   | { readonly kind: 'unknown'; readonly error: unknown }
 
 /**

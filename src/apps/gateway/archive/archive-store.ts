@@ -96,7 +96,8 @@ export interface ArchiveState {
   /** Sequence number of the newest committed closing. */
   readonly closed: number
   /**
-   * The last closing that `--keep` has fully processed. Up to this closing, only records protected by a hold remain.
+   * The last closing that `--keep` has fully processed. Up to this closing, records remain only in the runs that a hold
+   * needs.
    */
   readonly expired: number
   /** The newest closing whose records `--keep` has begun to delete. Unlike `expired`, it never decreases. */
@@ -123,8 +124,8 @@ export interface Erasure {
   /** Number of set-aside entries that were erased. */
   readonly aside: number
   /**
-   * Number of records that were kept although their counters lie between erased ones, because neither their date nor
-   * their arrival time is in the period.
+   * Number of records without a plausible signed time that were kept although their counters lie between erased ones,
+   * because neither their date nor their arrival time is in the period.
    */
   readonly outside: number
 }
@@ -177,7 +178,7 @@ export interface ArchiveStore {
   reindex(signal: AbortSignal): Promise<void>
   /**
    * Removes erased data that is still in the files, either after an interrupted erasure or because an erased record was
-   * delivered again.
+   * delivered again. Purges are rate-limited, so a call soon after the previous purge may do nothing.
    */
   purge(): Promise<void>
 
