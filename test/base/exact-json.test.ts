@@ -38,7 +38,7 @@ describe('parseExactJson', () => {
     )
   })
 
-  it('round-trips every double in its shortest decimal form', () => {
+  it('treats the shortest decimal form of every finite double as exact', () => {
     fc.assert(fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (it) => isExactNumber(String(it))))
   })
 })

@@ -6,13 +6,13 @@ it.each([
   ['ignores two pairs that noise may have spoiled', [150, 700, 101, 99, 105], false],
   ['reports a high median although some pairs are good', [90, 100, 111, 130, 112], true],
   ['does not accept a cost that was not measured', [100, 100, 0, Number.NaN, 0], true],
-])("the performance check of the client's CPU cost %s", async (_, client, expected) => {
+])('the client CPU cost check %s', async (_, client, expected) => {
   let pairs = 0
   expect(await isClientSlower(async () => (client[pairs++] ?? 100) / 100)).toBe(expected)
   expect(pairs).toBe(client.length)
 })
 
-it('the performance check accepts a slowdown since a release only if the newest changelog section announces it for that scenario', () => {
+it("the performance check treats a scenario's slowdown as announced only if the newest changelog section lists it", () => {
   const changelog =
     '# Changelog\n\n## 2\n\n- "refuels"\n- **Slower.** "200 clients, signed"\n\n## 1\n\n- **Slower.** "one client"\n'
   const announced = ['refuels', '200 clients', '200 clients, signed', 'one client'].filter((it) =>

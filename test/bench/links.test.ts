@@ -17,12 +17,12 @@ function figuresOf(figures = {}, load = {}) {
 }
 
 describe('the shaped-link benchmark', () => {
-  it('compares the traffic with one copy of each transaction per peer', () => {
+  it('measures traffic against the ideal of sending each transaction once to each peer', () => {
     expect(figuresOf()).toMatchObject({ limitTps: 500, limitPercent: 50, sentPerNeeded: 1.2, busy: 7 })
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
   })
 
-  it('passes a slow run if the replicas are busy', () => {
+  it('passes a run that is slow and has retries, but no failures', () => {
     expect(failuresOf(figuresOf())).toEqual([])
   })
 

@@ -52,7 +52,7 @@ describe('etalon backup', () => {
 it.each([
   ['its newest blocks', /\.log$/, 'not match the manifest'],
   ['its manifest', /^manifest/, 'manifest.json is missing'],
-])('etalon ledger verify, export and ledger import report a backup that has lost %s', async (what, lost, detail) => {
+])('a backup that has lost %s is reported by the commands ledger verify, export and ledger import', async (what, lost, detail) => {
   const ofNode = await RealNode.create()
   onTestFinished(() => ofNode.close())
   // The second start moves the first block into a table, so the backup opens without its logs.

@@ -86,7 +86,7 @@ describe('etalon export', () => {
     expect(readFileSync(at('blocks.jsonl'), 'utf8')).toContain('{"format":"etalon-view-1"')
   })
 
-  it('detects a changed event, a missing block and a missing receipt', async () => {
+  it('writes files that fail verification if an event is changed, or if a block or a receipt is removed', async () => {
     const all = readFileSync(at('blocks.jsonl'), 'utf8').trimEnd().split('\n')
     const [first = '', second = ''] = all
     const { transactions, proof, ...block } = JSON.parse(second)
@@ -107,7 +107,7 @@ describe('etalon export', () => {
     }
   })
 
-  it('exports a range, and refuses an empty one or an existing file', async () => {
+  it('exports a range of blocks, rejects an empty range, and does not overwrite an existing file', async () => {
     const some = await inProcess('export', ...where, '--from', '2', '--to', '3', '--out', at('some.jsonl'), '--json')
     expect(lastJson(some)).toMatchObject({ from: 2, to: 3, transactions: 2 })
     expect((await inProcess('export', ...where, '--out', at('some.jsonl'))).exit).toBe(2)

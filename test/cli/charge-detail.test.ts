@@ -94,7 +94,7 @@ describe('a charge detail record', () => {
     ['6, 5.99', 'undecided'],
     ['30, -18.25', 'undecided'],
     ['"30,0"', 'undecided'],
-  ])('with ENERGY periods of %s kWh gets the verdict "%s"', async (volumes, verdict) => {
+  ])('for 11.75 kWh whose charging periods state %s kWh gets the verdict "%s"', async (volumes, verdict) => {
     const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
     const periods = `[${volumes.split(', ').map(dimensions)}]`
     const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
@@ -103,7 +103,7 @@ describe('a charge detail record', () => {
     expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
   })
 
-  it('is compared with its own total, not with the total of the enclosing list', async () => {
+  it('is found inside a list that has a total_energy field of its own', async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])
   })
@@ -119,7 +119,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
-  it('is undecided if only rounding could explain its amount, which fails the check only with --strict', async () => {
+  it('is undecided if only rounding could explain its amount, and then fails only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
@@ -158,7 +158,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
   })
 
-  it('from a meter with a relative clock is undecided if it is dated another day, and is a mismatch if it states a longer duration', async () => {
+  it('from a meter with a relative clock is undecided if its date differs, and fails if it overstates the duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -191,7 +191,7 @@ describe('a charge detail record', () => {
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
   ])(
-    'whose meter has an unsynchronized clock at the Unix time %i ms, and that overstates its times as %j, gets the verdict "%s"',
+    'with an unsynchronized meter clock (Unix time %i ms) and the overstated times %j gets the verdict "%s"',
     async (dayMs, times, verdict) => {
       const values = ['B', 'E'].map((TX, i) =>
         record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
@@ -206,7 +206,7 @@ describe('a charge detail record', () => {
     ['6.7', undefined, 'differs', /^null$/],
     ['7', 'XYZ', 'undecided', /adds more than 1 %/],
   ])(
-    'that bills %s kWh for a signed 6.512 kWh, listed under operator %s, gets the verdict "%s"',
+    'that bills %s kWh for a signed 6.512 kWh (party_id: %s), listed after an exact bill, gets the verdict "%s"',
     async (energy, party_id, verdict, why) => {
       const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
       const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`))
@@ -315,7 +315,7 @@ describe('--billed with signed records', () => {
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
   ])(
-    'checks the bill for an Alfen charge %s signed start and stop commands, and reports a mismatch only if they are present',
+    'reports a wrong Alfen bill as a mismatch only if the start and stop commands are signed (%s them)',
     async (_, verdict, [begin, end]) => {
       const weak = testKey('secp192r1', 3_790)
       const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]

@@ -69,7 +69,7 @@ describe('org propose code', () => {
     expect((await inProcess('code', 'show', hashOf(text))).stderr).toContain('code/unknown')
   })
 
-  it("runs the contract's genesis function on the network's genesis file, but skips it if the code replaces an earlier version", async () => {
+  it('tests the genesis function against the actual network, unless the code replaces an earlier version', async () => {
     const needsOneReplica = withGenesis("[{ key: 'share', value: 1 / genesis.replicas.length }]", 'shares')
     expect(() => new TestNetwork([needsOneReplica])).toThrow('its genesis failed')
     expect(lastJson(await approve(await propose(needsOneReplica))).result).toMatchObject({ status: 'approved' })
@@ -80,7 +80,7 @@ describe('org propose code', () => {
   })
 })
 
-it('org vote cannot approve, but can reject, code whose genesis function fails, even if another tool proposed that code', async () => {
+it('org vote can reject but not approve code whose genesis function fails, even if another tool proposed it', async () => {
   const text = withGenesis("[{ key: 'share', value: 0.5 }]")
   const code = hashOf(text)
   for (const part of uploadCalls(text, code)) await admin.submit('governance', 'upload', part)
@@ -108,7 +108,7 @@ export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', va
   expect(existsSync(out)).toBe(true)
 })
 
-it('a genesis function runs only if no code has been active under that name', () => {
+it('a genesis function runs only if no earlier version of the contract has ever been active', () => {
   const decision = (code: string | null, from: number): Deployment => ({ code, from }) as Deployment
   expect(runsGenesis([])).toBe(true)
   expect(runsGenesis([decision('a', 5)])).toBe(false)

@@ -47,7 +47,7 @@ describe('the comparison of replicas', () => {
     expect(await settled(replica(3, {}), replica(3, {}), replica(3, {}))).toMatchObject({ divergent: 2 })
   })
 
-  it('counts replicas that do not answer, and uses the heights of the others', async () => {
+  it('counts unresponsive replicas as divergent, and takes the height from those that respond', async () => {
     expect(await settled(replica(3, { 3: 'a' }), replica(3, { 3: 'a' }), gone)).toEqual({
       finalizedHeight: 3,
       divergent: 1,
@@ -55,7 +55,7 @@ describe('the comparison of replicas', () => {
     expect(await settled(gone, gone)).toEqual({ finalizedHeight: 0, divergent: 2 })
   })
 
-  it('does not count a replica that answers late, as on a busy machine', async () => {
+  it('does not count a replica as divergent just because it responds slowly', async () => {
     expect(await settled(replica(3, { 3: 'a' }), replica(3, { 3: 'a' }, 2_200))).toMatchObject({ divergent: 0 })
   })
 

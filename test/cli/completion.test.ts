@@ -24,7 +24,7 @@ it.each([
   expect(completed(...words)).toEqual(expected)
 })
 
-it('the completion command writes scripts for other shells, and refuses unknown shells', async () => {
+it('the completion command writes scripts for zsh and fish, and rejects an unknown shell', async () => {
   expect((await inProcess('completion', 'zsh')).stdout).toMatch(/^autoload/)
   expect((await inProcess('completion', 'fish')).stdout).toMatch(/^complete -c etalon -n .* -f -a up -d /)
   expect((await inProcess('completion', 'csh')).exit).toBe(2)

@@ -47,7 +47,7 @@ it('contexts can be listed and removed', async () => {
   expect(lastJson(await inProcess('context', 'list', '--json'))).toEqual({ current: null, contexts: {} })
 })
 
-it('an unusable context is refused', async () => {
+it('context add rejects an invalid name, an invalid URL, a missing genesis file and incomplete credentials', async () => {
   const add = (...options: string[]) => inProcess('context', 'add', ...options)
   expect((await add('Trial', '--url', URL, '--genesis', genesis)).exit).toBe(2)
   expect((await add('trial', '--url', 'nowhere', '--genesis', genesis)).exit).toBe(2)

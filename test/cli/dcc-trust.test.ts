@@ -47,7 +47,7 @@ describe('a signature', () => {
     })
   })
 
-  it("is verified with the signer's certificate, wherever it appears in the list", () => {
+  it("is verified whether the signer's certificate comes first or last in the certificate list", () => {
     const certificates = [authority.certificate, laboratory.certificate]
     for (const order of [certificates, [...certificates].reverse()]) {
       const { signature } = read(signedDcc(laboratory, { certificates: order }))
@@ -56,7 +56,7 @@ describe('a signature', () => {
     expect(stateOf(signedDcc(laboratory, { certificates: [authority.certificate] }))).toBe('invalid')
   })
 
-  it('may use an XPath filter that subtracts the signature, and no other filter', () => {
+  it('may use an XPath filter only to exclude the Signature element', () => {
     const filtered = signedDcc(laboratory, { filter: '/descendant::ds:Signature' })
     expect(stateOf(filtered)).toBe('valid')
     expect(stateOf(filtered.replace('20.05', '20.06'))).toBe('invalid')
@@ -95,7 +95,7 @@ describe('trust in the signer', () => {
     })
   })
 
-  it('needs a chain to a trust anchor, in which a laboratory cannot act as a CA', async () => {
+  it('requires a certificate chain to a trust anchor, with no laboratory acting as a CA', async () => {
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS))).toMatchObject({ state: 'trusted', anchor: 'CN=Authority' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], laboratory))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], await newSigner('Authority')))).toMatchObject({
@@ -114,7 +114,7 @@ describe('trust in the signer', () => {
     expect(trustOf(reported(signedDcc(short), FROM_MS + 11 * DAY_MS))).toMatchObject({ state: 'not-trusted' })
   })
 
-  it('ends with a revocation, except for signatures that are proven to be older', async () => {
+  it('ends when the certificate is revoked, except for signatures proven to predate the revocation', async () => {
     const list = await revocationList(authority, [laboratory], NOW_MS)
     const signed = signedDcc(laboratory)
     expect(trustOf(reported(signed, NOW_MS + 1, [list]))).toMatchObject({ state: 'not-trusted', revocation: 'revoked' })

@@ -171,7 +171,7 @@ describe('checkSignature', () => {
     expect(checkSignature(bytes).state).toBe('invalid')
   })
 
-  it('reports an invalid signature if it covers a certificate hidden in the file rather than the file itself', () => {
+  it('rejects a signature that refers to a certificate hidden in the file rather than to the file itself', () => {
     const text = file('signed-rsa').toString('utf8')
     const signature = /<ds:Signature[\s\S]*<\/ds:Signature>/.exec(text)?.[0] ?? ''
     const original = text.replace(signature, '').replace(/^<\?xml.*\?>\n/, '')

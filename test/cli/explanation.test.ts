@@ -33,7 +33,7 @@ it('the status explanation says which replicas are not voting, and when they wil
   ])
 })
 
-it('the status explanation reports how long a network has been stalled, with unresponsive addresses and halted replicas', () => {
+it('the status explanation reports when a network stalled, and lists unresponsive addresses and halted replicas', () => {
   const standing = { voting: 2, silentMembers: [lost, away], quorum: 'forming', noQuorumSinceMs: 0 } as const
   const halted = stateOf(3, { ...standing, health: 'halted', problem: 'replica/disk-full: The disk is full.' })
   const rows: readonly Row[] = [stateOf(0, standing), halted, { url: 'http://maker', error: 'client/unreachable' }]
@@ -92,7 +92,7 @@ it('the status explanation draws no conclusions from a replica that has just sta
   expect(explain([stateOf(0, early), stateOf(1)]).sentences[0]).toContain('Healthy: 4 of 4 replicas are voting')
 })
 
-describe('a replica that follows but does not vote', () => {
+describe('a replica that is only following the network', () => {
   const following: AbstainingMember = { replica: 3, organization: 'utility', why: 'following' }
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
@@ -117,7 +117,7 @@ describe('a replica that follows but does not vote', () => {
   })
 })
 
-it('the status explanation reports two processes sharing a key if any replica has noticed them, and ignores their statuses', () => {
+it("the status explanation reports two processes sharing a key, and ignores the affected replica's own status", () => {
   const misled = { voting: 1, quorum: 'forming', advice: 'Start the missing replicas.' } as const
   const { sentences } = explain([stateOf(0), stateOf(1, { twins: [2] }), stateOf(2, misled), stateOf(3)])
   expect(sentences).toEqual([

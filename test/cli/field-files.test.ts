@@ -25,7 +25,7 @@ describe('files from other programs', () => {
     ['base64', Buffer.from(record).toString('base64'), Buffer.from(spki).toString('base64')],
     ['colons', record, spki.replaceAll(/..(?!$)/g, '$&:')],
     ['binary-point', record, Buffer.from(key.compressed, 'hex')],
-  ])('get the same verdict as the clean file: %s', async (name, file, publicKey) => {
+  ])('pass verification despite their encoding: %s', async (name, file, publicKey) => {
     const { exit, stdout, stderr } = await verify(name, file, publicKey)
     expect([exit, stdout, stderr]).toEqual([0, expect.stringMatching(/^signature good/), ''])
   })

@@ -15,7 +15,7 @@ writeFileSync(at('key'), testKey('p256', 933).key)
 
 describe('a file on the command line', () => {
   it.each([0, 1, 65_535, 65_536, 1_200_000])(
-    'is read in full at a limit of %i bytes, and refused above that limit',
+    'is read in full if it exactly fills a limit of %i bytes, and rejected if it is one byte longer',
     (size) => {
       const bytes = randomBytes(size)
       writeFileSync(at('sized'), bytes)
@@ -58,7 +58,7 @@ describe('a file on the command line', () => {
     ['meter check-record', GENESIS],
     ['log verify-export', GENESIS],
     ['genesis', []],
-  ])('of 1 GiB is rejected as too large by etalon %s', async (command, options) => {
+  ])('is rejected as too large by etalon %s if its size is 1 GiB', async (command, options) => {
     writeFileSync(at('large'), '')
     truncateSync(at('large'), 2 ** 30)
     const outcome = await inProcess(...command.split(' '), at('large'), ...options, '--json')

@@ -91,7 +91,7 @@ describe('the admin key in a genesis', () => {
     expect(await verdicts('added')).toEqual(all('ok'))
   })
 
-  it('causes only a warning if the folder was created by an earlier release', async () => {
+  it("causes only a warning if it does not match, provided that an earlier release created the founder's folder", async () => {
     await found('old', () => [stranger])
     edit<object>(at('old', 'config.json'), (config) => ({ ...config, foundingAdminKey: undefined }))
     expect(await verdicts('old')).toEqual(all('warning'))
@@ -146,7 +146,7 @@ describe("a founder's listen addresses", () => {
     ['--address', '/ip4/a.example/tcp/1'],
     ['--api-port', '0'],
     ['--api-reads', 'all'],
-  ])('are validated before any file is written, as are the API options: %s %s', async (...wrong) => {
+  ])('and API options are validated before any file is written: %s %s', async (...wrong) => {
     const refused = await init('wrong', '--replica-id', '0', '--address', '/ip6/::1/tcp/1', ...wrong)
     expect([refused.exit, existsSync(at('wrong'))]).toEqual([2, false])
   })

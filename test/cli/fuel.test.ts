@@ -81,7 +81,7 @@ describe('etalon fuel', () => {
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/exists')])
   })
 
-  it('rejects a file that is not an opening', async () => {
+  it('refuses to reveal a file that is not the opening of a commitment', async () => {
     const key = await vehicleKey()
     const refused = await inProcess('fuel', 'reveal', key, '--key', key, ...NETWORK)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('is not the opening of a commitment')])

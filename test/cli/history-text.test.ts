@@ -42,7 +42,7 @@ it('the status lists the replicas that hold the whole history, and the blocks th
   expect(historyLines([nmi])).toEqual([])
 })
 
-it('the history holders and gaps are also exported as metrics', async () => {
+it('the metrics show which replicas hold the whole history, and how many blocks are missing', async () => {
   const registry = new Registry()
   const history = { ...filling, pruneWait: pruning.pruneWait }
   historyGauges(registry, { replica: { status: () => ({ history }) } } as unknown as ApiModules)

@@ -52,7 +52,7 @@ describe('etalon init --dev', () => {
     expect(again.stderr).toContain('error init/exists')
   })
 
-  it('is not implied by a bare `etalon init`, which lists the alternatives, and rejects an invalid replica count or port', async () => {
+  it('must be requested explicitly, and rejects an invalid replica count or port', async () => {
     const bare = await inProcess('init')
     expect(bare.exit).toBe(2)
     expect(bare.stderr).toContain('etalon init organization')

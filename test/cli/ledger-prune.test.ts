@@ -26,7 +26,7 @@ it('pruning keeps the blocks in the dedup window, which other replicas may need'
   expect((await command('--keep', '0')).exit).toBe(2)
 })
 
-it('pruning removes all older blocks, and leaves a valid ledger', async () => {
+it('pruning removes all but the requested number of newest blocks, and leaves a valid ledger', async () => {
   const config = readConfig(files.path('config.json'))
   const { genesisDocument: genesis } = config
   const parameters = { ...genesis.parameters, dedupWindowMs: 0, window: 1 }

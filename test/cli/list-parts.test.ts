@@ -24,7 +24,7 @@ import { temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 
-describe('a table that is read in chunks', () => {
+describe('the chunked table reader', () => {
   async function rowsIn(file: TableFile): Promise<Row[]> {
     const rows: Row[] = []
     for await (const row of file.rows()) rows.push(row)
@@ -35,7 +35,7 @@ describe('a table that is read in chunks', () => {
     return TableFile.open(at('table.csv'))
   }
 
-  it.each(['utf8', 'utf16le', 'latin1'] as const)('yields the same rows as the full text in %s', async (encoding) => {
+  it.each(['utf8', 'utf16le', 'latin1'] as const)('yields the same rows as parsing the whole %s file at once', async (encoding) => {
     const row = `m;"${'x'.repeat(1_000)}\r\nb"\r\n`
     const head = `id;note\r\n${row.repeat(250)}m;`
     // A line break spans two pieces, and only the second piece shows that the text is not ASCII.
@@ -45,14 +45,14 @@ describe('a table that is read in chunks', () => {
     expect(rows.at(-1)).toEqual({ line: 503, cells: ['Zähler', 'ü'] })
   })
 
-  it('reports the line of an unclosed quote, without unbounded reading', async () => {
+  it('reports the line of an unclosed quote, and gives up once the row exceeds the length limit', async () => {
     await expect(rowsIn(await open('id,key\na,b\nc,"d\ne,f\n'))).rejects.toThrow('line 3: a quote is not closed')
     await expect(rowsIn(await open(`id,key\nc,"d\n${'e,f\n'.repeat(20_000)}`))).rejects.toThrow(
       'line 2: the row has more',
     )
   })
 
-  it('refuses a file that changes between two passes, and a folder', async () => {
+  it('rejects a folder, and a file that has changed since it was opened', async () => {
     const file = await open('id\na\n')
     appendFileSync(file.path, 'b\n')
     await expect(rowsIn(file)).rejects.toThrow('it changed while it was read')
@@ -60,7 +60,7 @@ describe('a table that is read in chunks', () => {
   })
 })
 
-it('a report cell cannot start a formula, and round-trips unchanged', () => {
+it('a CSV report cell is escaped so that spreadsheets cannot treat it as a formula, and round-trips unchanged', () => {
   const text = fc.string({ unit: fc.constantFrom(...'=+-@\'",;\t\n 01.ea'), maxLength: 8 })
   fc.assert(
     fc.property(text, (cell) => {
@@ -127,7 +127,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('when stopped after the response %j, reports the call as %s', async (answer, kind) => {
+  ])('that is stopped after the response %j reports the call as %s', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer

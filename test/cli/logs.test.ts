@@ -14,7 +14,7 @@ const READABLE = '2026-03-01T12:00:00.000Z info  replica 2: a block is final · 
 
 afterEach(() => vi.restoreAllMocks())
 
-it('etalon logs prints the time, level, message and fields, and passes other lines through unchanged', async () => {
+it("etalon logs prints each entry's time, level, message and fields, and passes non-JSON lines through unchanged", async () => {
   writeFileSync(at('log'), LINES.join('\n'))
   const shown = await inProcess('logs', at('log'))
   expect(shown.stdout.split('\n')).toEqual([

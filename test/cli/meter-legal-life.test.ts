@@ -72,7 +72,7 @@ afterAll(async () => {
 
 const anchor = (record: string, meter = 1) => by('utility', 'meter', 'anchor', `m-${meter}`, record)
 
-it('etalon meter correct-endorsement makes earlier readings valid for a fleet that was endorsed without a start time', async () => {
+it('etalon meter correct-endorsement backdates the endorsements of a list of meters, making earlier readings valid', async () => {
   const attested = await by('notified', 'meter', 'import', list, '--curve', 'p256', '--attest', 'register')
   expect(attested.stderr).toContain('without --since, records from before this endorsement are not valid')
   expect((await anchor(reading(1, 1))).stderr).toContain('pki/not-endorsed')
@@ -119,7 +119,7 @@ it('etalon meter records a meter exchange, and corrects a serial number', async 
   expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
-it("etalon meter accepts the former operator's records with unsigned counters only if they were anchored before the transfer", async () => {
+it("a former operator's record with an unsigned counter verifies only if it was anchored before the meter's transfer", async () => {
   const record = { format: 'fabpki', message: '42', signature: keyOf(2).sign('42') } as const
   const before = await inFleet('utility', 2, { ...record, counter: 1 })
   await twice('utility', 1, 'transfer', '--list', file('m-2'), '--to', 'nmi')

@@ -22,7 +22,7 @@ describe('etalon', () => {
     expect((await inProcess('verify', 'a', 'b')).exit).toBe(2)
   })
 
-  it('lists every command once under a heading, the common ones first, each on one line', async () => {
+  it('lists each command once in its help, one per line and grouped under headings, with the common commands first', async () => {
     const { stdout } = await inProcess('--help')
     const groups = stdout
       .slice(stdout.indexOf('Common commands:'), stdout.indexOf('\nFirst steps:'))
@@ -40,7 +40,7 @@ describe('etalon', () => {
     expect(stdout).not.toContain('\nCommands:')
   })
 
-  it('prints errors on standard error, and with --json as JSON', async () => {
+  it('prints errors on standard error, and as JSON if --json is given', async () => {
     const args = ['verify', at('nowhere.json'), '--genesis', at('nowhere.json')]
     const plain = await inProcess(...args)
     expect(plain.exit).toBe(2)

@@ -60,7 +60,7 @@ describe('the safe-to-stop check', () => {
     )
   })
 
-  it('requires all statuses to come from the same replica', () => {
+  it('reports unsafe if successive polls are answered by different replicas', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { replica: 1 })])).toBe('pending unsafe')
   })
 

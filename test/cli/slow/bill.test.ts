@@ -66,7 +66,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('counter-gap: 3 records are missing after 1 Mar 2026, 05:00: numbers 31 to 33.')
   })
 
-  it('fails if the bill cannot be decided', async () => {
+  it('fails if it cannot decide whether the bill matches', async () => {
     const cut = await verify(withGap(), '--billed', '2 kWh', '--to', '2026-03-01T07:00:00Z')
     expect([cut.exit, cut.title]).toEqual([1, 'valid, but INCOMPLETE; the bill is NOT DECIDED'])
     const other = await verify(GOOD, '--billed', '28.8 kWh', '--register', '2.8.0')
@@ -79,7 +79,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('wrong or unreadable on 1 record (1 Mar 2026, 16:00)')
   })
 
-  it('fails for a forged record, even if the bill states the energy between the genuine readings', async () => {
+  it('fails for a forged record, even if the bill matches the genuine readings', async () => {
     expect((await verify(GOOD, '--billed', '28.8 kWh')).exit).toBe(0)
     const { exit, title } = await verify(withForgery(), '--billed', '28.8 kWh')
     expect([exit, title]).toEqual([1, 'NOT VALID; the bill is NOT DECIDED'])
@@ -133,7 +133,7 @@ describe('etalon verify SERIES', () => {
     ['proof/not-proven', GOOD.replace('4730.6', '4730.5')],
     ['proof/not-a-proof', GOOD.slice(0, -100)],
     ['release/newer', GOOD.replace('etalon-series-1', 'etalon-series-2')],
-  ])('fails with %s', async (code, file) => {
+  ])('fails with %s for an altered or truncated file', async (code, file) => {
     const outcome = await verify(file, '--json')
     expect([outcome.exit, lastJson(outcome)]).toMatchObject([1, { error: { code } }])
   })
@@ -164,7 +164,7 @@ describe('the page for a series', () => {
     expect(page.slice(page.indexOf('<main>'))).not.toMatch(/\b(?:the|record|undefined)\b|[{}]/i)
   })
 
-  it('has a message for each finding in each language, and each message includes all its values', () => {
+  it('has a message for each finding in each language, with the same placeholders in every translation', () => {
     const values = { timeMs: START_MS, counter: 7, count: 2, register: '1.8.0', instrument: 'a', serial: 'b' }
     for (const code of Object.keys(SERIES_FINDINGS)) {
       const texts = LANGUAGES.map((it) => findingText({ code, ...values }, new Wording(it, ENGLISH.zone)))
@@ -211,7 +211,7 @@ describe('the page for a series', () => {
     expect(page).toContain('9.6 kWh</span> for the part of the period in which this meter was in place')
   })
 
-  it("asks for the other meter's file only if that file is missing", async () => {
+  it("asks for the replacement meter's file only if it was not supplied", async () => {
     const [noonMs, toMs] = [START_MS + 12 * HOUR_MS, START_MS + DAY_MS]
     const old = new Meter().readAll(START_MS, noonMs, HOUR_MS).event('exchanged', noonMs, { successor: 'meter-8' })
     const next = new Meter('meter-8')

@@ -96,7 +96,7 @@ describe('etalon code run with a program', () => {
   const runModule = (file: Uint8Array, rawData: string, ...flags: readonly string[]) =>
     inProcess('code', 'run', write('program.wasm', file), write('raw', rawData), '--json', ...flags)
 
-  it('shows the logs and the source lines of JavaScript', async () => {
+  it('shows the logs and a source-mapped stack trace if a JavaScript program fails', async () => {
     const ran = await run('{"gram":1}', '--attested', '--json')
     expect(ran.stderr).toMatch(/the tare is 173.*at netOf \(.*parts\/index\.ts:4:/s)
     expect(ran.stderr).not.toContain('\u001b')
@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('falls back to no profile if the program uses tail calls, but refuses the program if it also uses another excluded feature', async () => {
+  it('runs it without a profile if it uses tail calls, but rejects it if it also uses another excluded feature', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({
@@ -149,7 +149,7 @@ describe('etalon code run with a program', () => {
   })
 
   it.skipIf(!hasClang)(
-    'runs a program that clang built with -mtail-call, unless it also uses relaxed SIMD',
+    'accepts the output of clang -mtail-call, unless it also uses relaxed SIMD',
     async () => {
       // Ordinary calls would overflow the stack at this depth.
       const source = String.raw`#include <stdio.h>

@@ -131,7 +131,7 @@ it.skipIf(!isInstalled)('the dashboard shows the proposal, the contract and a ca
   await shows('notes/added')
 })
 
-it('the CLI retires a deployed contract, after which a backup replays without the code file', async () => {
+it('the CLI retires a deployed contract, and a restored backup of the ledger still replays', async () => {
   expect((await by('maker', 'org', 'propose', 'retire', 'notes')).stdout).toContain('proposal 1: retire notes')
   await by('nmi', 'org', 'vote', '1', '--approve')
   expect((await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"a"}')).stderr).toContain('runtime/unknown-')

@@ -143,7 +143,7 @@ describe('the certificate chain search', () => {
     expect(verdictOf(judge(filesOf(plan)))).toBe('revoked')
   })
 
-  it('rejects a certificate that names the anchor, but is signed with another key', () => {
+  it('rejects a certificate that names the trust anchor as its issuer, but is signed with another key', () => {
     const plan = planOf(2)
     const { anchor } = filesOf(plan)
     plan.anchor.keys = ecKeys()
@@ -152,7 +152,7 @@ describe('the certificate chain search', () => {
 })
 
 describe('a revocation list', () => {
-  it('covers an earlier signature, unless the certificate has since expired and may have been dropped from the list', () => {
+  it('applies to an earlier signature, unless the certificate has since expired and so may no longer be listed', () => {
     const plan = planOf(3)
     const earlierMs = AT_MS - 50 * DAY_MS
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')

@@ -98,7 +98,7 @@ describe.skipIf(!hasXmlsec)('certificates that xmlsec1 signed', () => {
   })
 
   it.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-    'get the same verdicts as from xmlsec1 (seed %i)',
+    'get the same verdict from etalon and xmlsec1, before and after various edits (seed %i)',
     (seed) => {
       const random = new Random(seed)
       const content = CONTENT.filter(() => random.chance(0.6)).join('')

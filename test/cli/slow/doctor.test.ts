@@ -45,7 +45,7 @@ async function examine(
   return { exit: outcome.exit, bad, result }
 }
 
-it('etalon doctor does not warn about the configs that `up` writes, although they list only the replicas that have run', async () => {
+it('etalon doctor accepts the configs that `up` writes, although they omit peers that have never started', async () => {
   const configOf = (organization: string): string => at('up', organization, 'config.json')
   const up = async (): Promise<readonly string[]> => {
     const { exit, stderr } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
@@ -135,7 +135,7 @@ const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ ad
 it.for([
   ['a certificate for a host name', '127.0.0.1', true, undefined],
   ['the address ::1', '::1', false, undefined],
-  ['a port that it chose itself', '127.0.0.1', true, 0],
+  ['an automatically assigned port', '127.0.0.1', true, 0],
 ] as const)('etalon doctor finds a running replica with %s', async ([, host, hasTls, port], { skip }) => {
   skip(host === '::1' && !hasIpv6, 'this machine has no IPv6')
   const files = await RealNode.create()
@@ -152,7 +152,7 @@ it.for([
   }
 })
 
-it("etalon doctor detects another network's genesis, both from the peers and from the data folder", async () => {
+it('etalon doctor detects a wrong genesis file by comparing it with both the peers and the data folder', async () => {
   const network = await RealNetwork.create(4)
   const at = (...names: string[]) => join(network.folder, 'network', ...names)
   const config = at('utility', 'config.json')
@@ -189,7 +189,7 @@ it('etalon doctor counts the members of the current view, not those of the genes
   expect([isGood, text]).toEqual([false, expect.stringMatching(/^2 of 4 peers answer \(3 needed\); no answer from/)])
 })
 
-it('etalon doctor reports that a process has locked the data folder if the replica does not respond', async () => {
+it('etalon doctor reports a process that holds the lock on the data folder but does not respond', async () => {
   const files = await RealNode.create()
   const ledger = await openConfiguredLedger(readConfig(files.path('config.json')))
   try {

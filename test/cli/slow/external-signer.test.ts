@@ -53,13 +53,13 @@ afterAll(async () => {
   await cluster?.stop()
 })
 
-describe('a signature with a high s', () => {
+describe('a high-S ECDSA signature', () => {
   it.each<[string, ClientSigner]>([
     ['r || s', device],
     ['DER', deviceOf(secret, 'der')],
     ['a promise', { ...device, sign: async (statement) => device.sign(statement) }],
   ])(
-    'that the signer returns as %s is normalized to low s for transactions, reads and other statements',
+    'is normalized for transactions, reads and other statements if the signer returns it as %s',
     async (_, signer) => {
       const client = clientOf(signer)
       const { status, transaction } = await client.submit('logbook', 'append', NOTE)
@@ -87,7 +87,7 @@ describe('a signature with a high s', () => {
     expect([await statusWith(device), await statusWith(p256Signer(secret))]).toEqual([401, 200])
   })
 
-  it("is normalized to low s in a proposed organization's file", async () => {
+  it('is normalized when it is read from the file of an organization proposed for admission', async () => {
     const { keyType, publicKey, sign } = deviceOf(p256.utils.randomSecretKey())
     const members = [{ name: 'admin', keyType, publicKey, kind: 'admin' }]
     const organization = { id: 'lab', name: 'Lab', roles: ['nmi'], members }
@@ -105,7 +105,7 @@ describe('the ETALON_SIGNER command', () => {
     return inProcess('tx', 'submit', 'logbook', 'append', JSON.stringify(NOTE), '--key', key, '--json')
   }
 
-  it('may return a signature with a high s', async () => {
+  it('may return a high-S ECDSA signature', async () => {
     const program = `import { p256 } from "@noble/curves/nist.js"
       import { buffer } from "node:stream/consumers"
       const { r, s } = p256.Signature.fromBytes(p256.sign(await buffer(process.stdin), Buffer.from("${toHex(secret)}", "hex")))
@@ -119,7 +119,7 @@ describe('the ETALON_SIGNER command', () => {
     ['PIN=secret; echo wrong PIN >&2; exit 3', 'exited with 3: wrong PIN'],
     ['echo text', 'printed 5 bytes that are not a valid signature'],
   ])(
-    'is reported with the cause if it fails, without revealing secrets in its command line: %s',
+    'fails with an error that gives the cause but no secrets from the command line: %s',
     async (command, text) => {
       const { exit, stdout, stderr } = await submit(command)
       expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])

@@ -171,7 +171,7 @@ describe('`etalon fuel pool`', () => {
     expect((await pool(files, '--product', 'a=diesel')).rows[0].product).toBe('diesel')
   })
 
-  it('numbers the members by their first refuel, because folder order would reveal their names', async () => {
+  it('numbers members by the date of their first refuel, so that the numbering gives no clue to their names', async () => {
     const from = (day) => fuelio([`2026-01-${day} 08:00,1500,40,1,,,,,0,110`])
     const { rows, stdout } = await pool({ 'adams/a.csv': from(20), 'baker/a.csv': from(30), 'clark/a.csv': from(10) })
     expect(rows.map(({ member, date }) => `${member} ${date.slice(8, 10)}`)).toEqual(['m1 10', 'm2 20', 'm3 30'])
@@ -207,7 +207,7 @@ describe('`etalon fuel pool`', () => {
     ['299', [''], /the kind of "Fuelio 299"/],
     ['new', [''], /the kind of "Fuelio new"/],
     ['298', ['diesel'], /OBD logs$/],
-  ])("never guesses the product of Fuelio's code %s", async (code, products, lacks) => {
+  ])("maps Fuelio's fuel code %s to a product only if the mapping is known", async (code, products, lacks) => {
     const files = { 'a/a.csv': fuelio([`2026-01-16 08:00,1600,10,1,,,,,0,${code}`, ROWS[2]]) }
     const outcome = await pool(files, '--json', '--product', 'Fuelio 298=diesel')
     expect(outcome.rows.map(({ product }) => product)).toEqual(['diesel', ...products])
@@ -246,7 +246,7 @@ describe('`etalon fuel pool`', () => {
     expect([outcome.exit, outcome.rows.length > 1, lacksOf(outcome)]).toEqual([0, true, expect.stringMatching(lacks)])
   })
 
-  it('reads the only table in a backup, but skips a backup with two tables and a folder with two cars', async () => {
+  it('reads a ZIP backup with one table, but skips a backup with two tables and a folder with two cars', async () => {
     const { rows, stderr } = await pool({
       'a/backup.zip': zipOf({ 'sync.csv': fuelio(ROWS), 'pictures.data': 'x', 'info.txt': 'x' }),
       'b/backup.zip': zipOf({ '1.csv': AUTUMN, '2.csv': AUTUMN }),
@@ -259,7 +259,7 @@ describe('`etalon fuel pool`', () => {
     )
   })
 
-  it('does not count distance across a skipped export', async () => {
+  it('treats an unreadable export as a gap, and does not count the distance across it', async () => {
     const { rows } = await pool({
       'a/1.csv': fuelio(ROWS.slice(2)),
       'a/2.csv': '\0',
@@ -322,7 +322,7 @@ describe("a club's survey", () => {
   it.each([
     ['accuse a station', 0, 0.4, 'inconclusive'],
     ['cover up a shortage', 0.1, -0.4, 'lead'],
-  ])('does not let a member with invented refuels %s', async (_, shortage, claimed, verdict) => {
+  ])('does not let a member use fabricated refuels to %s', async (_, shortage, claimed, verdict) => {
     const honest = await resultOf(members(6, shortage))
     const found = await resultOf([...members(6, shortage), ...invented(claimed)])
     expect(found.verdict).toBe(verdict)
@@ -351,7 +351,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it('is not selected merely because a statement has a member column, and its pooled file cannot be joined with a second file', async () => {
+  it('requires a pool file, not just a member column, and accepts no additional files', async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

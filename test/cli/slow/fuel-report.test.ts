@@ -78,8 +78,8 @@ it('a report that needs per-file options can be reproduced after its files are r
   expect(await repeat(at('joined-nmi.json'), ...contents.map(file).reverse())).toEqual([0, null])
 })
 
-describe('a station that bills 30 L and delivers 27 L', () => {
-  it('is detected even if its owner never registers it, or registers it and declares the volume actually delivered', async () => {
+describe('a station that under-delivers by 10 %', () => {
+  it('is flagged whether its owner never registers it, or registers it and declares the true volume', async () => {
     await list('town')
     const [nmi, owner] = [network.client(0, 0), network.client(0, 7)]
     await nmi.submit('fuel', 'openRegion', { region: 'town', country: 'br' })
@@ -173,7 +173,7 @@ describe('etalon fuel report', () => {
     })
   })
 
-  it('publishes a station whose address differs from the list only after the fleet has confirmed the match, and remembers the match', async () => {
+  it('counts refuels at an unrecognized address only once the fleet confirms the station, and remembers the match', async () => {
     await list('b')
     const text = withRows(statement(), (cells, i) =>
       cells[3] === SHORT && i % 2 === 0 ? cells.with(4, '=Comet').with(5, 'Airport Rd') : undefined,
@@ -214,7 +214,7 @@ describe('etalon fuel report', () => {
     expect(await repeat(at('d-nmi.json'), path)).toEqual([0, null])
   })
 
-  it("warns before replacing stronger evidence or another reporter's evidence", async () => {
+  it("warns if a result conflicts with the fleet's stronger or newer result, or duplicates another fleet's figures", async () => {
     await list('e')
     await report('nmi', 'e', file(statement()), '--submit')
     const warnings = async (fleet: string, text: string, ...more: string[]) =>
@@ -301,7 +301,7 @@ describe('etalon fuel repeat', () => {
   })
 })
 
-it("after all these reports, the ledger's bytes contain no licence plate, driver or refuel time", async () => {
+it('the ledger contains no licence plate, driver or refuel time after fuel reports are submitted', async () => {
   await network.cluster.stop()
   const folder = join(network.cluster.folder, 'nmi', 'data')
   const parts: Buffer[] = []
