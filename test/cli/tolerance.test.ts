@@ -29,7 +29,7 @@ it.each([
   ],
   ['the last replica is removed, which the contract refuses', 1, [remove(0)], [], []],
 ])(
-  'the CLI gives the expected fault tolerance warnings for a replica change: %s',
+  'the CLI warns only if a replica change would reduce fault tolerance or stop the network: %s',
   (_, n, changes, silent, expected) => {
     const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
     expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)

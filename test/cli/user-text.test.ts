@@ -28,7 +28,7 @@ describe.each(CODES)('a string containing U+%s', (code) => {
   const text = `a${String.fromCharCode(Number.parseInt(code, 16))}b`
   const shown = `a\\u${code}b`
 
-  it('cannot break out of its cell, title or sentence', () => {
+  it('is escaped in table cells, titles and running text', () => {
     expect(
       columns([
         [text, 'x'],
@@ -62,7 +62,7 @@ describe('a serial number with a line break', () => {
     expect(stdout).toContain('7\\u000a  signature  good\\u202e\\u009b\n')
   })
 
-  it('keeps its value in JSON, where it is escaped too', async () => {
+  it('is escaped in JSON output, and parses back to the same value', async () => {
     const outcome = await verify('--json')
     expect(lastJson(outcome).serials).toEqual([serial])
     expect(outcome.stdout).toMatch(/^[ -~]+\n$/)
@@ -75,7 +75,7 @@ it('an error stays on two lines, even if it quotes a string with a line break', 
 })
 
 it.each(['good', 'bad', 'malformed', 'not-checked'])(
-  'a finding describes a signature as good only if it is valid: %s',
+  'the text for a non-DER signature says "good" only if the signature is valid (verdict: %s)',
   (verdict) => {
     const quality = { findings: ['signature-not-der'] }
     const text = columns(verdictRows({ key: 1, cryptographic: { verdict }, legal: null, knownAtHeight: null, quality }))

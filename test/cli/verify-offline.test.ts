@@ -83,7 +83,7 @@ describe('containers of signed records', () => {
     expect(records[0]).toMatchObject({ cryptographic: { verdict: 'good' }, counter: 1 })
   })
 
-  it('fail verification if one record is in an unsupported format, and produce a note if they state a different key', async () => {
+  it('fail if a record has an unsupported format, but only get a note if they state a different public key', async () => {
     const unknown = '<value><signedData format="NEW">?</signedData></value>'
     const mixed = await verify(`<values>${value('OCMF')}${unknown}</values>`)
     expect([mixed.exit, mixed.stdout]).toEqual([
@@ -96,7 +96,7 @@ describe('containers of signed records', () => {
   })
 })
 
-describe('records in other formats', () => {
+describe('records in formats other than OCMF', () => {
   const weak = testKey('secp192r1', 923)
   const offline = (text: string, ...more: readonly string[]) => inProcess('meter', 'verify', text, ...more)
 
@@ -113,13 +113,13 @@ describe('records in other formats', () => {
     }
   })
 
-  it('show the local time as signed if the signature does not cover the zone', async () => {
+  it('are shown in local time if the signature does not cover the time zone', async () => {
     const { stdout } = await offline(mennekesXml(weak).replaceAll('+01:00', '+03:00'))
     expect(stdout).toContain('zone-not-signed: The signature covers the local time, but not its time zone.')
     expect(stdout).toMatch(/reading +2026-03-01T10:30:00.000 local time {2}E/)
   })
 
-  it('are verified with the key that they state, and the output warns that this proves little', async () => {
+  it('are checked against their embedded key if no key is given, with a warning that its owner is unproven', async () => {
     const { exit, stdout } = await offline(pcdfRecord(key))
     const first = /^signature matches the key in the file\n {2}not proven +whose key it is: .* --public-key, or use/
     expect([exit, stdout]).toEqual([0, expect.stringMatching(first)])
@@ -154,7 +154,7 @@ describe('records in other formats', () => {
     expect(records.map(({ quality }) => quality.findings.includes('value-decreasing'))).toEqual([false, true])
   })
 
-  it('are rejected if the input is neither a record nor a container', async () => {
+  it('are rejected if their format is not recognized', async () => {
     expect((await offline('charger-1')).exit).toBe(2)
     const nonsense = await offline('nonsense', '--public-key', at('weak'))
     expect([nonsense.exit, nonsense.stdout]).toEqual([1, expect.stringContaining('it is in no known format')])

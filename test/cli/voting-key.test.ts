@@ -18,7 +18,7 @@ const votes = async (file: string, address: string) => {
   return [json.votes, /votes +(.*)/.exec(stdout)?.[1]]
 }
 
-it('etalon keys show identifies the key that votes in the current view, or reports that it is unknown', async () => {
+it('etalon keys show says which key in the file votes in the current view, or "unknown" if no replica responds', async () => {
   const own = files.path('keys.json')
   const key = lastJson(await inProcess('keys', 'show', own, '--url', url, '--json')).consensusKey
   const { network } = (await (await fetch(`${url}/v1/status`)).json()) as { readonly network: string }

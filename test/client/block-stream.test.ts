@@ -111,7 +111,7 @@ describe('client.blocks', () => {
     },
   )
 
-  it('when called with positional arguments, waits through an outage, unless all but one of the addresses report the block as pruned', async () => {
+  it("with positional arguments waits out a replica's outage, unless all the other replicas have pruned the block", async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

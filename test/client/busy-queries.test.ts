@@ -29,13 +29,13 @@ function clientOf(...answers: readonly (() => Response)[]) {
 describe.each(['query', 'confirmedQuery'] as const)('%s', (method) => {
   const ask = (client: EtalonClient): Promise<unknown> => client[method]('probe', 'ask', {})
 
-  it('waits as long as a busy replica asks, with a minimum delay', async () => {
+  it('waits for the delay that a busy replica requests, but for at least 50 ms', async () => {
     const { client, pauses } = clientOf(busy(1_000), busy(0), ANSWER)
     expect(await ask(client)).toEqual(method === 'query' ? 7 : expect.objectContaining({ value: 7 }))
     expect(pauses).toEqual([1_000, 50])
   })
 
-  it('gives up before its timeout', async () => {
+  it('stops retrying a busy replica before the timeout expires', async () => {
     const { client, pauses } = clientOf(busy(1_000))
     await expect(ask(client)).rejects.toMatchObject({ code: method === 'query' ? 'replica/busy' : 'client/no-quorum' })
     expect(pauses).toEqual([1_000, 1_000, 1_000])

@@ -20,16 +20,16 @@ async function pausesOf(limits: RetryLimits, ...askedMs: readonly number[]): Pro
   return pauses
 }
 
-it('a busy retry pauses for as long as the replica asks, within fixed bounds', async () => {
+it('the retry loop pauses for as long as a busy replica requests, within the configured bounds', async () => {
   expect(await pausesOf({}, 0, -5, 700, 60_000)).toEqual([50, 50, 700, 60_000])
   expect(await pausesOf({ pauseMsMin: 250, pauseMsMax: 5_000 }, 0, 700, 60_000)).toEqual([250, 700, 5_000])
 })
 
-it('a busy retry does not start a pause that would end at or after the deadline', async () => {
+it('the retry loop does not start a pause that would end at or after the deadline', async () => {
   expect(await pausesOf({ endMs: 300 }, 100, 100, 100, 100)).toEqual([100, 100])
 })
 
-it('a busy retry ends its pause when the signal aborts, and does not pause again', async () => {
+it('the retry loop ends its pause when the signal aborts, and does not pause again', async () => {
   const stop = new AbortController()
   const waiting = waitToRetry(3_600_000, { signal: stop.signal })
   stop.abort()
@@ -47,7 +47,7 @@ it.each([
   for (const pauseMs of pauses) expect(Math.abs(pauseMs - meanMs)).toBeLessThanOrEqual(meanMs / 2)
 })
 
-it('a busy retry uses the shortest requested delay, and is skipped if enough other replicas agree on a refusal', () => {
+it('busyMs returns the shortest delay that a busy replica requests, or undefined if enough replicas refuse', () => {
   const attempt = (code: string, retryAfterMs: number) => {
     return { url: code, error: EtalonError.reported(code, code), elsewhere: code === 'replica/busy', retryAfterMs }
   }

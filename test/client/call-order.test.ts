@@ -53,7 +53,7 @@ it.each<[string, Partial<ClientOptions>]>([
   expect(places).toEqual(places.toSorted((a, b) => a - b))
 })
 
-it('later calls can overtake a resent call, unless its receipt is awaited', async () => {
+it('a later call can overtake a retried call, unless the caller waits for the first receipt', async () => {
   let isBusy = (): boolean => false
   const client = clientOf({
     urls: urls.slice(0, 1),

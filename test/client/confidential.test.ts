@@ -73,7 +73,7 @@ describe('an envelope', () => {
     expect(codeOf(() => openEnvelope(network, text, maker.secretKey))).toBe(code)
   })
 
-  it('rejects field names with line breaks', () => {
+  it('cannot be sealed if a field name contains a line break', () => {
     expect(codeOf(() => sealDocument(place, [{ name: 'a\nb', value: 'c' }], []))).toBe('confidential/bad-field')
   })
 })

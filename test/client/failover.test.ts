@@ -6,7 +6,7 @@ import { inTurn } from '../../src/client/transport/failover.js'
 const up = (name: string) => async () => name
 const down = (name: string) => () => Promise.reject(new Error(name))
 
-it('failover skips a replica that is down, and resumes after the last replica used', async () => {
+it('failover rotates through the replicas, skipping any that are down', async () => {
   const open = inTurn([up('a'), down('b'), up('c')])
   expect([await open(), await open(), await open()]).toEqual(['a', 'c', 'a'])
 })

@@ -137,8 +137,8 @@ describe('anchorRecords', () => {
   })
 })
 
-describe('the proof for a record in a fleet batch', () => {
-  it("shows the record's signature and key, and states that the counter was not checked", () => {
+describe('a fleet record proof', () => {
+  it("confirms the record's signature and the key's entitlement, and states that the counter was not checked", () => {
     for (const [index, entry] of entries.slice(0, 4).entries()) {
       expect(read(files[index])).toMatchObject({
         ...entry,
@@ -181,18 +181,18 @@ describe('the proof for a record in a fleet batch', () => {
     ['an extra JSON member', () => ({ note: 'paid' }), 'the member note is not covered'],
     ['an extra JSON member in the record', () => withRecord({ unit: 'MWh' }), 'the member unit is not covered'],
     ['a key number as text', () => ({ key: '1' }), 'not a record of a fleet batch'],
-  ])('is refused with %s', (_, change, message) => {
+  ])('is rejected if it is edited to contain %s', (_, change, message) => {
     expect(() => read(changed(change()))).toThrow(message)
   })
 
-  it('cannot pose as a record whose counter the ledger checked', () => {
+  it('cannot be passed off as a proof for a single-instrument batch, whose counters the ledger checks', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, files[1] ?? '')).toThrow('not a record of a batch')
     const { record, index, path, receipt, state } = JSON.parse(files[1] ?? '')
     const old = JSON.stringify({ format: 'etalon-batch-record-1', record, index, path, receipt, instrument: state })
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('is undecided with a state proof older than the batch, and leaves the signature unchecked without a state proof', async () => {
+  it('is undecided if its state proof predates the batch, and skips the signature check if it has no state proof', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')

@@ -37,7 +37,7 @@ it('a fresh read works on a network without blocks, and does not create a block'
   for (const id of [0, 1, 2, 3]) expect(network.get(id).replica.status()).toMatchObject({ executed: 0, waiting: 0 })
 })
 
-describe('fresh reads after a write that one replica lacks and another hides', () => {
+describe('fresh reads', () => {
   let before: Recording
   let receipt: VerifiedReceipt
   const unlucky = () => clientOf(liar(before, 0), lagging(before, 1), live(2), live(3))
@@ -63,7 +63,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
       'stateFile',
       async (client, options) => readStateFile(client.light, nativeSuite.sha256, await client.stateFile(key, options)),
     ],
-  ])('%s sees the write only with `fresh`', async (_, read) => {
+  ])('through %s see a write that ordinary reads miss because one replica lags and another lies', async (_, read) => {
     const seen = (fresh: boolean) => read(unlucky(), { fresh }).then((it) => JSON.stringify(it), String)
     expect(await seen(false)).not.toContain('"name":"late"')
     expect(await seen(true)).toContain('"name":"late"')
@@ -78,7 +78,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
     expect(await client.receipt(receipt.transaction, FRESH)).toMatchObject({ height: receipt.height })
   })
 
-  it('do not propagate a height claimed by a lying replica', async () => {
+  it('do not use the height that a lying replica claims as their minHeight', async () => {
     const demanded = new Set<string | null>()
     const watched = (id: number) =>
       answering(id, (url, init) => {
@@ -157,7 +157,7 @@ describe('fresh reads after a write that one replica lacks and another hides', (
   })
 })
 
-describe('a fresh read while the state is changing', () => {
+describe('a fresh read of changing state', () => {
   /** Three replicas that each give another result, until they have been asked so often. A fourth never answers. */
   function changing(differences: number, timeoutMs: number): EtalonClient {
     let asked = 0
@@ -186,7 +186,7 @@ describe('a fresh read while the state is changing', () => {
   })
 })
 
-it('a fresh read briefly lets a slow replica finish its response, to keep the connection open', async () => {
+it('a fresh read gives a slow replica a short grace period before aborting its requests', async () => {
   const timers = new Map<() => void, number>()
   const after = (ms: number, callback: () => void) => {
     timers.set(callback, ms)
@@ -204,7 +204,7 @@ it('a fresh read briefly lets a slow replica finish its response, to keep the co
   expect(signals.map((it) => it?.aborted)).toEqual([true, true, true])
 })
 
-it('concurrent fresh reads share a round, but a read never joins a round that began before it', async () => {
+it('concurrent fresh reads share one round of height requests, but never join a round that is already under way', async () => {
   await network.written([0, 1, 2, 3])
   const held = Promise.withResolvers<void>()
   let answered = 0

@@ -23,7 +23,7 @@ describe('the volume measured by a vehicle', () => {
     })
   })
 
-  it('ignores spikes and drop-outs, which read 0', () => {
+  it('ignores spikes, and zero readings from sensor drop-outs', () => {
     const before = [...new Array<number>(31).fill(200_000), 0, 0, 0, 990_000]
     const after = [...new Array<number>(31).fill(700_000), 0, 0, 0, 1]
     expect(measuredVolume({ before, after }, 60_000_000)).toEqual({

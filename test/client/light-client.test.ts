@@ -114,7 +114,7 @@ describe('the proof of a header', () => {
       tooFar[0],
     ],
   }
-  it.each(Object.entries(lies))('is rejected with %s', (_, [problem, change, sealed = SEALED]) => {
+  it.each(Object.entries(lies))('is rejected if it has %s', (_, [problem, change, sealed = SEALED]) => {
     const client = light()
     // Regardless of what was verified before.
     expect(client.headerProblem(SEALED, FINALITY)).toBeUndefined()

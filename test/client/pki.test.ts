@@ -12,7 +12,7 @@ import { householdSml, pcdfRecord } from '../support/meter-records.js'
 
 const key = testKey('p256', 1)
 
-describe('entitlement from a proven record', () => {
+describe('entitlementOf', () => {
   const chain = new MeterChain()
   chain.enliven('meter', key)
   const at = chain.timeMs
@@ -21,7 +21,7 @@ describe('entitlement from a proven record', () => {
   const value = JSON.parse(new TextDecoder().decode(chain.state.get(stateKey))) as InstrumentRecord
   const state = { key: stateKey, value, height: chain.height }
 
-  it("follows the key's status at the given time, as known at the given height", () => {
+  it("returns the key's status at the given time, as known at the given height", () => {
     expect(entitlementOf(state, { timeMs: at })).toMatchObject({
       status: 'active',
       entitled: true,
@@ -39,7 +39,7 @@ describe('entitlement from a proven record', () => {
     expect(entitlementOf(state, { timeMs: at, knownAtHeight: 10_000 }).knownAtHeight).toBe(chain.height)
   })
 
-  it('is unknown if the instrument does not exist, and cannot be computed from a record that is not an instrument', () => {
+  it('returns "unknown" for a nonexistent instrument, and throws if the state entry is not an instrument', () => {
     const absent = entitlementOf({ ...state, value: undefined }, { timeMs: at })
     expect(absent).toMatchObject({ instrument: 'meter', key: 0, status: 'unknown', entitled: false })
     expect(() => entitlementOf({ ...state, key: 'identity/organizations/maker' }, { timeMs: at })).toThrow(

@@ -63,7 +63,7 @@ function links() {
 
 let endOfFirst: Recording
 
-describe('a quorum read after replica 4 has replaced replica 3', () => {
+describe('after replica 4 has replaced replica 3,', () => {
   beforeAll(async () => {
     const changes = [
       { kind: 'remove', replica: 3 },
@@ -84,7 +84,7 @@ describe('a quorum read after replica 4 has replaced replica 3', () => {
       await expect(read(clientOf(...silent), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
 
-    it("retries if the replicas have written the view's last block, but do not serve its view link yet", async () => {
+    it("retries if the replicas have written the old view's last block, but do not serve the view link yet", async () => {
       let asked = 0
       const late: Address = (url, init) => (++asked <= 3 ? Response.json({ links: [] }) : live(0)(url, init))
       const entering =
@@ -94,14 +94,14 @@ describe('a quorum read after replica 4 has replaced replica 3', () => {
       expect(await read(stand.clientOf(network, [0, 1, 2].map(entering)), 'second')).toMatchObject({ name: 'second' })
     })
 
-    it('ignores the former member, and counts a replica that impersonates another only once', async () => {
+    it('ignores the former member, and counts two responses that claim the same replica id only once', async () => {
       const posing = liar(await stand.record(urls[0] ?? '', 'second'), 0)
       await expect(read(clientOf(live(0), live(1), live(3), posing), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
   })
 })
 
-describe('a quorum read after the view has grown to five replicas', () => {
+describe('after the view has grown to five replicas,', () => {
   let endOfSecond: Recording
   beforeAll(async () => {
     await start(5)
@@ -125,7 +125,7 @@ describe('a quorum read after the view has grown to five replicas', () => {
   })
 })
 
-describe('after the view has shrunk to four replicas', () => {
+describe('after the view has shrunk to four replicas,', () => {
   beforeAll(() => changeThenEnroll([{ kind: 'remove', replica: 5 }], [0, 1, 2, 4], 'fourth'))
 
   it.each(Object.entries(READS))('%s needs three responses again', async (_, read) => {
@@ -133,7 +133,7 @@ describe('after the view has shrunk to four replicas', () => {
   })
 })
 
-it('the client does not return a block that a known recovery discarded', async () => {
+it('a quorum read does not return state from a block that a known recovery discarded', async () => {
   const { replica, ledger } = network.get(0)
   const { networkId, views } = replica.context
   const old = views.current.view

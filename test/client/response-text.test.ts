@@ -12,7 +12,7 @@ it('the client does not trust the declared length of a compressed response', asy
   await expect(responseText(new Response('inflated', { headers }), 4)).rejects.toThrow('more than 4 bytes')
 })
 
-it('the client accepts a query result with as many values as a valid one can hold, and accepts more only under the long-response limit', async () => {
+it('the client limits the number of JSON values in a response, with a higher limit for long responses', async () => {
   const zeros = (count: number) => new Response(`{"height":1,"value":[${'0,'.repeat(count)}0]}`)
   expect((await responseText(zeros(2 ** 19), RESPONSE_BYTES_MAX)).length).toBeGreaterThan(2 ** 20)
   await expect(responseText(zeros(2 ** 20), RESPONSE_BYTES_MAX)).rejects.toThrow('values')

@@ -57,7 +57,7 @@ it.each([
   [-700, '1 to 2'],
   [-2_303, '1 to 10'],
   [14_000_000, 'over 1,000,000 to 1'],
-])('evidence of %i thousandths is shown as odds of %s', (milli, text) => {
+])('a log e-value of %i/1000 is shown as odds of %s', (milli, text) => {
   expect(oddsText(milli)).toBe(text)
 })
 
@@ -91,7 +91,7 @@ describe('etalon fuel ranking', () => {
     expect(stdout).toContain('NOT COMPLETE')
   })
 
-  it('lists all regions, and still refuses an unknown region', async () => {
+  it('lists all regions if none is given, and rejects an unknown region', async () => {
     expect((await fuel('ranking')).stdout).toBe('north\nsp\n')
     expect(lastJson(await fuel('ranking', '--json'))).toEqual({ regions: ['north'], registers: ['sp'] })
     expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
@@ -139,7 +139,7 @@ describe('the evidence on a station', () => {
     expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
   })
 
-  it.each(['sp/accused', 'sp/visited'])('escapes the strings from %s, in a terminal and on a page', async (station) => {
+  it.each(['sp/accused', 'sp/visited'])('is escaped for display, both in a terminal and on a page: %s', async (station) => {
     const page = at(`page-${++files}.html`)
     const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
     expect(oneLine(stdout)).toContain(SHOWN_NAME)
@@ -158,7 +158,7 @@ describe('the evidence on a station', () => {
     expect(existsSync(at('changed.html'))).toBe(false)
   })
 
-  it("is not confused with a proof of the region's register, for which --page is refused", async () => {
+  it("is distinguished from a proof of the region's station list, which does not support --page", async () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
@@ -167,7 +167,7 @@ describe('the evidence on a station', () => {
 
 describe('the evidence on a dispenser', () => {
   it.each(['p1', 'p3'])(
-    'for %s is printed with the verdict first, and is saved as a standard state proof file',
+    'is printed with the verdict first, and is saved as a standard state proof file: %s',
     async (dispenser) => {
       const path = await evidenceOn(dispenser)
       const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
@@ -210,8 +210,8 @@ describe('the evidence on a dispenser', () => {
   })
 })
 
-describe('the fuel commands that submit transactions', () => {
-  it('record an inspection, and keep the suspicion visible', async () => {
+describe('etalon fuel', () => {
+  it("inspect records a failed inspection, and keeps the station's earlier verdict visible", async () => {
     const { stdout } = await by('utility', 'inspect', 'sp/short', '--failed', '--note', 'pump 2')
     expect(stdout).toMatch(/^sp\/short failed; .*the earlier verdict suspect stays visible/)
     const inspection = { passed: false, note: 'pump 2', organization: 'utility' }
@@ -222,7 +222,7 @@ describe('the fuel commands that submit transactions', () => {
     expect(oneLine((await fuel('ranking', 'sp')).stdout)).toMatch(/ 1 sp\/short [^/]* it FAILED its last inspection/)
   })
 
-  it("withdraw an organization's results", async () => {
+  it("withdraw removes only the calling organization's results", async () => {
     expect((await by('nmi', 'withdraw', 'sp/accused', 'sp/fair', 'sp/fair')).exit).toBe(0)
     expect(lastJson(await fuel('verdict', 'sp/fair', '--json')).results).toMatchObject([{ organization: 'utility' }])
     expect(await by('nmi', 'withdraw', 'sp/fair')).toMatchObject({
@@ -238,12 +238,12 @@ describe('the fuel commands that submit transactions', () => {
     'inspect sp/fair --passed --date 2026-02-30',
     'withdraw fair',
     `withdraw ${Array.from({ length: 17 }, (_, i) => `sp/${i}`).join(' ')}`,
-  ])('refuse invalid usage: %s', async (line) => {
+  ])('rejects invalid usage: %s', async (line) => {
     expect(await by('nmi', ...line.split(' '))).toMatchObject({ exit: 2, stderr: expect.stringContaining('cli/usage') })
   })
 })
 
-it('the CLI ranks and proves dispensers on a network that runs fuel 1.0.0', async () => {
+it('the CLI ranks dispensers and saves verifiable evidence on a network that runs fuel 1.0.0', async () => {
   const old = copy('1e5742b')
   await resume(old, 'network', async (client, urls) => {
     const run = (line: string) => etalon(old, `${line} G ${urls.map((url) => `--url ${url}`).join(' ')}`)

@@ -86,7 +86,7 @@ describe('a survey', () => {
     expect(found.half).toBeLessThanOrEqual(5)
   })
 
-  it('widens all uncertainties and accuses no station if consumption varies with the routes near each station', async () => {
+  it('reports a lower sensitivity and accuses no station if consumption varies with the routes near each station', async () => {
     const routes = (spread: number) =>
       statement({ ...ODOMETER, shortage: ({ id }) => spread * (((Number(id) * 7) % 16) / 7.5 - 1) })
     const [even, hilly] = [await survey(routes(0)), await survey(routes(0.14))]
@@ -94,7 +94,7 @@ describe('a survey', () => {
     expect(hilly.detectable.bestPpm).toBeGreaterThan(2 * (even.detectable.bestPpm ?? Number.NaN))
   })
 
-  it('does not blame a station for the season in which it was used', async () => {
+  it('does not mistake higher winter consumption for a shortage at a station that is used only in winter', async () => {
     const isWinter = (time: string) => Date.parse(`${time}Z`) < monthsAgoMs(4)
     const text = statement({
       ...ODOMETER,
@@ -145,7 +145,7 @@ describe('a survey', () => {
     },
   )
 
-  it('does not accuse a station because of a weekend effect that all stations share, or because it over-delivers at weekends', async () => {
+  it('reports no lead for a weekend effect that all stations share, or for over-delivery at weekends', async () => {
     const shortage = ({ id }, timeMs: number) => (new Date(timeMs).getUTCDay() % 6 > 0 ? 0 : id === SHORT ? -0.05 : 0.1)
     expect(leads(await survey(statement({ vehicles: 80, shortage })))).toEqual([])
   })
@@ -161,7 +161,7 @@ describe('a survey', () => {
   })
 })
 
-describe('the same refuels in another file', () => {
+describe('the same refuels', () => {
   const text = statement(ODOMETER)
   const rows = text.trimEnd().split('\n').slice(1)
   const cellsOf = rows.map((row) => {
@@ -222,7 +222,7 @@ describe('the same refuels in another file', () => {
     expect(repeats).toMatchObject([{ count: 300 }])
   })
 
-  it('are read with options that specify the columns, the product and the date order', async () => {
+  it('give the same figures if options specify the columns, the product and the date order', async () => {
     const other = table(
       'Unit,When,Where,Qty,Km',
       (it) => `${it.vehicle},${it.month}/${it.day}/${it.year} ${it.time},${it.id},${it.litres},${it.km}`,
@@ -237,7 +237,7 @@ describe('the same refuels in another file', () => {
   })
 })
 
-describe('several files', () => {
+describe('a survey of several files', () => {
   const text = statement()
   const rows = text
     .trimEnd()
@@ -264,7 +264,7 @@ describe('several files', () => {
     ['days', (it: string[]) => it.with(2, it[2].slice(0, 10))],
     ['tenths of litres', (it: string[]) => it.with(8, Number(it[8]).toFixed(1))],
     ['another zone', (it: string[]) => it.with(2, later(it[2], -180))],
-  ])('count a refuel only once even if one file records it differently (%s)', async (_, coarse) => {
+  ])('counts a refuel only once, even if one file records it differently (%s)', async (_, coarse) => {
     const copy = tableOf(header, [...rows.slice(200, 500), rows[200]].map(coarse))
     const whole = figures(await survey(text))
     expect([figures(await survey(text, file(copy))), figures(await survey(copy, file(text)))]).toEqual([whole, whole])
@@ -274,13 +274,13 @@ describe('several files', () => {
     ['some minutes', (i: number) => 2 + (i % 9), card()],
     ['a time zone offset that changes with summer time', (i: number) => (i % 24 < 12 ? -300 : -360), card()],
     ['the time of day, which the statement omits', () => 0, card((it) => it.slice(0, 10))],
-  ])('are joined even if the clocks of the statement and the level log differ by %s', async (_, minutes, bills) => {
+  ])('joins a statement and a level log even if their timestamps differ by %s', async (_, minutes, bills) => {
     const found = await survey(telematics(minutes), file(bills))
     expect(figures(found)).toEqual(figures(await survey(text)))
     expect(found.files[0]?.joined).toMatchObject({ refuels: 720, partners: 720 })
   })
 
-  it('assign no level to a refuel that matches two level rises', async () => {
+  it('assigns no level to a refuel that matches two level rises', async () => {
     const twice = telematics((i) => (i === 0 ? 20 : 0), [rows[0], ...rows])
     const found = await survey(card(), file(twice))
     expect(reasons(found)).toMatchObject({
@@ -289,7 +289,7 @@ describe('several files', () => {
     })
   })
 
-  it('need not all have the column that --column names, but together must include volumes and a measurement', async () => {
+  it('needs only one of the files to supply each required column, including a column named by --column', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
@@ -298,7 +298,7 @@ describe('several files', () => {
     expect(await problem(levels, levels, '--column', 'vehicle=Who')).toContain('no column for volume')
   })
 
-  it('may be parts of one archive', async () => {
+  it('can read them from a single ZIP archive', async () => {
     const path = file(zipSync({ 'card.csv': strToU8(card()), 'levels.csv': strToU8(telematics(() => 3)) }))
     const found = lastJson(
       await inProcess('fuel', 'survey', path, '--part', 'card.csv', '--part', 'levels.csv', '--json'),
@@ -307,8 +307,8 @@ describe('several files', () => {
   })
 })
 
-describe('unusable rows', () => {
-  it('are each listed with their reason, and all others are compared', async () => {
+describe("a survey's row filter", () => {
+  it('lists each unusable row with a reason, and keeps all other rows', async () => {
     // Row i is line i + 2, and the first 24 rows are those of one vehicle.
     const changes: Record<number, (cells: string[]) => string[]> = {
       2: (it) => it.with(9, '999999'),
@@ -345,7 +345,7 @@ describe('unusable rows', () => {
     expect(found.refuels + dropped).toBe(240)
   })
 
-  it('do not include refuels that were paid in two parts, or cancelled and rebooked, because these are merged', async () => {
+  it('merges the rows of a refuel that was paid in two parts, or cancelled and rebooked', async () => {
     const text = statement(ODOMETER)
     const parts = withRows(text, (cells, i) => {
       const litres = Number(cells[8])
@@ -382,7 +382,7 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     [3, 'is larger than 2 GiB'],
     [1.9, 'the file is not text'],
-  ])('is rejected if it is %s GiB of mostly binary data', async (size, cause) => {
+  ])('gets a specific error even if it is %s GiB of mostly binary data', async (size, cause) => {
     const path = file(HEADER)
     truncateSync(path, Math.round(size * 2 ** 30))
     expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)

@@ -65,7 +65,7 @@ it("the CLI encrypts a replica's keys only while the replica is stopped, and nev
 })
 
 it.skipIf(!hasScript)(
-  'the CLI warns and asks for confirmation before rotating the only admin to a key that it cannot check',
+  "the CLI asks for confirmation before replacing the only admin's key with a key that it cannot check",
   async () => {
     const node = await RealNode.create()
     onTestFinished(() => node.close())

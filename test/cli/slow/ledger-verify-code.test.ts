@@ -36,7 +36,7 @@ async function writeHistory(files: RealNode, prepare?: (runtime: Runtime) => voi
   await files.stop()
 }
 
-describe('a ledger whose code was replaced and retired', () => {
+describe('a ledger with upgraded and retired contracts', () => {
   let files: RealNode
   beforeAll(async () => {
     files = await RealNode.create()
@@ -71,7 +71,7 @@ describe('a ledger whose code was replaced and retired', () => {
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true, oldest: 5, replayed: false })
   })
 
-  it('is reported as having a problem if its deployment record is damaged', async () => {
+  it('is reported as corrupt if a deployment record is damaged', async () => {
     const databases = await storageOf({ path: files.path('data', 'ledger') }).open()
     await databases.main.put(stateKey('governance/deployments/tally'), Buffer.from('damaged row'))
     await databases.close()

@@ -152,7 +152,7 @@ describe('etalon log export', () => {
     expect([whole.exit, entriesOf(whole).map(({ counter }) => counter)]).toEqual([0, [3, 2, 1]])
   })
 
-  it('proves the limits of a time range with the adjacent entries', async () => {
+  it('includes the entries just outside a time range, to prove that the range is complete', async () => {
     const [, second] = entriesOf(await log('list', '--subject', 'scale', '--json'))
     const text = await exported('--from', second?.time ?? '', '--to', second?.time ?? '')
     const read = await verify(text)
@@ -161,7 +161,7 @@ describe('etalon log export', () => {
     expect((JSON.parse(text) as Document).receipts).toHaveLength(3)
   })
 
-  it('states which entries are complete, and up to which height', async () => {
+  it('writes a file whose verification reports the period and the block height that it covers', async () => {
     const [newest] = entriesOf(await log('list', '--subject', 'scale', '--json'))
     const shown = await verify(await exported('--to', '2020-01-01'))
     expect(lastJson(shown)).toMatchObject({ period: { from: null, to: '2020-01-01T23:59:59.999Z' }, entries: [] })
@@ -170,7 +170,7 @@ describe('etalon log export', () => {
     expect(whole.height).toBeGreaterThanOrEqual((newest as unknown as { height: number }).height)
   })
 
-  it('proves that there are no entries', async () => {
+  it('can prove that a subject has no entries', async () => {
     const file = at('nothing.json')
     await log('export', '--subject', 'nobody', '--out', file)
     expect(entriesOf(await verify(readFileSync(file, 'utf8')))).toEqual([])
@@ -205,7 +205,7 @@ describe('etalon log export', () => {
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('error log/not-proven')])
   })
 
-  it('has a verify-export command that rejects files that are not exports', async () => {
+  it('is checked with verify-export, which rejects files that are not exports', async () => {
     for (const text of ['', '[]', '{}', '{"format":"etalon-log-export-1","chain":{},"filter":{}}']) {
       expect((await verify(text)).stderr).toContain('error log/not-proven')
     }

@@ -80,7 +80,7 @@ describe('device parameters', () => {
     expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
   })
 
-  it('apply with the values that they had at the time of the measurement, in results, logs and recomputations', async () => {
+  it('keep the values in effect at the time of measurement, in results, logs and recomputations', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
     const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
@@ -121,7 +121,7 @@ describe('device parameters', () => {
     expect((await done('maker', ...run('10'))).stdout).toMatch(/net +480 g\n.*\(revision 3, from counter 10\)/)
   })
 
-  it('cause a warning for the proposer and the approver if the program ignores them, or fails for a value within their range', async () => {
+  it('trigger a warning at proposal and approval if the program ignores them or fails on a permitted value', async () => {
     const ranges = {
       tare: { minimum: 0, maximum: 500 },
       gain: { minimum: -5, maximum: 5 },
@@ -139,11 +139,11 @@ describe('device parameters', () => {
   })
 })
 
-describe('the instrument that produced a result', () => {
+describe('a measuring result', () => {
   const verify = (receipt: string, ...more: readonly string[]) => inProcess('verify', at(receipt), '--up', up, ...more)
   const expired = "scale 1.0.0: none, but the instrument's verification had expired"
 
-  it('has its expired verification reported in a new result, its receipt, the log, and the reevaluation of an earlier result', async () => {
+  it("is flagged in the output, the receipt, the log and a reevaluation if its instrument's verification had expired", async () => {
     const period = ['--since', '2024-01-01T00:00:00Z', '--until', '2025-01-01T00:00:00Z']
     await done('notified', 'meter', 'set-verification', 's-1', ...period)
     const signed = ['--counter', '11', '--instrument-key', at('s.pem'), '--out', at('net-11.json')]
@@ -156,7 +156,7 @@ describe('the instrument that produced a result', () => {
     expect((await done('nmi', 'measure', 'reevaluate', at('net-1.json'))).stdout).toContain(expired)
   })
 
-  it('invalidates that result if its key is revoked retroactively, both online and with a saved proof', async () => {
+  it("fails both online and offline checks once its instrument's key is revoked retroactively", async () => {
     const { time } = lastJson(await verify('net-10.json', '--json'))
     await done('nmi', 'meter', 'revoke', 's-1', '--since', time, '--reason', 'key was read out')
     await done('nmi', 'meter', 'proof', 's-1', '--out', at('s-1.json'))
@@ -178,8 +178,8 @@ describe('the instrument that produced a result', () => {
   })
 })
 
-describe("a program's execution profile", () => {
-  it('determines how a result is computed and recomputed', async () => {
+describe('a measuring program', () => {
+  it("computes and recomputes a result according to its version's execution profile", async () => {
     await done('maker', 'measure', 'register', 'lab', 'scale')
     for (const [version, options, digit] of [
       ['2.0.0', [], 4],
@@ -196,7 +196,7 @@ describe("a program's execution profile", () => {
     }
   })
 
-  it('is checked by the proposer and the approver, who are also warned about the stack layout', async () => {
+  it('is checked for profile violations and an unsafe stack layout, at both proposal and approval', async () => {
     const plain = Buffer.from(wasiProgram())
     const exports = plain.indexOf('memory') - 4
     const exceptionTag = [13, 3, 1, 0, 8]
@@ -217,7 +217,7 @@ describe("a program's execution profile", () => {
     expect(await as('notified', ...approval('2.0.0'))).toMatchObject(outside)
   })
 
-  it('is omitted for a program that uses tail calls, with a warning to the proposer and the approver', async () => {
+  it('that uses tail calls gets no execution profile, with a warning to the proposer and the approver', async () => {
     const functions = '(func $six (result i64) i64.const 6) (func $tail (result i64) return_call $six)'
     const code = fileWith('tail.wasm', commandPrinting(['(call $tail)'], functions))
     const approval = (version: string) => ['measure', 'approve', 'tail', version, '--code', code]
@@ -246,7 +246,7 @@ describe("a program's execution profile", () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('is mentioned in a warning if a program without one produces a NaN and a different result', async () => {
+  it('without a profile triggers a warning that a NaN may explain why its recomputed result differs', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)
@@ -264,7 +264,7 @@ describe("a program's execution profile", () => {
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/a NaN arose.*may explain.*\nDIFFERENT/)])
   })
 
-  it('cannot be swapped by modifying or removing the saved approval', async () => {
+  it('cannot be recomputed under another profile by modifying or removing the saved approval', async () => {
     const path = at('2.0.0.json.data', 'approval.json')
     const own = readFileSync(path, 'utf8')
     const other = readFileSync(at('3.0.0.json.data', 'approval.json'), 'utf8')
@@ -278,7 +278,7 @@ describe("a program's execution profile", () => {
     expect(lastJson(await offline('net-2.json'))).toMatchObject({ same: true, approval: null })
   })
 
-  it("does not hide the program's log and backtrace if a test vector fails", async () => {
+  it('has its log and backtrace printed if it fails on a test vector', async () => {
     const stderrOf = async (vector: string) => (await as('maker', ...proposal('x', '1.0.0', 'sum.wasm', vector))).stderr
     expect(await stderrOf('Tcold\x1b[2J')).toMatch(/log:\n {2}\| cold\\.*\nbacktrace:\n {2}\| +at /)
     expect(await stderrOf('E{"value":nan}')).toContain('output:\n  | {"value":nan}')
@@ -286,7 +286,7 @@ describe("a program's execution profile", () => {
 })
 
 describe('the withdrawal of a program version', () => {
-  it('is reported by an online reevaluation, although the saved approval predates it', async () => {
+  it('is reported by an online reevaluation, even if the approval was saved before the withdrawal', async () => {
     await done('notified', 'measure', 'withdraw', 'scale', '3.0.0', '--reason', 'drifts')
     const { stderr } = await done('nmi', 'measure', 'reevaluate', at('3.0.0.json'))
     expect(stderr).toMatch(/notified withdrew this version on .*: drifts\nidentical/)

@@ -177,7 +177,7 @@ describe('etalon measure', () => {
     expect(await offline('--parameters', parameters, '--code', saved)).toContain('the parameters have hash')
   })
 
-  it('neither uploads nor approves an algorithm that rejects its parameters', async () => {
+  it('neither uploads nor approves an algorithm if the proposed parameters are invalid for it', async () => {
     const [file, tariff] = [at('taximeter.js'), '@examples/taximeter/tariff.json']
     const built = await inProcess('code', 'build', 'examples/taximeter/algorithm.ts', '--out', file, '--json')
     const hash = String(lastJson(built).hash)
@@ -201,7 +201,7 @@ describe('etalon measure', () => {
     expect(lastJson(await measure('show', 'fare', '1.1.0', '--json'))).toMatchObject({ approvals: [] })
   })
 
-  it('cannot propose a built-in algorithm that rejects its parameters', async () => {
+  it('refuses to propose a built-in algorithm with invalid parameters', async () => {
     const terms = ['--algorithm', 'energy-1', '--certificate', 'X', '--key', key]
     const refused = await measure('propose', 'mixed', '1.0.0', PARAMETERS, ...terms)
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('measuring/bad-parameters')])

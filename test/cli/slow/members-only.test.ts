@@ -61,7 +61,7 @@ it('etalon diff and etalon keys show authenticate their reads with a key', async
   expect(shown.stdout).toContain('votes as replica 0')
 })
 
-it("the CLI uses the context's key for reads, and opens the key file only if a replica requires it", async () => {
+it("the CLI uses the context's key for reads, and opens the key file only if a replica requires authentication", async () => {
   vi.stubEnv('XDG_CONFIG_HOME', at('config'))
   const use = async (genesis: string, address: string, keyFile: string) => {
     const name = `context-${files++}`
@@ -83,7 +83,7 @@ it("the CLI uses the context's key for reads, and opens the key file only if a r
 it.each([
   ['gateway --data DATA --port 0', '/v1/health', 'etalon_gateway_failing{part="signer"} 1'],
   ['feed postgres://nobody@127.0.0.1:PORT/none --metrics-port 0', '/health', 'etalon_feed_failing{side="signer"} 1'],
-])('etalon %s runs a failing signer once, and reports it', async (line, health, metric) => {
+])('etalon %s does not retry a failed signer command, and reports the failure', async (line, health, metric) => {
   const attempts = at(`${files++}`)
   const database = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
   await once(database, 'listening')

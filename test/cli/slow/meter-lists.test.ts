@@ -121,7 +121,7 @@ describe('meter import', () => {
     })
   })
 
-  it('refuses all rows that contradict each other or the network, and sends the others', async () => {
+  it('refuses rows that conflict with each other or with the ledger, and imports the remaining rows', async () => {
     const [taken, shared, fine] = [makeMeter('c-0'), makeMeter('c-3'), hexKey()]
     await net.client.submit('pki', 'propose', proposal('org0', taken))
     const compressed = `0${2 + (Number.parseInt(shared.point.slice(-1), 16) % 2)}${shared.point.slice(2, 66)}`
@@ -183,7 +183,7 @@ describe('meter import', () => {
     })
   })
 
-  it('writes a report without formulas, which can be corrected and imported', async () => {
+  it('writes refused rows to a report that escapes spreadsheet formulas and can be corrected and re-imported', async () => {
     const [one, two] = [makeMeter('0099'), makeMeter('d-2')]
     const list = file('instrument;public-key;type;operator', `0099;"${one.pem}";=1+1;typo`, `d-2;${two.point};@x;`)
     const report = at('refused.csv')
@@ -258,7 +258,7 @@ describe('meter import', () => {
     expect(await old.json('maker', 'import', listOf(all), ...TYPE)).toMatchObject({ exit: 0, done: 1, already: 2 })
   })
 
-  it('reports the transaction in flight as unknown when it is interrupted twice', async () => {
+  it('reports the outcome of the in-flight transaction as unknown after a second Ctrl-C', async () => {
     const stuck = await start('stuck.json', 2)
     const others = process.listeners('SIGINT')
     const running = stuck.json('maker', 'import', listOf(meters('i', 4)), ...TYPE, '--report', at('unknown.csv'))
@@ -276,7 +276,7 @@ describe('meter import', () => {
   })
 })
 
-describe('when life cycle commands are run on a list of meters,', () => {
+describe('a bulk meter command', () => {
   async function active(prefix: string): Promise<string> {
     const list = listOf(meters(prefix, 2))
     await net.json('maker', 'import', list, ...TYPE)
@@ -288,14 +288,14 @@ describe('when life cycle commands are run on a list of meters,', () => {
     ['suspend', 'nmi', ['--reason', 'recall'], 'suspended'],
     ['retire', 'maker', [], 'retired'],
     ['revoke', 'nmi', ['--reason', 'leak', '--since', '2020-01-01T00:00:00Z'], 'revoked'],
-  ])('meter %s accepts a list of plain ids, and does nothing on a second run', async (name, by, options, status) => {
+  ])('accepts a list of plain ids, and does nothing on a second run: meter %s', async (name, by, options, status) => {
     const args = [name, '--list', await active(name), ...options]
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, rows: 2, done: 2 })
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, already: 2 })
     expect((await net.shown(`${name}-0`)).status).toBe(status)
   })
 
-  it('a dry run refuses the same rows as a real run', async () => {
+  it('refuses the same rows in a dry run as in a real run', async () => {
     const ids = await active('r')
     await active('s')
     const [past, future] = ['2020-01-01T00:00:00Z', '2999-01-01T00:00:00Z']
@@ -322,7 +322,7 @@ describe('when life cycle commands are run on a list of meters,', () => {
     }
   })
 
-  it('a row is refused if the existing suspension has a later start or covers only one key', async () => {
+  it('refuses to backdate an existing suspension, or to resume a whole meter if only its key is suspended', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
     const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')
@@ -331,7 +331,7 @@ describe('when life cycle commands are run on a list of meters,', () => {
     expect([(await net.shown('k-0')).status, (await net.shown('k-1')).status]).toEqual(['active', 'suspended'])
   })
 
-  it('a second run does not revoke the successor of a revoked key', async () => {
+  it('does not revoke a replacement key when a revocation is run again', async () => {
     await active('l')
     const args = ['revoke', '--list', file('instrument;since;reason', 'l-0;2020-01-01T00:00:00Z;leak')]
     expect(await net.json('nmi', ...args)).toMatchObject({ done: 1 })
@@ -352,7 +352,7 @@ describe('when life cycle commands are run on a list of meters,', () => {
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],
     ['import LIST --attest hearsay', 'invalid --attest'],
-  ])('invalid usage is rejected: %s', async (line, message) => {
+  ])('rejects invalid usage: %s', async (line, message) => {
     const args = line.split(' ').map((it) => (it === 'LIST' ? file('instrument', 'm-1') : it))
     expect(await net.json('nmi', ...args)).toMatchObject({
       exit: 2,

@@ -58,8 +58,8 @@ async function alive(instrument: string, key: string): Promise<void> {
 
 const iso = (ms = Date.now()) => new Date(ms).toISOString()
 
-describe("a key's life cycle", () => {
-  it('begins with a type approval and ends with a proof that is verified offline', async () => {
+describe('etalon meter', () => {
+  it("manages a meter from type approval to key revocation, and proves each key's status offline", async () => {
     writeFileSync(at('certificate.pdf'), 'certificate')
     await done(
       'nmi',
@@ -126,7 +126,7 @@ describe("a key's life cycle", () => {
     vi.stubEnv('ETALON_URL', replica?.url ?? '')
   })
 
-  it('continues with a new key that is proven by a record or attested by an authority', async () => {
+  it('rotates to a new key if a signed record proves possession or an authority attests the key', async () => {
     const old = instrumentKey('worn', 'P-256')
     await alive('m-rotated', old)
     const [next, last] = [testKey('p256', 941), testKey('p256', 942)]
@@ -144,14 +144,14 @@ describe("a key's life cycle", () => {
     expect(replaced.result).toMatchObject({ key: 3, replaces: 2, status: 'active' })
   })
 
-  it('cannot begin with an RSA key', async () => {
+  it('refuses to register an RSA key', async () => {
     const { publicKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 })
     writeFileSync(at('rsa.pub'), publicKey.export({ type: 'spki', format: 'pem' }))
     const refused = await by('maker', 'propose', 'm-rsa', '--type', 'meter', '--public-key', at('rsa.pub'))
     expect([refused.exit, refused.stdout]).toEqual([2, expect.stringContaining('RSA keys cannot be registered')])
   })
 
-  it("cannot be proven by a modified proof, another network's proof, or a file that is not a proof", async () => {
+  it("rejects a modified proof, another network's proof, and a file that is not a proof", async () => {
     const key = instrumentKey('prover', 'P-256')
     await alive('m-proof', key)
     const out = at('good.proof.json')
@@ -183,7 +183,7 @@ describe("a key's life cycle", () => {
     expect(lastJson(await meter('check', at('absent.json'), '--json'))).toMatchObject({ status: 'unknown', key: 0 })
   })
 
-  it('supports external signing: the CLI prints the statements to sign, and a bad signature is refused', async () => {
+  it('prints the statements for external signing, and rejects a bad proof of possession', async () => {
     instrumentKey('outside', 'secp384r1')
     const shown = await meter('statement', 'possession', 'm-out', at('outside.pub'), '--organization', 'maker')
     expect(shown.stdout).toMatch(/^etalon pki possession 2\nmaker\nm-out\n04[0-9a-f]{192}$/)
@@ -224,7 +224,7 @@ describe("a key's life cycle", () => {
     ['an invalid counter', ['sign', 'm', 'x', '--counter', '-1']],
     ['no counter', ['sign', 'm', 'x', '--instrument-key', 'there.pem']],
     ['a second signature for OCMF', ['sign', 'm', 'x', '--format', 'ocmf', '--instrument-key', 'there.pem']],
-  ])('is managed by commands that reject %s as invalid usage', async (_, args) => {
+  ])('reports invalid usage when given %s', async (_, args) => {
     instrumentKey('there', 'P-256')
     const named = args.map((arg) => (arg.startsWith('there.') ? at(arg) : arg))
     const signed = ['propose', 'revoke', 'endorse'].includes(args[0] ?? '') ? ['--key', keyFile('maker')] : []
@@ -232,7 +232,7 @@ describe("a key's life cycle", () => {
     expect([outcome.exit, outcome.stderr]).toEqual([2, expect.stringContaining('error cli/usage')])
   })
 
-  it('cannot begin with a key file that contains no key', async () => {
+  it('rejects a key file that contains no key', async () => {
     writeFileSync(at('garbage.pem'), 'garbage', { mode: 0o600 })
     const pem = await by('maker', 'propose', 'm', '--type', 't', '--instrument-key', at('garbage.pem'))
     expect([pem.exit, pem.stderr]).toEqual([1, expect.stringContaining('error keys/invalid')])
@@ -483,7 +483,7 @@ describe('records', () => {
       expect.stringMatching(/^NOT DECIDED: .*suspended at some of the possible times from .*; the zone is not signed/s),
     ])
   })
-  it('get a receipt that states what it proves, and a newer proof of a revocation invalidates that receipt', async () => {
+  it('get a receipt that is valid on its own, but not with a newer proof that shows a backdated revocation', async () => {
     const key = instrumentKey('late', 'P-256')
     await alive('m-7', key)
     const time = iso()
@@ -522,7 +522,7 @@ describe('records', () => {
   })
 })
 
-describe('etalon meter with meters in the field', () => {
+describe('for meters that are already installed, etalon meter', () => {
   const since = ['--since', '2026-01-01T00:00:00Z']
 
   it("registers a charger from its record, and detects the record's format when anchoring", async () => {
@@ -543,7 +543,7 @@ describe('etalon meter with meters in the field', () => {
     })
   })
 
-  it('reports a reading as undecided if its key was not entitled in every time zone', async () => {
+  it("reports a reading as undecided if the key's entitlement depends on the reading's unknown time zone", async () => {
     const key = testKey('secp192r1', 72)
     writeFileSync(at('edl.pub'), key.key)
     await done('maker', 'propose', 'edl', '--type', 'charger', '--public-key', at('edl.pub'), '--curve', 'secp192r1')

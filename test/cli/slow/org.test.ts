@@ -130,7 +130,7 @@ describe('organizations', () => {
     expectRefused(await org('show', 'nobody'), 1, 'identity/unknown-organization')
   })
 
-  it('are admitted by a vote with their public file, and expelled', async () => {
+  it('can be admitted, given new roles, and expelled by vote', async () => {
     const late = await founder('late')
     expectRefused(await append(late.key), 1, 'identity/')
     await decided('admit', late.public)
@@ -206,7 +206,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it('cannot be removed by name or if none would remain, and cannot be given a used key or that of another replica', async () => {
+  it('are protected from invalid proposals, such as removing the last replica or rotating to a used key', async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -222,8 +222,8 @@ describe('replicas', () => {
   })
 })
 
-describe('governance proposals', () => {
-  it('must specify all parameters of a contract', async () => {
+describe('a governance proposal', () => {
+  it("to change a contract's settings must specify all of them", async () => {
     writeFileSync(at('values.json'), '{ "cohortSizeMin": 7, "checksPerBlockMax": 2 }')
     await decided('parameters', 'privacy', `@${at('values.json')}`)
     const { stdout } = await inProcess('query', 'governance', 'parameters', '{"contract":"privacy"}', '--json')
@@ -232,7 +232,7 @@ describe('governance proposals', () => {
     expectRefused(await by('maker', 'propose', 'parameters', 'privacy', '7'), 2, 'cli/bad-arguments')
   })
 
-  it('can select a contract version, which by default uses the code of this release', async () => {
+  it('to switch contract versions uses the code hash from this release by default', async () => {
     const { stderr } = await by('maker', 'propose', 'contract', 'privacy', '9.0.0', '--from', '1')
     expect(stderr).toContain('this release has no privacy 9.0.0')
     const [shipped, code = ''] = Object.entries(CODE_HASHES).find(([name]) => name.startsWith('privacy@')) ?? []
@@ -251,13 +251,13 @@ describe('governance proposals', () => {
   })
 })
 
-describe('votes', () => {
-  it('are explained when a proposal is made: the CLI prints the vote command and the key it needs', async () => {
+describe('etalon org', () => {
+  it('prints the vote command after making a proposal', async () => {
     const { stdout } = await by('maker', 'propose', 'roles', 'maker', 'manufacturer')
     expect(stdout).toMatch(/; vote with: etalon org vote \d+ --approve --key ADMIN-KEY\n/)
   })
 
-  it('approve or reject a proposal', async () => {
+  it('lets a voter reject a proposal, and refuses malformed or unauthorized votes', async () => {
     expectRefused(await by('nmi', 'vote', '0'), 2, 'Use either --approve or --reject')
     expectRefused(await by('nmi', 'vote', '0', '--approve', '--reject'), 2, 'Use either --approve or --reject')
     expectRefused(await by('nmi', 'vote', 'first', '--approve'), 2, 'cli/usage')
@@ -277,7 +277,7 @@ describe('votes', () => {
     { kind: 'constructor' },
     { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
   ])(
-    'on a proposal with the unknown change %j display that change, and can approve it only with --unseen',
+    'displays the unknown change %j in a proposal, and approves it only with --unseen',
     async (change) => {
       const [first, second] = [
         await proposed('maker', 'roles', 'maker', 'manufacturer'),
@@ -303,7 +303,7 @@ describe('votes', () => {
     },
   )
 
-  it('do not accidentally approve a contract version that this release lacks', async () => {
+  it('requires --unseen to approve a contract version that this release lacks', async () => {
     const unseen = ['contract', 'privacy', '9.0.0', '--from', '99999999', '--code', '0'.repeat(64)]
     const id = await proposed('maker', ...unseen)
     expectRefused(await by('nmi', 'vote', id, '--approve'), 1, 'org/version-unseen')
@@ -313,7 +313,7 @@ describe('votes', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('can cancel a version switch that would stop the network, and `status` shows the switch until it is cancelled', async () => {
+  it('can cancel a pending version switch that `status` warns would stop the network', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
@@ -325,7 +325,7 @@ describe('votes', () => {
     expect((await inProcess('status')).stdout).not.toContain('privacy')
   })
 
-  it('can give an organization a new admin or cancel that takeover, and the status, list and metrics show it while it is pending', async () => {
+  it('can start and cancel an admin takeover, which the status, the list and the metrics show while it is pending', async () => {
     const files = ['--out', at('new.key.json'), '--public', at('new.json')]
     const { publicKey } = lastJson(await inProcess('keys', 'admin', '--organization', 'utility', ...files, '--json'))
     const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)
@@ -351,15 +351,15 @@ describe('votes', () => {
     await done('utility', ...enrolment)
   })
 
-  it('need a valid deadline: a malformed or overlong --expires is refused', async () => {
+  it('rejects an --expires duration that is malformed or too long', async () => {
     const propose = (expires: string) => by('maker', 'propose', 'roles', 'utility', 'owner', '--expires', expires)
     expectRefused(await propose('soon'), 2, 'soon is not a duration')
     expectRefused(await propose('91d'), 1, 'governance/bad-expiry')
   })
 })
 
-describe('ledger records', () => {
-  it('are attributed to the organization that added them, in the status and the metrics', async () => {
+describe('the CLI', () => {
+  it('shows how much ledger space each organization has used, in agreement with the metrics', async () => {
     const added = async () => lastJson(await inProcess('status', '--json')).replicas[0].added.bytes
     const before = await added()
     const args = JSON.stringify({ category: 'a', subject: 'b', payload: 'c'.repeat(3_000) })
@@ -372,7 +372,7 @@ describe('ledger records', () => {
     expect((await inProcess('status')).stdout).toMatch(/^ledger space used: maker \d+\.\d kB, /m)
   })
 
-  it('are listed by `org audit` for the identity contract, the governance contract, or both', async () => {
+  it('lists identity events, governance events, or both with `org audit`', async () => {
     const events = async (...log: string[]) => {
       const { entries } = lastJson(await org('audit', ...log, '--json')) as { entries: { event: string }[] }
       return new Set(entries.map(({ event }) => event.split('/')[0]))
@@ -384,7 +384,7 @@ describe('ledger records', () => {
     expectRefused(await org('audit', 'logbook'), 2, 'there is no log of logbook')
   })
 
-  it('contain DIDs, which can be looked up in full or by name', async () => {
+  it('resolves a DID from either its full form or a short name', async () => {
     const { did } = lastJson(await org('show', 'maker', '--json')) as { did: string }
     const full = lastJson(await org('did', `${did}:admin`, '--json'))
     expect(full).toMatchObject({ didDocument: { controller: did }, didDocumentMetadata: { deactivated: false } })

@@ -32,7 +32,7 @@ afterAll(() => cluster?.stop())
 const privacy = (...args: readonly string[]) => inProcess('privacy', ...args, '--up', up)
 const fails = (code: string, exit = 1) => ({ exit, stderr: expect.stringContaining(`error ${code}`) })
 
-describe('etalon privacy, when used for sums,', () => {
+describe('for encrypted sums, etalon privacy', () => {
   it('creates a full-length key with mode 0600', async () => {
     const out = at('new.key.json')
     const made = await inProcess('privacy', 'keygen', '--out', out, '--json')
@@ -54,7 +54,7 @@ describe('etalon privacy, when used for sums,', () => {
     )
   })
 
-  it('reports a secret that does not belong to the cohort, and submits nothing', async () => {
+  it("rejects a secret key that does not match the cohort's key, and submits nothing", async () => {
     const opened = await privacy('open', 'c-1', '--secret', at('other.key.json'), '--key', key)
     expect(opened).toMatchObject({ ...fails('keys/invalid'), stdout: '' })
     expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')
@@ -75,7 +75,7 @@ describe('etalon privacy, when used for sums,', () => {
   })
 })
 
-describe('etalon privacy, when used for documents,', () => {
+describe('for confidential documents, etalon privacy', () => {
   const own = at('nmi.recipient.json')
   const envelope = at('envelope.json')
   const seal = (document: string, fields: string, ...rest: readonly string[]) =>

@@ -51,7 +51,7 @@ describe('etalon ledger verify --replay', () => {
     expect(await replayOn(2)).toEqual(alone)
   })
 
-  it('uses the outputs of its worker', async () => {
+  it('uses the task results that its worker thread computes', async () => {
     // This task puts its thread into the receipt, and the replica ran it in the main thread.
     const height = await fillBlock('tasks', 'multiply', (i) => ({ number: i % 1_000 }))
     expect(await replayOn(1)).toMatchObject({ exit: 0, holds: true, replayed: true })

@@ -88,7 +88,7 @@ describe('etalon verify', () => {
 })
 
 describe('etalon start', () => {
-  it('rejects an invalid hash for the header to abandon', async () => {
+  it('rejects an invalid hash in --abandon-header', async () => {
     const refused = await inProcess('start', at('up', 'nmi', 'config.json'), '--abandon-header', 'abc', '--json')
     expect([refused.exit, lastJson(refused)]).toMatchObject([2, { error: { code: 'cli/usage' } }])
   })
@@ -100,7 +100,7 @@ describe('etalon start', () => {
     expect([wiped.exit, wiped.stderr]).toEqual([1, expect.stringContaining('error node/votes-lost')])
   })
 
-  it('makes the data readable only by the user who runs it', () => {
+  it('makes the data folder and its files accessible only to their owner', () => {
     const data = at('up', 'nmi', 'data')
     const paths = ['.', 'ledger', ...filesIn(data)]
     expect(paths).toContain('wal')
@@ -121,7 +121,7 @@ describe('etalon ledger verify', () => {
     expect([locked.exit, locked.stderr]).toEqual([1, expect.stringContaining('error ledger/locked')])
   })
 
-  it('succeeds after the replica has stopped, even when transactions are executed again', async () => {
+  it('succeeds after the replica has stopped, with and without --replay', async () => {
     await cluster.stop()
     const holds = await inProcess('ledger', 'verify', '--config', config())
     expect(holds.exit).toBe(0)

@@ -67,7 +67,7 @@ describe('the entry point `etalon`', () => {
   })
 })
 
-describe('a transaction that a program stored as id and bytes', () => {
+describe('a transaction stored as only its id and bytes', () => {
   it('can still be submitted and executed', async () => {
     const { id, bytes } = await maker.encode('logbook', 'append', ENTRY)
     expect(await maker.submitEncoded({ id, bytes })).toMatchObject({ transaction: id, status: 'done' })
@@ -120,7 +120,7 @@ describe('the deprecated `certificate` field', () => {
 })
 
 describe('an embedded node', () => {
-  it('still exposes its deprecated parts, and `delivered` in its status', async () => {
+  it('still exposes its deprecated properties, and the `delivered` status field', async () => {
     const { height } = await maker.submit('logbook', 'append', ENTRY)
     await expect.poll(() => node.ledger.tip().header.height, { timeout: 120_000 }).toBeGreaterThanOrEqual(height)
     expect(node.replica.status().delivered).toBeGreaterThanOrEqual(height)
@@ -202,7 +202,7 @@ describe('`etalon/contracts`', () => {
     expect(contracts.fuel.parameters.defaults).toBe(contracts.fuel.settings.defaults)
   })
 
-  it("throws if a certificate's state key is built without an organization, because that key would falsely prove absence", () => {
+  it("throws if a certificate's state key is built without an organization", () => {
     expect(() => Reflect.apply(contracts.logbookKeys.dcc, undefined, ['CLN-1'])).toThrow(
       'expected an organization and an identifier',
     )

@@ -87,7 +87,7 @@ it('the client reports a missing calibration, and prefers an independent voter a
   expect((await operatorOf([3, 2]).measure()).receipt.result.attestation.independent).toBe(false)
 })
 
-it("the client does not mistake the operator's voter for an independent voter when it replays an old state", async () => {
+it("the client still picks an independent voter if the operator's replica replays an outdated state proof", async () => {
   for (const url of urls) await clientOf('nmi', { urls: [url] }).state('measuring/logs/flat', { minHeight })
   const client = clientOf('utility', {
     urls: urls.toReversed(),

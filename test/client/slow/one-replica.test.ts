@@ -68,7 +68,7 @@ describe('the outcome of an expired transaction', () => {
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it("is not reported as unexecuted based on one replica's claim if a block contains the transaction", async () => {
+  it('is not reported as "never executed" just because one replica denies knowing the transaction', async () => {
     const honest = clientOf()
     const transaction = await honest.encode('logbook', 'append', entry())
     const { height } = await honest.submitEncoded(transaction)
@@ -121,14 +121,14 @@ describe('a refusal', () => {
   })
 })
 
-describe('reads', () => {
-  it('find a receipt that the first replica lacks', async () => {
+describe('the client', () => {
+  it('finds a receipt that the first replica claims not to have', async () => {
     const { transaction, height } = await clientOf().submit('logbook', 'append', entry())
     const client = clientOf({ fetch: firstLies(denying) })
     expect(await client.receipt(transaction, { minHeight: height })).toMatchObject({ height })
   })
 
-  it('try a cut-off first replica only once, and then use the others', async () => {
+  it('asks a lagging replica only once, and then reads blocks from the other replicas', async () => {
     let asked = 0
     const behind: Lie = () => {
       asked += 1
@@ -139,7 +139,7 @@ describe('reads', () => {
   })
 
   it.each([1, 1e9])(
-    'take the newest height from proofs, even if the first replica claims height %i',
+    'takes the newest height from proofs, even if the first replica claims height %i',
     async (finalized) => {
       const { height } = await clientOf().submit('logbook', 'append', entry())
       await until(
@@ -155,7 +155,7 @@ describe('reads', () => {
     },
   )
 
-  it('confirm a query with f + 1 replicas', async () => {
+  it('confirms a query with f + 1 replicas', async () => {
     const lie = firstLies(forging('/v1/query', { value: 'forged' }))
     const ask = ['identity', 'organization', { id: 'org0' }] as const
     expect(await clientOf({ fetch: lie }).query(...ask)).toBe('forged')
@@ -170,7 +170,7 @@ describe('reads', () => {
     await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
   })
 
-  it('made by CLI commands are confirmed, or are marked as unconfirmed', async () => {
+  it('used by CLI commands confirms its reads with several replicas, or marks them as unconfirmed', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
     const run = (count: number, ...words: string[]) =>
       inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
@@ -183,12 +183,12 @@ describe('reads', () => {
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
   })
 
-  it('from a quorum fail with api/unauthorized if the reader is not authorized', async () => {
+  it('fails a quorum read with api/unauthorized if the reader is not authorized', async () => {
     const client = clientOf({ identity: undefined, fetch: async () => refusal('api/unauthorized', 401) })
     await expect(client.quorumState('a/b')).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it('send a token only to the replica that it belongs to, even if another replica asks for it', async () => {
+  it('sends a token only to its intended replica, even if other replicas demand authentication', async () => {
     const receivers = async (options: Partial<ClientOptions>) => {
       const found = new Set<string>()
       const demanding: ClientOptions['fetch'] = async (url, { headers }) => {
@@ -214,7 +214,7 @@ describe('the network time', () => {
   })
 
   it.each([-60, 60])(
-    "is the earliest of the available times if too few replicas respond and one replica's clock is off by %i min",
+    'is no later than any available clock if too few replicas respond (replica clock off by %i min)',
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
