@@ -57,27 +57,27 @@ describe('a proven receipt', () => {
     await expect(client.receipt(idAt(3))).rejects.toMatchObject(UNPROVEN)
   })
 
-  it('for another transaction leaves the outcome of a submission unknown', async () => {
+  it("leaves a submission's outcome unknown if it belongs to another transaction", async () => {
     await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 })
 
-describe('a claim that an expired transaction was never executed', () => {
-  it("is not accepted from replicas that have pruned the start of the transaction's validity period", async () => {
+describe('the client distrusts a claim that an expired transaction never ran', () => {
+  it("if the replicas have pruned the start of the transaction's validity period", async () => {
     const client = clientOf({ count: 4, oldest: 20, answer: () => refusal('transaction/not-held', 410) })
     expect(await client.outcome(validFrom(timeAt(20) + 1))).toBeUndefined()
     // The pruned block 19 has the same time.
     await expect(client.outcome(validFrom(timeAt(20)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('is not accepted from a single replica if the transaction is in the first block of its validity period', async () => {
+  it('if a single replica makes the claim and the transaction is in the first block of its validity period', async () => {
     const client = clientOf({})
     expect(await client.outcome(validFrom(timeAt(2)))).toBeUndefined()
     await expect(client.outcome(validFrom(timeAt(2), idAt(2)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 })
 
-it('the client does not treat the refusal of a resent transaction as its outcome, because the first attempt may have arrived', async () => {
+it('the client reports an unknown outcome if a resent transaction is refused, since the first attempt may have arrived', async () => {
   const client = clientOf({ count: 4, answer: () => refusal('identity/unknown-member', 403) })
   await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toMatchObject({ code: 'identity/unknown-member' })
   await expect(client.outcome(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -90,7 +90,7 @@ describe('a proven block', () => {
     for (const height of [2, 4]) await expect(client.block(height)).rejects.toMatchObject(UNPROVEN)
   })
 
-  it('does not prove the receipts of another block', async () => {
+  it('is rejected if it comes with the receipts of another block', async () => {
     const { transactions, proof } = blockAt(3)
     const mixed = { ...blockAt(2), transactions, proof: { ...blockAt(2).proof, receipts: proof.receipts } }
     await expect(clientOf({ block: () => mixed }).block(2)).rejects.toThrow('its receipts do not match its header')

@@ -6,8 +6,8 @@ import { all, finality, kinds, OneReplica, placeOf, sent } from './specification
 
 const SELF = 2
 
-describe('N3: a prepared value', () => {
-  it('needs a quorum of matching WRITEs, where each replica counts once, and digests and regencies are counted separately', () => {
+describe('N3: a replica', () => {
+  it('considers a value prepared only after a quorum of distinct replicas send WRITEs for the same digest and regency', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.propose(1)
@@ -23,7 +23,7 @@ describe('N3: a prepared value', () => {
     expect(sent(late.give(3, { kind: 'write', height: 1, regency: 1, digest }), 'accept')).toHaveLength(1)
   })
 
-  it('does not count two votes from one replica, and reports that replica', () => {
+  it('reports a peer that sends two conflicting WRITEs', () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(1).digest })
     const effects = one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(2).digest })
@@ -45,7 +45,7 @@ describe('N4: speculative execution', () => {
     expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
   })
 
-  it('keeps a staged block and all blocks above it across a regency change that binds their values', () => {
+  it('is not repeated after a regency change that binds the same values', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
@@ -63,7 +63,7 @@ describe('N4: speculative execution', () => {
     ])
   })
 
-  it('rolls back a height and all heights above it if another value replaces it', () => {
+  it('restarts from the height whose value a new leader replaces', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
@@ -101,7 +101,7 @@ describe('N4: speculative execution', () => {
 })
 
 describe('N5: ACCEPT', () => {
-  it("names the executed block's header, once the lock and the value are in the log", () => {
+  it("contains the executed block's header, and is sent only after the lock and the value are logged", () => {
     const one = new OneReplica(SELF)
     const value = one.value(1)
     const effects = one.prepare(1)
@@ -212,7 +212,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().finalized).toBe(2)
   })
 
-  it('decides its height whichever peer sends it, but the block is final only once the value and batches arrive', () => {
+  it("makes a block final only once the block's value and batches have arrived", () => {
     const one = new OneReplica(SELF)
     const value = one.value(1)
     const certificate = finality(1, 1, value.digest, headerOf('', value.digest))
@@ -243,7 +243,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('restores its regency after a restart if it is on disk, even if the log lacks that regency', () => {
+  it('restores the regency after a restart, even if the log has no record of that regency', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.log = []

@@ -51,7 +51,7 @@ it('a replica does not ask peers outside the view while f + 1 members offer the 
 
 const observer = () => new OneReplica(9, { votes: false, observes: true })
 
-it('O2: an observer requests a single new block at once', () => {
+it('O2: an observer requests blocks at once, even if it is only one block behind', () => {
   expect(blocksAsked(observer().hear(PEER, { final: 1 }))).toEqual([{ from: 1, to: 1 }])
   expect(blocksAsked(new OneReplica(2).hear(PEER, { final: 1 }))).toEqual([])
 })

@@ -100,13 +100,13 @@ describe('D3: a replica whose execution changed', () => {
     expect(one.core.status().changedExecution).toMatchObject({ accepted: OLD, executed: NEW })
   })
 
-  it('sends ACCEPT at once if its operator has abandoned the old header', () => {
+  it('accepts the new header at once if the operator has abandoned the old one', () => {
     const one = changed({ abandonedHeader: OLD })
     expect(one.core.status().changedExecution).toBeUndefined()
     expect(one.core.durableRecords().findLast(({ kind }) => kind === 'accept')).toMatchObject({ header: NEW })
   })
 
-  it('does not report a change if the header differs only because the block below it was replaced', () => {
+  it('sends ACCEPT as usual if a header differs only because the previous block was replaced', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     one.restart()
@@ -124,7 +124,7 @@ describe('D3: a replica whose execution changed', () => {
   })
 })
 
-describe('D3: after a graceful shutdown, a replica whose execution changed', () => {
+describe('D3: if execution changes across a graceful restart, a replica', () => {
   function restarted(): OneReplica {
     const one = acceptedOld()
     one.stopAndRestart()
@@ -140,7 +140,7 @@ describe('D3: after a graceful shutdown, a replica whose execution changed', () 
     expect(sent(one.wait(100), 'stop')).toMatchObject([{ regency: 2, reason: 'barred' }])
   })
 
-  it('is no longer barred once others make the height final', () => {
+  it('is no longer barred once its peers finalize the affected height', () => {
     const one = restarted()
     for (const sender of one.others) support(one, sender, NEW, 1)
     expect(one.core.status()).toMatchObject({ finalized: 1, regency: 1 })
@@ -149,7 +149,7 @@ describe('D3: after a graceful shutdown, a replica whose execution changed', () 
     expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('gets immediate support for its leader change request while headers differ, even if a quorum is voting', () => {
+  it("immediately joins a barred peer's leader change request while headers differ, even if a quorum is voting", () => {
     const one = new OneReplica(2)
     one.prepare(1)
     support(one, 2, NEW, 1)

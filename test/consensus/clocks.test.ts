@@ -23,7 +23,7 @@ const fail = (one: OneReplica, regency: number): void => {
 }
 
 describe('L4: the turn clock', () => {
-  it('runs while work waits and no proposal arrives, and stops when idle', () => {
+  it('runs only while a batch is waiting to be proposed', () => {
     const one = new OneReplica(2)
     expect(sent(one.wait(60_000), 'stop')).toEqual([])
     one.giveBatch(1)
@@ -86,7 +86,7 @@ describe('L4: the finish clock', () => {
     isAbout(one.waitFor('stop', 5_000), finishMs)
   })
 
-  it('does not restart for a higher height', () => {
+  it('does not restart when a higher height is proposed', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.wait(finishMs - 200)
@@ -111,7 +111,7 @@ describe('L4: the finish clock', () => {
 })
 
 describe('L4: timeouts', () => {
-  it('double from the second consecutive regency without a final height, up to the maximum', () => {
+  it('double up to a maximum, starting with the second consecutive regency that finalizes no block', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     const patience: number[] = []
@@ -124,7 +124,7 @@ describe('L4: timeouts', () => {
     expect(timeoutMsMax).toBe(30_000)
   })
 
-  it('for a SYNC double only after the leader has sent a message, so that offline leaders are skipped quickly', () => {
+  it('do not double while waiting for a SYNC from a silent leader, so that offline leaders are skipped quickly', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 750 })
     one.hear(3, {})
@@ -138,7 +138,7 @@ describe('L4: timeouts', () => {
     expect([11, 12].map(waitIn)).toEqual([16, 2])
   })
 
-  it('for a SYNC exclude the proposal cost, so that a stalling leader causes little delay', () => {
+  it('exclude the proposal cost while waiting for a SYNC, so that a stalling leader causes little delay', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 2_000 })
     one.stops(one.others, 3)
@@ -146,7 +146,7 @@ describe('L4: timeouts', () => {
     isAbout(one.waitFor('stop', 60_000), finishMs)
   })
 
-  it('that have doubled are halved again with every final height', () => {
+  it('are halved with every final block, after failed regencies have doubled them', () => {
     // The pace has its own test.
     const one = new OneReplica(2, { timings: { ...DEFAULT_TIMINGS, lateMsMax: Number.POSITIVE_INFINITY } })
     for (const regency of [3, 5, 7, 9]) fail(one, regency)
@@ -174,8 +174,8 @@ describe('L4: timeouts', () => {
   })
 })
 
-describe('L4: a leader is not blamed for', () => {
-  it('a pause of this process', () => {
+describe('L4: a follower', () => {
+  it('does not blame the leader when its own process is paused', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.wait(tickMs)
@@ -186,7 +186,7 @@ describe('L4: a leader is not blamed for', () => {
     expect(sent(one.wait(tickMs), 'stop')).toEqual([])
   })
 
-  it('a monotonic clock that appears to run backwards', () => {
+  it('does not blame the leader when the monotonic clock appears to run backwards', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.wait(500)
@@ -195,7 +195,7 @@ describe('L4: a leader is not blamed for', () => {
     expect(one.waitFor('stop', 2_000)).toBeLessThanOrEqual(700)
   })
 
-  it('a wall clock that jumps, in either direction', () => {
+  it('does not blame the leader when the wall clock jumps in either direction', () => {
     for (const jumpMs of [-86_400_000, 86_400_000]) {
       const one = new OneReplica(2)
       one.giveBatch(1)
@@ -205,7 +205,7 @@ describe('L4: a leader is not blamed for', () => {
     }
   })
 
-  it.each([500, 1_000, 2_000])('slow ticks of %i ms, although an idle leader is still replaced', (everyMs) => {
+  it.each([500, 1_000, 2_000])('still times out an idle leader if ticks are %i ms apart', (everyMs) => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     let waitedMs = 0
@@ -217,7 +217,7 @@ describe('L4: a leader is not blamed for', () => {
     expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
   })
 
-  it('slow ticks on all replicas, although a crashed leader is still replaced', () => {
+  it('still helps to replace a crashed leader if ticks are slow on all replicas', () => {
     const cluster = new Cluster(4, 14)
     cluster.tickDelayMs = () => 600
     cluster.run(2_000)

@@ -12,8 +12,8 @@ const ofCode = (cost: number) => ({ expectedCost: cost, codeCost: cost })
 const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
-describe('deployed code', () => {
-  it("N1: is limited by its expected execution cost in a leader's proposal, while voters check only the agreed cost", () => {
+describe('the cost of deployed code', () => {
+  it("limits a leader's proposal, while voters check only the agreed cost, not the expected cost (N1)", () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)
     leader.take(testBatch(0, 1), 1, { expectedCost: 2_500 })
@@ -26,7 +26,7 @@ describe('deployed code', () => {
     expect(sent(voter.propose(1, voter.valueOf(batches.map(({ digest }) => digest))), 'write')).toHaveLength(1)
   })
 
-  it("L4: makes the leader wait while open heights hold half a block's worth of it", () => {
+  it("delays the next proposal while open heights use more than half of a block's cost limit (L4)", () => {
     const leader = new OneReplica(1, { bounds })
     const [first] = sent(leader.take(testBatch(0, 1), 1, ofCode(2_001)), 'propose')
     expect(batchesOf([...leader.giveBatch(2), ...leader.wait(300)])).toEqual({ 1: 1 })
@@ -34,7 +34,7 @@ describe('deployed code', () => {
     expect(batchesOf([...leader.accepts(1, first?.value), ...leader.wait(100)])).toEqual({ 2: 1 })
   })
 
-  it("L4: pauses the turn clock while the leader waits for it to execute, and extends its height's timeout by 1 ms per cost unit", () => {
+  it('pauses the turn clock while the leader must wait, and extends the finish timeout by 1 ms per cost unit (L4)', () => {
     const waitedMs = (cost: number, hasMoreWork: boolean): number => {
       const one = new OneReplica(2, { bounds: { ...bounds, costMax: 400 } })
       one.take(testBatch(0, 1), 1, ofCode(cost))

@@ -14,8 +14,8 @@ const TICK = DEFAULT_TIMINGS.tickMs
 
 const kindsOf = (one: OneReplica): string[] => one.log.map(({ kind }) => kind)
 
-describe('D2: before a message is sent, the log contains', () => {
-  it.each([1, 2])('the regency, if the message is the first WRITE or PROPOSE in that regency (replica %i)', (self) => {
+describe('D2: a replica', () => {
+  it.each([1, 2])('logs the regency before sending its first WRITE or PROPOSE in that regency (replica %i)', (self) => {
     const one = new OneReplica(self)
     const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
     const what = self === 1 ? 'propose' : 'write'
@@ -24,7 +24,7 @@ describe('D2: before a message is sent, the log contains', () => {
     expect(kindsOf(one)).toEqual(['regency'])
   })
 
-  it('the regency, if the message is a STOPDATA', () => {
+  it('logs the regency before sending a STOPDATA', () => {
     const one = new OneReplica(2)
     const effects = one.stops(one.others, 3)
     expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
@@ -33,7 +33,7 @@ describe('D2: before a message is sent, the log contains', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('nothing that would bar an idle replica from voting after a restart', () => {
+  it('logs nothing while idle that would bar it from voting after a restart', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -113,7 +113,7 @@ describe('D3: after a crash, a replica', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')).toHaveLength(1)
   })
 
-  it('votes again in the same regency above height H + 2W, where the bound H also takes its own log into account', () => {
+  it('votes again in the same regency only after two windows of further blocks, even if peers report a lower height', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()
@@ -134,7 +134,7 @@ describe('D3: after a crash, a replica', () => {
 })
 
 describe('D4: a graceful shutdown', () => {
-  it('lets the next start vote in the same regency, without contradicting earlier votes', () => {
+  it('lets the restarted replica vote in the same regency, without contradicting its earlier votes', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -169,7 +169,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2 })
   })
 
-  it('keeps a leader from sending another SYNC', () => {
+  it('does not cause a leader to send a second SYNC', () => {
     const leader = new OneReplica(2)
     const [own] = sent(leader.stops([0, 1, 3], 2), 'stop-data')
     const all = [0, 1, 2].map((sender) => leader.give(sender, own ?? expect.fail()))
@@ -179,7 +179,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent([...again, ...leader.wait(1_000)], 'sync')).toEqual([])
   })
 
-  it('leaves a clean-shutdown record that the next start durably deletes before sending its first message', () => {
+  it('leaves a clean-shutdown record, which the restarted replica durably invalidates before its first vote', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -192,7 +192,7 @@ describe('D4: a graceful shutdown', () => {
     expect(one.core.status().silent).toBe('barred')
   })
 
-  it('leaves a clean-shutdown record that is kept as long as the replica sends nothing', () => {
+  it('leaves a clean-shutdown record that is kept as long as the restarted replica does not vote', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -240,7 +240,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2, reason: 'barred' })
   })
 
-  it('does not permit a second STOPDATA for a regency in which the replica sent ACCEPT, because its older locks are gone (R4)', () => {
+  it('does not let the replica resend its STOPDATA for a regency in which it has sent ACCEPT (R4)', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -288,7 +288,7 @@ describe('D5: a compacted log', () => {
     )
   })
 
-  it('keeps an older lock until a newer one is accepted', () => {
+  it('keeps a lock from an earlier regency', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, [
@@ -311,7 +311,7 @@ describe('D5: a compacted log', () => {
     expect(said?.status.requested).toBeGreaterThanOrEqual(4)
   })
 
-  it('keeps a STOP that had no effect, because T2 needs it', () => {
+  it('keeps a STOP that did not lead to a leader change (T2)', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     expect(one.waitFor('stop', 5_000)).toBeLessThan(5_000)
@@ -321,7 +321,7 @@ describe('D5: a compacted log', () => {
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(2)
   })
 
-  it('keeps the clean-shutdown record while nothing was sent, and the voting bar after a crash', () => {
+  it('preserves whether the replica shut down gracefully or is barred after a crash', () => {
     const stopped = new OneReplica(2)
     stopped.giveBatch(1)
     stopped.propose(1)

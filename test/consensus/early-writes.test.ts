@@ -18,7 +18,7 @@ function follower() {
 const writes = (one: OneReplica, regency: number) => one.writes(1, one.value(1), regency)
 
 describe('N3: WRITEs from a later regency', () => {
-  it('do not form a lock that a STOPDATA for an earlier regency would report', () => {
+  it('do not appear as a lock in a STOPDATA for an earlier regency', () => {
     const one = follower()
     writes(one, 3)
     const [stopData] = sent(one.stops(one.others, 2), 'stop-data')
@@ -49,7 +49,7 @@ describe('N3: WRITEs from a later regency', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 2, digest }])
   })
 
-  it('are never accepted after a SYNC for a higher regency', () => {
+  it('do not lead to an ACCEPT if the replica skips that regency', () => {
     const one = follower()
     const { digest } = one.value(1)
     writes(one, 3)

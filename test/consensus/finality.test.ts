@@ -6,7 +6,7 @@ import { OneReplica } from './specification/one-replica.js'
 const where = (cluster: Cluster): string => cluster.nodes.map((node) => JSON.stringify(node.core.status())).join('\n')
 
 describe('N6: a decided block', () => {
-  it('becomes final everywhere, even if the deciding replica is down and a needed voter has sent STOP', () => {
+  it('becomes final on the remaining replicas if the only one to finalize it crashes and another has sent STOP', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed)
       // Replica 3 gets the batch but no votes, so it requests another leader. Only replica 0 learns the decision.
@@ -40,7 +40,7 @@ describe('N6: a decided block', () => {
     }
   })
 
-  it('survives a power loss of all replicas right after a client got its receipt', () => {
+  it('survives a power loss of all replicas right after one of them has finalized it in memory', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed)
       const digest = cluster.submit(seed % 4)

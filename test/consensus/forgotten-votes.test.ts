@@ -21,7 +21,7 @@ function follow(one: OneReplica, to: number): void {
 const rivalWrites = (one: OneReplica, height: number) =>
   sent([...one.giveBatch(1, 3), ...one.propose(height, one.value(1, 3))], 'write')
 
-describe('D4: a graceful shutdown does not lift a voting bar', () => {
+describe('D4: after a graceful restart, a barred replica', () => {
   function barred(): OneReplica {
     const one = new OneReplica(2)
     one.giveBatch(1)
@@ -34,14 +34,14 @@ describe('D4: a graceful shutdown does not lift a voting bar', () => {
   it.each([
     ['it knows only from a certificate', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
-  ])('when the replica is past the bar only by a block that %s', (_, pass) => {
+  ])('still does not vote if the block that lifts the bar is one that %s', (_, pass) => {
     const one = barred()
     pass(one)
     one.stopAndRestart(0)
     expect(rivalWrites(one, 1)).toEqual([])
   })
 
-  it("unless the replica's ledger is above the bar", () => {
+  it('may vote again if the block that lifts the bar is in its ledger', () => {
     const one = barred()
     follow(one, 2 * WINDOW + 1)
     one.write()
@@ -50,10 +50,10 @@ describe('D4: a graceful shutdown does not lift a voting bar', () => {
   })
 })
 
-describe('T2: the voting bounds after a disk loss', () => {
+describe('T2: after a disk loss, the voting bounds', () => {
   // Three of seven answer while their own disks are lost, one after the other, and two others lag. There are never more
   // than two faults at once. Before its loss, this replica voted at height 20, which was certified without the two.
-  it.each(['lost', 'following', 'twin'] as const)('are not taken from members that report %s', (abstention) => {
+  it.each(['lost', 'following', 'twin'] as const)('are not taken from members that abstain with reason "%s"', (abstention) => {
     const one = lostOf(7)
     for (const id of [0, 1, 3]) one.hear(id, { abstention })
     for (const id of [4, 5]) one.hear(id, {})
@@ -68,7 +68,7 @@ describe('T2: the voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('remain in effect until the replica itself has caught up past them, so that its status does not mislead other replicas', () => {
+  it('stay in effect if the replica has only a certificate for a later height, but not the blocks', () => {
     const one = lostOf(4)
     for (const id of one.others) one.hear(id, {})
     one.learn(certificateAt(2 * WINDOW + 1))

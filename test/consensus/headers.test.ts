@@ -10,8 +10,8 @@ const OTHER = digestOf('another header')
 const accept = (one: OneReplica, sender: number, header: string) =>
   one.give(sender, { kind: 'accept', height: 1, regency: 1, digest: one.value(1).digest, header })
 
-describe('N8: when headers differ', () => {
-  it('a two-against-two split finalizes nothing, and the replica reports it without blaming the leader', () => {
+describe('N8: when headers differ, a replica', () => {
+  it('reports a two-against-two split without blaming the leader', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 2, one.header(1))
@@ -36,7 +36,7 @@ describe('N8: when headers differ', () => {
     expect(sent(one.wait(one.options.dedupWindowMs), 'stop')).toEqual([])
   })
 
-  it('a replica detects that f + 1 other replicas voted for a different header', () => {
+  it('detects the divergence once f + 1 peers have voted for another header', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 0, OTHER)
@@ -45,7 +45,7 @@ describe('N8: when headers differ', () => {
     expect(one.core.status().headersDiffer).toBe(true)
   })
 
-  it('one ACCEPT for a different header does not prevent a leader change', () => {
+  it('still requests a leader change if only one peer has voted for another header', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 0, OTHER)
@@ -53,7 +53,7 @@ describe('N8: when headers differ', () => {
     expect(one.waitFor('stop', 5_000)).toBeLessThan(5_000)
   })
 
-  it('headers for different regencies or values are not a divergence', () => {
+  it('reports no divergence if the headers belong to different regencies or values', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     for (const sender of [0, 1]) {
@@ -66,7 +66,7 @@ describe('N8: when headers differ', () => {
     expect(one.core.status().headersDiffer).toBe(false)
   })
 
-  it('a certificate for a different header does not finalize the local block, and triggers a fetch', () => {
+  it('fetches the certified block instead of finalizing its own', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.hear(0, { final: 1 })
@@ -76,7 +76,7 @@ describe('N8: when headers differ', () => {
     expect(one.core.status().finalized).toBe(0)
   })
 
-  it('a speculative header replaced by a newly bound value is not a divergence', () => {
+  it('re-executes and finalizes a block whose predecessor was replaced by a certified value', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.prepare(2)

@@ -12,8 +12,8 @@ const named = (effects: readonly Effect[]) => sent(effects, 'propose').map(({ va
 
 const heldBy = (one: OneReplica) => all(one.wait(DEFAULT_TIMINGS.statusMs), 'send-status')[0]?.status.lanes ?? []
 
-describe('L1: lanes are numbered without gaps', () => {
-  it('a leader proposes only batches that continue a lane', () => {
+describe('L1: lane numbering:', () => {
+  it('a leader does not propose a batch while an earlier batch of the same lane is missing', () => {
     const leader = new OneReplica(1)
     expect(named([...leader.giveBatch(2), ...leader.wait(100)])).toEqual([])
     expect(named(leader.giveBatch(1))).toEqual([[digest(1), digest(2)]])
@@ -25,7 +25,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named(leader.giveBatch(1))).toEqual([[1, 2, 3, 4].map((number) => digest(number))])
   })
 
-  it("a new incarnation must be higher than the lane head's, and starts at batch 1", () => {
+  it('a restarted lane needs a higher incarnation number, and must begin with batch 1', () => {
     const leader = new OneReplica(1)
     leader.decide(1)
     expect(named([...leader.giveBatch(1, 0, 0), ...leader.wait(100)])).toEqual([])
@@ -74,7 +74,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named([...effects, ...leader.wait(200)])).toEqual([])
   })
 
-  it('a leader re-proposes batches that an older regency executed but did not bind', () => {
+  it('a new leader re-proposes batches from an earlier proposal that is not binding', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.propose(1)
@@ -87,7 +87,7 @@ describe('L1: lanes are numbered without gaps', () => {
   })
 })
 
-describe('L2: held vectors', () => {
+describe('L2: status messages', () => {
   it('report, for each lane, the highest batch number that the replica holds without a gap', () => {
     const one = new OneReplica(2)
     for (const number of [1, 2, 4]) one.giveBatch(number)
@@ -126,8 +126,8 @@ function serveOther(one: OneReplica, height: number): Effect[] {
   return one.decide(height)
 }
 
-describe("L3: the leader's duty to serve a lane", () => {
-  it('starts when the leader reports holding a batch, and ends the regency if too many proposals omit it', () => {
+describe('L3: a follower', () => {
+  it('requests a leader change if too many proposals omit a batch that the leader has reported holding', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -148,7 +148,7 @@ describe("L3: the leader's duty to serve a lane", () => {
     expect(stops).toEqual([...Array(proposalsMax).fill(0), 1])
   })
 
-  it("ends when one of the lane's batches is executed", () => {
+  it('stops blaming the leader for skipping a lane once a batch from that lane is executed', () => {
     /** Returns the STOPs after 14 blocks. The seventh serves the given lane, and all others serve lane 0. */
     const stopsAfterServing = (lane: number) => {
       const one = new OneReplica(2)
@@ -173,7 +173,7 @@ describe("L3: the leader's duty to serve a lane", () => {
     expect(stopsAfterServing(1)).toMatchObject([{ regency: 2 }])
   })
 
-  it('ends the regency if it is unmet for a third of the dedup window, even if the leader rarely proposes', () => {
+  it('requests a leader change if a lane is skipped for a third of the dedup window, even if proposals are rare', () => {
     const one = new OneReplica(2, { dedupWindowMs: 9_000 })
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -189,7 +189,7 @@ describe("L3: the leader's duty to serve a lane", () => {
     expect(stopped).toBe(6)
   })
 
-  it('does not count heights that the SYNC bound', () => {
+  it('does not count heights bound by the SYNC as proposals that skipped a lane', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 4; height++) one.prepare(height)
     const locks = [1, 2, 3, 4].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -216,10 +216,10 @@ describe("L3: the leader's duty to serve a lane", () => {
   })
 })
 
-describe('L3: batch hand-over', () => {
+describe('L3: a replica', () => {
   const place: LanePlace = { incarnation: 1, number: 1 }
 
-  it('sends a batch to peers that lack it: its author sends to all, and other holders to the leader first', () => {
+  it("sends a batch to a leader that lacks it, whether or not the replica is the batch's author", () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     for (const id of [2, 3]) author.hear(id, { lanes: [{ lane: 0, ...place }] })
@@ -229,14 +229,14 @@ describe('L3: batch hand-over', () => {
     expect(all(other.wait(600), 'send-batch')).toEqual([{ kind: 'send-batch', to: [1], digest: digest(1) }])
   })
 
-  it('does not resend a batch that the peer reports holding', () => {
+  it('does not resend a batch to peers that report holding it', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     for (const id of [1, 2, 3]) author.hear(id, { lanes: [{ lane: 0, ...place }] })
     expect(all(author.wait(800), 'send-batch')).toEqual([])
   })
 
-  it('waits longer on a high-latency link', () => {
+  it('waits longer before resending a batch over a high-latency link', () => {
     const author = new OneReplica(0)
     author.step({ kind: 'measured', roundTripMs: 2_000, proposalMs: 0 })
     for (const id of author.others) author.hear(id, { roundTripMs: 2_000 })
@@ -245,7 +245,7 @@ describe('L3: batch hand-over', () => {
     expect(all(author.wait(1_000), 'send-batch')).toHaveLength(1)
   })
 
-  it('does not push a batch that is already proposed, except to the next leader', () => {
+  it('does not resend a proposed batch until the leader changes', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     author.propose(1)
@@ -258,7 +258,7 @@ describe('L3: batch hand-over', () => {
     expect(all(author.wait(50), 'send-batch')).toHaveLength(1)
   })
 
-  it('backs off from fetching a proposed batch, because answers may be queued on a slow link', () => {
+  it('backs off between requests for a proposed batch, because responses may be queued on a slow link', () => {
     const one = new OneReplica(2)
     one.propose(1)
     // The pauses are 30, 30, 60, 120, 240, 480 and 500 ms, each rounded up to whole ticks.
@@ -267,7 +267,7 @@ describe('L3: batch hand-over', () => {
     expect(asked).toEqual([1, 2, 3, 5, 8, 13, 23, 33])
   })
 
-  it('replaces a leader that never reports holding a batch, after T_finish plus a status period', () => {
+  it('requests a leader change if the leader does not acknowledge a batch within T_finish plus a status period', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     let waitedMs = 0
@@ -283,7 +283,7 @@ describe('L3: batch hand-over', () => {
     expect(waitedMs).toBeLessThanOrEqual(finishMs + statusMs + 500)
   })
 
-  it('spreads a batch that only its author holds to the other replicas, so that it gets ordered', () => {
+  it('spreads a batch that no other replica holds, so that the batch is finalized without a leader change', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const batch = testBatch(0, 1)

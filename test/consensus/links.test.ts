@@ -16,7 +16,7 @@ function hearOnly(one, peers, periods, status = () => INTACT) {
   return all(effects.flat(), 'send-status').at(-1).status.links.broken
 }
 
-describe('L10: a replica that receives nothing from a member', () => {
+describe('L10: if a member goes silent, a replica', () => {
   it('asks one connected peer to relay until the link is restored', () => {
     const one = new OneReplica(0)
     const status = (peer) => (peer === 2 ? broken([1, 1]) : INTACT)
@@ -88,12 +88,12 @@ describe('L4: a leader that appears to be offline', () => {
   })
 })
 
-describe('L6: among the members that could resend a lost message', () => {
+describe('L6: to limit duplicate messages,', () => {
   const HOLDS = { ...INTACT, lanes: [{ lane: 0, incarnation: 1, number: 1 }] }
   const replicas = (ids) => ids.map((id) => new OneReplica(id, {}, 7))
   const senders = (ones, kind, act) => ones.filter((one) => all(act(one), kind).length > 0).length
 
-  it('only one hands a batch to the leader at first, and more do so only while the leader still lacks it', () => {
+  it('only one member sends the leader a missing batch at first, and more join in only until the leader has it', () => {
     const ones = replicas([2, 3, 4, 5, 6])
     for (const one of ones) {
       one.giveBatch(1)
@@ -106,15 +106,15 @@ describe('L6: among the members that could resend a lost message', () => {
   })
 
   it.each([
-    ['a peer on the current release', INTACT, [1, 2, 4, 6]],
-    ['a peer on 0.7.0', {}, [6, 6, 6, 6]],
-  ])("R3: only as many as needed resend the regency's STOPs to %s", (_, status, expected) => {
+    ['in stages, starting with one sender, if the peer runs the current release', INTACT, [1, 2, 4, 6]],
+    ['all at once only if the peer runs 0.7.0', {}, [6, 6, 6, 6]],
+  ])("members resend a regency's STOPs %s (R3)", (_, status, expected) => {
     const ones = replicas([1, 2, 3, 4, 5, 6])
     for (const one of ones) one.stops(one.others, 2)
     expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
   })
 
-  it("R3: only the new leader forwards the regency's STOPs to peers whose links are all intact", () => {
+  it("only the new leader forwards a regency's STOPs to peers whose links are all intact (R3)", () => {
     const targets = replicas([2, 3]).map((one) => {
       hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
       return all(one.stops(one.others, 2), 'send-installation')[0].to
@@ -130,8 +130,8 @@ describe('L6: among the members that could resend a lost message', () => {
   })
 })
 
-describe('L6: a proposed batch is not fetched', () => {
-  it('until one round trip has passed', () => {
+describe('L6: a replica fetches a missing batch', () => {
+  it('only once a round trip has passed since the proposal', () => {
     const one = new OneReplica(2)
     for (const peer of one.others) one.hear(peer, { roundTripMs: 300 })
     one.propose(1)
@@ -139,9 +139,9 @@ describe('L6: a proposed batch is not fetched', () => {
   })
 
   it.each([
-    ['if the others do not need this vote', [0, 1, 3], 11],
-    ['unless this vote is needed', [1], 1],
-  ])('while late batches keep arriving, %s', (_, voters, tick) => {
+    ['later if late batches keep arriving and its vote is not needed', [0, 1, 3], 11],
+    ['at once if its vote is needed, even though late batches keep arriving', [1], 1],
+  ])('%s', (_, voters, tick) => {
     const one = new OneReplica(2)
     const batches = Array.from({ length: 15 }, (_, i) => testBatch(0, i + 1))
     const value = one.valueOf(batches.map(({ digest }) => digest))

@@ -28,8 +28,8 @@ function follow(one: OneReplica, from: number, to: number, regency = 1): void {
   }
 }
 
-describe('T2: the request for voting bounds after a disk loss', () => {
-  it('needs responses from a quorum of other replicas, and waits briefly for the rest', () => {
+describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
+  it('needs responses from a quorum of other replicas', () => {
     const one = lost()
     one.hear(0, {})
     one.hear(1, {})
@@ -39,7 +39,7 @@ describe('T2: the request for voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('counts a final height only with its proof', () => {
+  it("accepts a peer's final height only if it comes with a certificate", () => {
     const one = lost()
     const certificate = { ...new OneReplica(0).certificateOf(1), cid: 3, digest: 'd', header: 'h' }
     one.hear(0, {})
@@ -66,14 +66,14 @@ describe('T2: the request for voting bounds after a disk loss', () => {
     expect(one.core.status().silentUntil).toBe(0)
   })
 
-  it('is still pending if the logged bounds belong to another view', () => {
+  it('waits for new responses if the bounds in its log belong to another view', () => {
     const bounds = { view: 7, height: 0, regency: 1 }
     const one = lost({}, [{ kind: 'lost', bounds }])
     follow(one, 1, 2 * WINDOW + 2)
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
   })
 
-  it('writes its result as the first record of the new log', () => {
+  it('reads them from its log if it had already determined them before a restart', () => {
     const one = told([1, 3, 1])
     expect(one.log).toEqual([{ kind: 'lost' }, { kind: 'lost', bounds: { view: 0, height: 0, regency: 3 } }])
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
@@ -83,7 +83,7 @@ describe('T2: the request for voting bounds after a disk loss', () => {
 })
 
 describe('T2: a replica with a lost disk', () => {
-  it('votes above H + 2W, and not before', () => {
+  it('resumes voting only after passing the highest reported height by more than two windows', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW)
     expect(one.core.status().silent).toBe('lost')
@@ -93,7 +93,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent([...one.giveBatch(10), ...one.propose(10)], 'write')).toMatchObject([{ height: 10 }])
   })
 
-  it('votes only in regency G and later', () => {
+  it('abstains until it reaches the highest regency that its peers have requested', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(one.core.status()).toMatchObject({ regency: 1, silent: 'lost' })
@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests a regency change only once the regency bound G is the only remaining obstacle to voting', () => {
+  it('requests a regency change only once it has passed its height bound and is held back by its regency bound', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])
@@ -185,7 +185,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
   })
 
-  it('sends no STOPDATA for regencies up to G, or before its durable height is high enough', () => {
+  it('sends a STOPDATA only once it is past its regency bound and its ledger is past its height bound', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(sent(one.stops(one.others, 3), 'stop-data')).toEqual([])
@@ -196,12 +196,12 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(memory.stops(memory.others, 3), 'stop-data')).toEqual([])
   })
 
-  it('reports a requested regency of at least G + 1, because STOPs from before the disk loss still count', () => {
+  it('reports having requested the regency after its bound, because its STOPs from before the loss still count', () => {
     const one = told([1, 3, 1])
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
-  it('asks to be replaced as leader, but only once a quorum of others has reported its bounds', () => {
+  it('asks to be replaced as leader, but only after learning its voting bounds from a quorum of peers', () => {
     const leader = new OneReplica(1, {}, 4, { height: 0, heads: [], records: [{ kind: 'lost' }] })
     leader.hear(0, {})
     leader.hear(2, {})
@@ -210,7 +210,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(leader.wait(100), 'stop')).toMatchObject([{ regency: 2, reason: 'barred' }])
   })
 
-  it('does not ask for another leader while it follows and waits for blocks', () => {
+  it('does not request a leader change while it is a follower waiting for blocks', () => {
     expect(sent(told().wait(5_000), 'stop')).toEqual([])
   })
 
@@ -247,7 +247,7 @@ const zero = (one: OneReplica) => {
   return { height, regency, digest, header }
 }
 
-describe('T2: empty blocks for peers that abstain', () => {
+describe('T2: empty blocks', () => {
   it('are proposed by an idle leader once a peer reports that it abstains', () => {
     const leader = new OneReplica(1)
     leader.decide(1)
@@ -274,7 +274,7 @@ describe('T2: empty blocks for peers that abstain', () => {
     expect(count).toBeLessThanOrEqual(3 * WINDOW + 1)
   })
 
-  it('are not proposed for a peer that merely follows', () => {
+  it('are not proposed for a peer that abstains with reason "following"', () => {
     const leader = new OneReplica(1)
     leader.hear(3, { abstention: 'following', abstainsUntil: 0 })
     expect(sent(leader.wait(500), 'propose')).toEqual([])

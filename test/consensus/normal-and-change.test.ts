@@ -30,7 +30,7 @@ describe('in the normal case, the network', () => {
     expect(cluster.run(36, everywhere(cluster, [second], ALL))).toBe(true)
   })
 
-  it('continues while messages are lost', () => {
+  it('finalizes every batch after a period in which one in five messages is lost', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed)
       cluster.lossRate = 0.2
@@ -84,7 +84,7 @@ describe('a regency change', () => {
     cluster.checkAgreement()
   })
 
-  it('survives a simultaneous crash of all replicas', () => {
+  it('restores progress after all replicas crash at the same time', () => {
     for (let seed = 1; seed <= 30; seed++) {
       const cluster = new Cluster(4, seed)
       for (let i = 0; i < 8; i++) cluster.submit(i % 4)

@@ -41,8 +41,8 @@ function acceptAt(one: OneReplica, height: number): Accept {
   return said ?? expect.fail(`no ACCEPT of ${height}`)
 }
 
-describe("T1: a replica's request for its own earlier votes", () => {
-  it('is sent at startup, and repeated to silent peers until enough have responded', () => {
+describe('T1: at startup, a replica', () => {
+  it('asks its peers for its own earlier votes, and asks silent peers again until enough have responded', () => {
     const one = asking()
     expect(all(one.restart(), 'ask')).toEqual([{ kind: 'ask', to: [0, 1, 3] }])
     expect(silent(one)).toBe('asking')
@@ -53,7 +53,7 @@ describe("T1: a replica's request for its own earlier votes", () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('completes with responses from Q - 1 other replicas, each counted once', () => {
+  it('waits for responses from enough distinct members to form a quorum with itself', () => {
     const one = asking()
     for (const from of [1, 1, SELF, 9]) told(one, from)
     expect(silent(one)).toBe('asking')
@@ -61,14 +61,14 @@ describe("T1: a replica's request for its own earlier votes", () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('is skipped by a sole replica, and by a replica that only follows', () => {
+  it('does not ask for its earlier votes if it is the only replica or does not vote', () => {
     expect(silent(asking({}, 1))).toBeUndefined()
     const follower = asking({ votes: false })
     expect(silent(follower)).toBe('following')
     expect(all(follower.wait(1_000), 'ask')).toEqual([])
   })
 
-  it('holds back all votes until enough responses have arrived', () => {
+  it('does not vote until enough peers have responded', () => {
     const one = asking()
     const early = [...one.prepare(1), ...one.wait(500)]
     expect([...sent(early, 'write'), ...sent(early, 'accept')]).toEqual([])
@@ -78,7 +78,7 @@ describe("T1: a replica's request for its own earlier votes", () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 1 }])
   })
 
-  it("delays a leader's proposals until enough responses have arrived", () => {
+  it('does not propose as leader until enough peers have responded', () => {
     const leader = asking({ self: 1 })
     const one = new OneReplica(1, { ownVotes: 'ask' })
     one.giveBatch(1)
@@ -88,14 +88,14 @@ describe("T1: a replica's request for its own earlier votes", () => {
     expect(silent(leader)).toBe('asking')
   })
 
-  it('delays STOPDATA', () => {
+  it('sends no STOPDATA until enough peers have responded', () => {
     const one = asking()
     expect(sent([...one.stops(one.others, 2), ...one.wait(500)], 'stop-data')).toEqual([])
     told(one, 0)
     expect(sent(told(one, 1), 'stop-data')).toMatchObject([{ regency: 2 }])
   })
 
-  it('does not delay the STOP by which a barred replica requests the next regency', () => {
+  it('requests the next regency without waiting for responses if it is barred', () => {
     const one = freed()
     one.prepare(1)
     one.restart()
@@ -106,7 +106,7 @@ describe("T1: a replica's request for its own earlier votes", () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('does not invalidate the clean-shutdown record if the replica shuts down gracefully while waiting for responses', () => {
+  it('keeps its clean-shutdown record if it shuts down again while waiting for responses', () => {
     const one = freed()
     one.giveBatch(1)
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
@@ -118,8 +118,8 @@ describe("T1: a replica's request for its own earlier votes", () => {
   })
 })
 
-describe('T1: the disk counts as lost if other replicas return', () => {
-  it('an ACCEPT that the log lacks', () => {
+describe('T1: a replica treats its disk as lost if', () => {
+  it("a peer returns one of the replica's ACCEPTs that the log lacks", () => {
     const one = asking()
     const effects = told(one, 3, accept(7))
     expect(all(effects, 'unknown-vote')).toMatchObject([{ message: { height: 7 } }])
@@ -135,7 +135,7 @@ describe('T1: the disk counts as lost if other replicas return', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('an ACCEPT whose regency, value or header differs from the one in the log', () => {
+  it("a peer returns one of the replica's ACCEPTs whose regency, value or header differs from the log", () => {
     for (const change of [{ regency: 2 }, { digest: digestOf('other') }, { header: digestOf('other') }]) {
       const one = freed()
       const said = acceptAt(one, 1)
@@ -145,32 +145,32 @@ describe('T1: the disk counts as lost if other replicas return', () => {
     }
   })
 
-  it('a STOPDATA for a higher regency than the one in the log', () => {
+  it('a peer returns a STOPDATA that the replica signed for a higher regency than the log records', () => {
     const one = asking()
     told(one, 3, stopDataOf(2))
     expect(silent(one)).toBe('lost')
   })
 
-  it('an unknown vote in a response after the first Q - 1', () => {
+  it("a late response contains one of the replica's votes that the log lacks", () => {
     const one = freed()
     told(one, 3, accept(7))
     expect(silent(one)).toBe('lost')
   })
 
-  it('an unknown vote in a certificate from any peer', () => {
+  it("a certificate contains one of the replica's votes that the log lacks", () => {
     const one = freed()
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
     expect(silent(one)).toBe('lost')
   })
 
-  it('an unknown vote in fetched blocks', () => {
+  it("the certificate of fetched blocks contains one of the replica's votes that the log lacks", () => {
     const one = freed()
     const certificate = markVerified(finality(1, 1, digestOf('value 1'), digestOf('header 1')))
     one.step({ kind: 'adopted', blocks: [], certificate, kept: true })
     expect(silent(one)).toBe('lost')
   })
 
-  it("the replica's own STOPDATA in a SYNC", () => {
+  it('a SYNC contains a STOPDATA that the replica has no record of sending', () => {
     const one = freed()
     one.sync(2, [
       [1, {}],
@@ -181,8 +181,8 @@ describe('T1: the disk counts as lost if other replicas return', () => {
   })
 })
 
-describe('T1: a replica does not conclude that its disk is lost from', () => {
-  it('votes in the log, after a crash and after a graceful shutdown', () => {
+describe('T1: a replica raises no alarm when it is shown', () => {
+  it('votes that are in its log, whether it crashed or shut down gracefully', () => {
     for (const next of ['restart', 'stopAndRestart'] as const) {
       const one = freed()
       const said = acceptAt(one, 1)
@@ -192,7 +192,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     }
   })
 
-  it('a STOPDATA in the log', () => {
+  it('a STOPDATA for the regency that it has logged', () => {
     const one = freed()
     const [said] = sent(one.stops(one.others, 2), 'stop-data')
     one.restart()
@@ -230,7 +230,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('votes cast since startup, whichever peer relays them', () => {
+  it('votes that it has cast since startup', () => {
     const one = freed()
     const said = acceptAt(one, 1)
     one.give(SELF, said)
@@ -242,7 +242,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBeUndefined()
   })
 
-  it('any further vote once the disk already counts as lost, or any vote below the resulting voting bounds', () => {
+  it('more of its forgotten votes after it has already detected a disk loss', () => {
     const one = asking()
     told(one, 3, accept(7))
     expect(all(told(one, 0, accept(8), stopDataOf(9)), 'unknown-vote')).toEqual([])
@@ -252,7 +252,7 @@ describe('T1: a replica does not conclude that its disk is lost from', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('any vote if the check is disabled, as it is for a simulated twin', () => {
+  it('forgotten votes while the check is disabled', () => {
     const one = new OneReplica(SELF)
     told(one, 3, accept(7))
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
@@ -271,7 +271,7 @@ describe('T5: a second process with the same key', () => {
     expect(one.core.status()).toMatchObject({ silent: 'twin', silentUntil: 0 })
   })
 
-  it('stops all votes and requests until the next start, and prevents a clean-shutdown record', () => {
+  it('makes the replica send no consensus messages until it restarts, and write no clean-shutdown record', () => {
     const one = freed()
     one.step({ kind: 'twin' })
     expect(silent(one)).toBe('twin')
@@ -283,7 +283,7 @@ describe('T5: a second process with the same key', () => {
   })
 })
 
-describe('detection of an old copy of a disk', () => {
+describe('the startup check for forgotten votes', () => {
   const started = (seed: number) => {
     const cluster = new Cluster(4, seed, { ownVotes: 'ask' })
     cluster.run(1_000)
@@ -294,7 +294,7 @@ describe('detection of an old copy of a disk', () => {
     expect(cluster.run(5_000, () => cluster.nodes.every(({ up }, id) => !up || cluster.isFinal(id, digest)))).toBe(true)
   }
 
-  it('uses the votes that other replicas hold, and keeps the restored replica from voting until its forgotten votes no longer matter', () => {
+  it('detects a restored old copy of a disk, and makes the replica abstain temporarily', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = started(seed)
       serve(cluster, 0)

@@ -3,10 +3,10 @@ import { quorumOf } from '../../src/consensus/index.js'
 import { leaderOf } from '../../src/consensus/quorum.js'
 import { testView } from './cluster.js'
 
-describe('quorums, for n from 1 to 100', () => {
+describe('for 1 to 100 replicas, quorums', () => {
   const all = Array.from({ length: 100 }, (_, i) => quorumOf(i + 1))
 
-  it('tolerate f = floor((n - 1) / 3)', () => {
+  it('tolerate f = floor((n - 1) / 3) faulty replicas', () => {
     for (const { n, f } of all) expect(3 * f + 1 <= n && n <= 3 * f + 3).toBe(true)
   })
 

@@ -28,7 +28,7 @@ function wishing(): OneReplica {
   return one
 }
 
-it('R2: a new core in the same process continues with higher STOP numbers', () => {
+it('R2: STOP numbers keep increasing if the consensus core is recreated within the same process', () => {
   const firstStopAfter = (idleMs: number) => {
     const one = new OneReplica(SELF)
     one.wait(idleMs)
@@ -52,15 +52,15 @@ it('a replica releases the batches of abandoned proposals, but keeps the batches
   expect([1, 3].map(isNamed)).toEqual([true, false])
 })
 
-describe('R1: a STOP only requests a leader change', () => {
-  it('the replica that sent the STOP keeps voting in the current regency', () => {
+describe('R1: leader changes:', () => {
+  it('a replica that has sent a STOP keeps voting in the current regency', () => {
     const one = wishing()
     expect(sent(one.propose(1), 'write')).toMatchObject([{ regency: 1 }])
     expect(sent(one.writes(1), 'accept')).toMatchObject([{ regency: 1 }])
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it("a newly installed regency records this replica's own reason for the change, or else the old leader's reason", () => {
+  it("a replica reports whether the cause was its own timeout, its peers' requests or the leader's resignation", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -72,7 +72,7 @@ describe('R1: a STOP only requests a leader change', () => {
     })
   })
 
-  it('a quorum of STOPs installs the new regency, and a replica that has sent STOPDATA no longer votes in earlier regencies', () => {
+  it('after a quorum of STOPs, a replica sends STOPDATA and no longer votes in the old regency', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     expect(sent(one.stops([0, 1], 2), 'stop-data')).toEqual([])
@@ -103,7 +103,7 @@ describe('R2: leader change requests', () => {
   const isJoined = (effects: readonly Effect[], regency = 2) =>
     sent(effects, 'stop').some((stop) => stop.regency === regency)
 
-  it('are joined once f + 1 replicas have sent them, and not before', () => {
+  it('make a replica send its own STOP once f + 1 peers have sent them, and not before', () => {
     const one = new OneReplica(SELF)
     expect(isJoined([...one.stop(0, 2), ...one.stop(0, 2), ...one.wait(100)])).toBe(false)
     expect(isJoined(one.stop(3, 2))).toBe(true)
@@ -130,7 +130,7 @@ describe('R2: leader change requests', () => {
     expect(isJoined(one.give(0, stop(2, 1, 2)))).toBe(true)
   })
 
-  it('sent before their sender restarted are ignored as stale, regardless of their number', () => {
+  it("are ignored if they predate their sender's latest restart, however high their sequence number", () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
     one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
@@ -173,7 +173,7 @@ describe('R2: leader change requests', () => {
     expect(one.core.status()).toMatchObject({ regency: 2, phase: 'syncing' })
   })
 
-  it('are joined at once if the leader resigns, or if fewer than a quorum of replicas can vote (D3, D4)', () => {
+  it('get immediate support if the leader resigns, or if fewer than a quorum of replicas can vote (D3, D4)', () => {
     expect(isJoined(new OneReplica(SELF).stop(1, 2, 'resign'))).toBe(true)
     expect(isJoined(new OneReplica(SELF).stop(0, 2, 'resign'))).toBe(false)
     const one = new OneReplica(SELF)
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast, but a replica that is the only one to have seen it keeps voting', () => {
+  it('is broadcast by the replica that finds it, which keeps voting until the leader is replaced', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]
@@ -247,7 +247,7 @@ describe('R10: evidence', () => {
     expect(sent(one.writes(1), 'accept')).toHaveLength(1)
   })
 
-  it('that is received from a peer triggers a STOP, and is forwarded only once', () => {
+  it('triggers a STOP when it arrives from a peer, and is forwarded only once', () => {
     const one = new OneReplica(SELF)
     const effects = one.step(evidence(proposal(1), proposal(2)))
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 2 }])
@@ -255,7 +255,7 @@ describe('R10: evidence', () => {
     expect(one.step(evidence(proposal(1), proposal(2))).filter(({ kind }) => kind === 'send-evidence')).toEqual([])
   })
 
-  it('does not replace the leader if it belongs to another regency', () => {
+  it('is ignored if it concerns another regency', () => {
     const one = new OneReplica(SELF)
     one.changeTo(3, THREE)
     expect(one.step(evidence(proposal(1, 1), proposal(2, 1)))).toEqual([])

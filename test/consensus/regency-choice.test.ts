@@ -16,18 +16,18 @@ function choose(messages: readonly StopData[], proofs: readonly Certificate[] = 
   return typeof choice === 'string' ? choice : { ...choice, bindings: [...choice.bindings] }
 }
 
-describe('the choice of values in a regency change', () => {
-  it('R7: starts above the highest proven height', () => {
+describe('after a leader change, value selection', () => {
+  it('starts above the highest proven height (R7)', () => {
     expect(choose([say({ base: baseAt(3) }), say({ base: baseAt(5) }), say()])).toMatchObject({ base: 5, top: 5 })
   })
 
-  it('R7: re-proposes the value from the highest regency, whichever replica reports it', () => {
+  it('picks the value locked in the highest regency, whichever replica reports it (R7)', () => {
     const of = (regency: number, name: string) => say({ locks: [lock(1, regency, digestOf(name))] })
     const choice = choose([of(2, 'old'), of(4, 'new'), of(3, 'middle')])
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
   })
 
-  it('R7: binds all locked heights up to the first gap, whichever replica reports them, and none above the gap', () => {
+  it('binds the locked heights from all reports up to the first gap, and none above the gap (R7)', () => {
     const choice = choose([
       say({ locks: [lock(1, 1), lock(4, 4)] }),
       say({ locks: [lock(2, 3)] }),
@@ -43,7 +43,7 @@ describe('the choice of values in a regency change', () => {
     })
   })
 
-  it('R7: ignores locks for heights that are already final', () => {
+  it('ignores locks for heights that are already final (R7)', () => {
     expect(choose([say({ locks: [lock(1, 2), lock(2, 2)] }), say({ base: baseAt(2) })])).toMatchObject({
       base: 2,
       top: 2,
@@ -51,12 +51,12 @@ describe('the choice of values in a regency change', () => {
     })
   })
 
-  it('R7: binds nothing if the height right above the base has no lock, even if lower and higher heights have locks', () => {
+  it('binds nothing if the height right above the base has no lock, even if other heights have locks (R7)', () => {
     const choice = choose([say({ locks: [lock(1, 1), lock(3, 1)] }), say({ base: baseAt(1) })])
     expect(choice).toMatchObject({ base: 1, top: 1, bindings: [] })
   })
 
-  it('R6: is void if a relevant statement lacks its proof', () => {
+  it('fails if a relevant lock or base has no certificate (R6)', () => {
     const locked = say({ locks: [lock(1, 2)] })
     expect(choose([locked], [])).toContain('lock 1 of regency 2 is not proven')
     expect(choose([say({ base: baseAt(2) })], [])).toContain('base 2 is not proven')
@@ -65,7 +65,7 @@ describe('the choice of values in a regency change', () => {
     expect(choose([above], [prepared(1, 2)])).toContain('lock 3')
   })
 
-  it('R6: needs no proof for a superseded statement', () => {
+  it('needs no certificate for a superseded lock (R6)', () => {
     const messages = [
       say({ locks: [lock(1, 1, digestOf('old')), lock(2, 1)] }),
       say({ base: baseAt(1), locks: [lock(2, 2)] }),
@@ -78,7 +78,7 @@ describe('the choice of values in a regency change', () => {
     expect(choose(messages, needed)).toMatchObject({ base: 1, top: 2 })
   })
 
-  it('R6: ignores a conflicting statement for the same height and regency if the other statement is proven', () => {
+  it('picks the proven claim if two claims conflict for the same height and regency (R6)', () => {
     const lies = say({ locks: [lock(1, 2, digestOf('lie'))] })
     const truth = say({ locks: [lock(1, 2, digestOf('truth'))] })
     for (const order of [
@@ -100,7 +100,7 @@ describe('the choice of values in a regency change', () => {
     }
   })
 
-  it('R6: treats two certificates for the same base as equivalent, regardless of their regency', () => {
+  it('accepts a certificate from any regency as proof of a base, as long as the header matches (R6)', () => {
     const base = baseAt(2, 1)
     expect(choose([say({ base })], [finality(2, 3, base.digest, base.header)])).toMatchObject({ base: 2 })
     expect(isProven(say({ base }), [finality(2, 3, base.digest, base.header)], 1)).toBe(true)
@@ -141,7 +141,7 @@ describe('R4: a STOPDATA', () => {
     ['a base of the requested regency', { base: baseAt(2, REGENCY) }, 'regency'],
     ['a non-zero base height without a regency', { base: baseAt(2, 0) }, 'regency'],
     ['regency 1 as its target, which needs no leader change', { regency: 1 }, 'regency 1'],
-  ])('is invalid with %s', (_, changes, words) => {
+  ])('is invalid if it has %s', (_, changes, words) => {
     expect(problem(changes)).toContain(words)
   })
 })

@@ -9,7 +9,7 @@ import { all, OneReplica, sent } from './specification/one-replica.js'
 const { resendMs, tickMs } = DEFAULT_TIMINGS
 
 describe('L6: retransmission', () => {
-  it('resends the messages that a stalled instance needs, with backoff', () => {
+  it('repeats the WRITE for a stalled height, with backoff', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -49,7 +49,7 @@ describe('L6: retransmission', () => {
     })
   })
 
-  it('lets a forwarded WRITE certificate form a lock', () => {
+  it('lets a replica send ACCEPT based on a forwarded WRITE certificate from the current regency', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -63,7 +63,7 @@ describe('L6: retransmission', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('holds back a WRITE sent before a graceful shutdown until its height is inside the window again (N2)', () => {
+  it('skips a WRITE that is outside the window after a graceful restart, until the window advances (N2)', () => {
     const one = new OneReplica(2)
     const top = 1 + one.options.window
     one.decide(1)
@@ -87,7 +87,7 @@ describe('L6: retransmission', () => {
 })
 
 describe('L6: responses to resent messages', () => {
-  it('contain the certificate for a height that has long been final, at a limited rate', () => {
+  it('contain the certificate if the height has been final for a while, and are rate-limited per peer', () => {
     const one = new OneReplica(2)
     one.decide(1)
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
@@ -110,13 +110,13 @@ describe('L6: responses to resent messages', () => {
   })
 })
 
-describe('L6: one lost message costs about one retransmission, and causes no leader change,', () => {
+describe('L6: the network recovers quickly, without a leader change,', () => {
   const kinds: readonly MessageKind[] = ['propose', 'write', 'accept']
   // The leader, replica 1, receives no proposal over the network.
   const receiversOf = (kind: MessageKind) => (kind === 'propose' ? [0, 2, 3] : [0, 1, 2, 3])
   const cases = kinds.flatMap((kind) => receiversOf(kind).map((to) => [kind, to] as const))
 
-  it.each(cases)('if the lost message is the first %s sent to replica %i', (kind, to) => {
+  it.each(cases)('if the first %s message sent to replica %i is lost', (kind, to) => {
     const cluster = new Cluster(4, to)
     // Replica 3 is down, or 2 if the messages to 3 are lost. So every vote is needed.
     cluster.crash(to === 3 ? 2 : 3)
@@ -134,7 +134,7 @@ describe('L6: one lost message costs about one retransmission, and causes no lea
     expect(ids.every((id) => cluster.node(id).regencies === 1)).toBe(true)
   })
 
-  it('even if many proposals are lost under load, so that the rest arrive out of order', () => {
+  it('if three in ten proposals are lost under load', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new Cluster(4, seed)
       cluster.passes = (from, _to, message) => message?.kind !== 'propose' || from !== 1 || !cluster.random.chance(0.3)

@@ -46,7 +46,7 @@ describe('R4: STOPDATA', () => {
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
   })
 
-  it('uses the durable height as its base, so a certificate that is only in memory does not remove a lock (D1)', () => {
+  it('uses the durable height as its base, and still reports locks for blocks that are final only in memory (D1)', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.prepare(2)
@@ -54,7 +54,7 @@ describe('R4: STOPDATA', () => {
     expect(message).toMatchObject({ base: { height: 0, regency: 0 }, locks: [{ height: 1 }, { height: 2 }] })
   })
 
-  it('reports no lock more than W above the base, even if higher heights are prepared', () => {
+  it('reports only locks within one window of the base, even if higher heights are prepared', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 2; height++) one.decide(height)
     for (let height = 3; height <= 6; height++) one.prepare(height)
@@ -62,7 +62,7 @@ describe('R4: STOPDATA', () => {
     expect(message?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
   })
 
-  it('reports, for each height, the lock from the highest regency below the requested one', () => {
+  it('reports only the most recent lock for each height', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, [
@@ -74,7 +74,7 @@ describe('R4: STOPDATA', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toEqual([lockOn(one, 1, 3)])
   })
 
-  it('is sent again until a SYNC arrives', () => {
+  it('is resent while the replica waits for a SYNC', () => {
     const one = new OneReplica(2)
     one.stops(one.others, 3)
     expect(sent(one.wait(1_200), 'stop-data').length).toBeGreaterThanOrEqual(2)
@@ -93,7 +93,7 @@ function gathering(before: (leader: OneReplica) => void = () => undefined): OneR
 const say = (leader: OneReplica, sender: number, changes: Partial<StopData> = {}, proofs = proofsOf(changes)) =>
   leader.give(sender, stopDataOf(2, changes), proofs)
 
-describe('R5: a lock counts only with its data', () => {
+describe('R5: data availability:', () => {
   it('a replica reports only the locks for which it has the value and the batches', () => {
     const one = new OneReplica(2)
     one.propose(1)
@@ -115,7 +115,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toEqual([lockOn(one, 1)])
   })
 
-  it("a leader fetches the data for a STOPDATA's locks, and counts the STOPDATA only once it has all of it", () => {
+  it('a leader counts a STOPDATA only after fetching the values and batches of its locks', () => {
     const leader = gathering()
     const value = leader.value(1)
     say(leader, 0)
@@ -129,7 +129,7 @@ describe('R5: a lock counts only with its data', () => {
     expect(sync?.stopData.map(({ sender }) => sender)).toEqual([0, 1, 2])
   })
 
-  it('a leader continues with the other STOPDATA messages if nobody provides the data', () => {
+  it('a leader uses other STOPDATA messages if nobody supplies the data for a reported lock', () => {
     const leader = gathering()
     say(leader, 1, { locks: [lockOn(leader, 1)] })
     say(leader, 0)
@@ -154,7 +154,7 @@ describe('R6: SYNC', () => {
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'sync', 'message'))
   })
 
-  it('omits unproven statements, so a single false statement does not stop the change', () => {
+  it('omits a STOPDATA with an unproven base or lock, so that a false claim cannot block the leader change', () => {
     const leader = gathering()
     expect(say(leader, 0, { base: baseAt(7) }, [])).toEqual([])
     expect(say(leader, 0, { locks: [lock(1, 1)] }, [prepared(2, 1)])).toEqual([])
@@ -260,7 +260,7 @@ describe('R6: SYNC', () => {
           [3, {}],
         ]),
     ],
-  ])('is void with %s, which is evidence that gets its leader replaced', (_, sync) => {
+  ])('is reported as misbehaviour and triggers a STOP if it has %s', (_, sync) => {
     const one = new OneReplica(2)
     one.stops(one.others, 3)
     const effects = [...sync(one), ...one.wait(50)]
@@ -269,7 +269,7 @@ describe('R6: SYNC', () => {
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 4 }])
   })
 
-  it('needs no proof for superseded statements', () => {
+  it('needs no certificate for a superseded lock', () => {
     const one = new OneReplica(2)
     const stale = lock(1, 1, digestOf('old'))
     const newer = lock(1, 2, digestOf('new'))
@@ -286,7 +286,7 @@ describe('R6: SYNC', () => {
   })
 })
 
-describe('R7: the result of a SYNC', () => {
+describe('R7: a SYNC', () => {
   it('binds the locked values from the base up to the first gap, and leaves higher heights free for new proposals', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2, 4]) one.prepare(height)
@@ -344,8 +344,8 @@ describe('R7: the result of a SYNC', () => {
   })
 })
 
-describe('R8: votes across regencies', () => {
-  it('are not combined: ACCEPTs from an older regency do not count in the current one', () => {
+describe('R8: ACCEPTs from an older regency', () => {
+  it('do not count towards a quorum in the current regency', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.accepts(1, one.value(1), 1, [0, 1])
@@ -360,8 +360,8 @@ describe('R8: votes across regencies', () => {
   })
 })
 
-describe('R9: a SYNC with a base below a certified height', () => {
-  it("makes the replica broadcast that height's certificate", () => {
+describe('R9: a replica', () => {
+  it("broadcasts its latest certificate if a SYNC's base is below its own final height", () => {
     const one = new OneReplica(2)
     one.decide(1)
     const effects = one.changeTo(3, NONE)

@@ -70,8 +70,8 @@ function serve(
   return took
 }
 
-describe('D1, N5: a decision never depends on data that a crash can lose', () => {
-  it('a block that only one replica decided is preserved, even if all other replicas then crash', () => {
+describe('D1, N5: a decided block', () => {
+  it('is preserved if only one replica has finalized it and all the other replicas then crash', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed, { window: 8 })
       cluster.delayMs = () => 2
@@ -103,8 +103,8 @@ describe('D1, N5: a decision never depends on data that a crash can lose', () =>
   })
 })
 
-describe('L1, L3, L4: a leader must serve every lane, not just make progress', () => {
-  it('a leader that proposes empty values is replaced', () => {
+describe('L1, L3, L4: a leader', () => {
+  it('is replaced if it proposes only empty values', () => {
     const cluster = new Cluster(4, 1)
     const changes = countChanges(cluster)
     rewriteProposals(cluster, LEADER, ({ value }) => makeValue(sha256, value.timestampMs, []))
@@ -113,7 +113,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(Math.max(...took.values())).toBeLessThan(5_000)
   })
 
-  it('a leader that proposes at the last moment causes only a bounded delay', () => {
+  it('causes only a bounded delay by holding back its proposals', () => {
     const cluster = new Cluster(4, 2, { window: 8 })
     const changes = countChanges(cluster)
     let lastMs = cluster.nowMs
@@ -128,7 +128,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(changes()).toBeLessThan(3)
   })
 
-  it('a leader that ignores one lane is replaced', () => {
+  it('is replaced if it ignores one lane', () => {
     const cluster = new Cluster(4, 3)
     const changes = countChanges(cluster)
     const victim = new Set<Digest>()
@@ -151,7 +151,7 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
     expect(changes()).toBeGreaterThan(0)
   })
 
-  it("a leader that repeats a lane's old batch instead of proposing the next one is replaced", () => {
+  it("is replaced if it repeats a lane's old batch instead of proposing the next one", () => {
     const cluster = new Cluster(4, 4)
     const first = cluster.submit(0)
     cluster.run(100)
@@ -174,8 +174,8 @@ describe('L1, L3, L4: a leader must serve every lane, not just make progress', (
   })
 })
 
-describe('L4, L7: clocks', () => {
-  it('a wall clock that is an hour ahead and then corrected does not prevent a leader change request', () => {
+describe('L4, L7: clock faults:', () => {
+  it('a dead leader is still replaced after two wall clocks are set back by an hour', () => {
     const cluster = new Cluster(4, 5)
     cluster.clockErrorMs.set(0, 3_600_000)
     cluster.clockErrorMs.set(2, 3_600_000)
@@ -194,7 +194,7 @@ describe('L4, L7: clocks', () => {
     expect(cluster.run(30_000, () => OTHERS.every((id) => cluster.isFinal(id, digest)))).toBe(true)
   })
 
-  it('a replica does not blame the leader for its own pause', () => {
+  it('a long pause of one follower causes no leader change', () => {
     const cluster = new Cluster(4, 7)
     const changes = countChanges(cluster)
     cluster.tickDelayMs = (id) => (id === 0 ? 30_000 : 0)
@@ -203,10 +203,10 @@ describe('L4, L7: clocks', () => {
   })
 })
 
-describe('L6: one lost message costs one retransmission', () => {
+describe('L6: a block is final within 600 ms, without a leader change,', () => {
   const LOST = ['propose', 'write', 'accept'] as const
   it.each(LOST.flatMap((kind) => [50, 200, 5_000].map((everyMs) => ({ kind, everyMs }))))(
-    'if a $kind is lost, with a batch every $everyMs ms and one replica down',
+    'if one $kind message is lost, with a batch every $everyMs ms and one replica down',
     ({ kind, everyMs }) => {
       const cluster = new Cluster(4, 8, { window: 8 })
       cluster.delayMs = () => 2
@@ -233,8 +233,8 @@ describe('L6: one lost message costs one retransmission', () => {
   )
 })
 
-describe('R10: evidence does not desynchronize replicas', () => {
-  it('evidence that only one replica saw reaches all replicas, and the leader is replaced', () => {
+describe('R10: evidence against a leader', () => {
+  it('spreads from one replica to all followers, which then replace the leader', () => {
     const cluster = new Cluster(4, 9)
     const changes = countChanges(cluster)
     // Two proposals for one height, the second one to replica 3 only.
@@ -250,9 +250,9 @@ describe('R10: evidence does not desynchronize replicas', () => {
   })
 })
 
-describe('L4, L6: high-latency links', () => {
+describe('L4, L6: once round trips are measured,', () => {
   it.each([150, 400, 1_500])(
-    'no leader is replaced once the round trip is known, at a one-way latency of %d ms',
+    'a one-way latency of %d ms causes no leader change',
     (oneWayMs) => {
       const cluster = new Cluster(4, 10)
       cluster.delayMs = () => oneWayMs

@@ -55,13 +55,13 @@ function serve(
 }
 
 describe('L4: the leader pace check', () => {
-  it('replaces a leader that stays just below T_turn within seconds', () => {
+  it('replaces a leader within seconds if every proposal arrives just before the turn timeout', () => {
     const ms = serve(new OneReplica(2), { turn: () => 0.9 * turnMs, heights: 60 })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it('replaces a leader whose heights stay just below T_finish', () => {
+  it('replaces a leader if every block becomes final just before the finish timeout', () => {
     const ms = serve(new OneReplica(2), { turn: () => 0, finish: () => 0.9 * finishMs, heights: 60 })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
@@ -93,7 +93,7 @@ describe('L4: the leader pace check', () => {
     ['rare, long', 750],
     ['frequent, short', 250],
   ])(
-    'keeps a leader that is late less than a sixth of the time, and replaces one that exceeds it (%s delays)',
+    'replaces a leader only if it is late more than about a sixth of the time (%s delays)',
     (_, lateMs) => {
       const replacedAfterMs = (lateShare: number) => {
         // Each cycle has one late proposal, and enough punctual ones to make up the rest of the time.
@@ -142,7 +142,7 @@ describe('L4: the leader pace check', () => {
   })
 })
 
-describe('L4: a leader that withholds the batches that it proposes', () => {
+describe('L4: if proposed batches arrive late, the leader', () => {
   /**
    * Proposes batches of lane 1 that `from` delivers after some tries to fetch them. Returns the time after which this
    * replica requests another leader, ms.
@@ -173,7 +173,7 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
   }
 
   it.each([1, 5])(
-    'is replaced within seconds, with one delay counted per proposal (batches per proposal: %i)',
+    'is replaced within seconds, however many batches each proposal has (%i)',
     (batches) => {
       const ms = withhold(new OneReplica(2), { batches })
       expect(ms).toBeGreaterThanOrEqual(lateMsMax)
@@ -181,7 +181,7 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     },
   )
 
-  it('is also replaced if the batches come from another author', () => {
+  it('is replaced even if it is not the author of those batches', () => {
     expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()
   })
 
@@ -190,11 +190,11 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     ["the author's copy was merely slow", { from: 1, tries: 3 }],
     ['another peer delivers the batch before the leader responds', { from: 0, tries: 1 }],
     ['batches are rarely late', { idleMs: 600 }],
-  ])('is not replaced if the delay is excusable: %s', (_, delivery) => {
+  ])('is not replaced when %s', (_, delivery) => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })
 
-  it('is not replaced once f + 1 leaders were replaced for their pace, which indicates a slow network', () => {
+  it('is not replaced once f + 1 leaders have been replaced for being slow, which suggests a slow network', () => {
     const one = new OneReplica(2)
     expect(withhold(one, {})).toBeDefined()
     one.changeTo(3, NONE)

@@ -36,8 +36,8 @@ function withoutStanding(one = new OneReplica(LEADER)): OneReplica {
   return one
 }
 
-describe('L5: lane standing', () => {
-  it('a lane loses its standing once f + 1 members have had to fetch three of its proposed batches', () => {
+describe('L5: poorly distributed batches:', () => {
+  it('a lane is penalized (loses its standing) once f + 1 members have had to fetch three of its batches', () => {
     const one = new OneReplica(LEADER)
     for (const number of [1, 2]) fetched(one, number)
     // One replica alone may lie. The author does not count, nor does a repeated fetch.
@@ -48,7 +48,7 @@ describe('L5: lane standing', () => {
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
-  it('the leader forwards the batches of a lane without standing, and proposes them once a quorum holds them', () => {
+  it("the leader forwards a penalized lane's batches, and proposes them once a quorum holds them", () => {
     const one = withoutStanding()
     const effects = one.giveBatch(4, AUTHOR)
     expect(all(effects, 'send-batch')).toMatchObject([{ to: [0, 2], digest: digest(4) }])
@@ -56,7 +56,7 @@ describe('L5: lane standing', () => {
     expect(named(shows(one, 2, 4))).toEqual([digest(4)])
   })
 
-  it('a batch in a lane without standing is delayed by at most half the pace limit, and other lanes are not delayed', () => {
+  it("a penalized lane's batch is delayed by at most half the pace limit, and other lanes are not delayed", () => {
     const one = withoutStanding()
     const timer = all(one.giveBatch(4, AUTHOR), 'set-timer')
     expect(timer).toMatchObject([{ timer: 'propose', afterMs: WAIT_MS }])
@@ -66,7 +66,7 @@ describe('L5: lane standing', () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
-  it('the leader limits forwarding for a lane without standing to part of its send window, but immediately proposes batches that a quorum holds', () => {
+  it("the leader uses only part of its send window to forward a penalized lane's batches", () => {
     const one = withoutStanding()
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
     const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })
@@ -76,7 +76,7 @@ describe('L5: lane standing', () => {
     expect(named([...shows(one, 0, 7), ...shows(one, 2, 7), ...one.wait(50)])).toContain(digest(7))
   })
 
-  it('a lane regains its standing after a minute, and each further loss lasts twice as long, up to eight minutes', () => {
+  it("a lane's first penalty lasts a minute, and each further penalty twice as long, up to eight minutes", () => {
     const one = withoutStanding()
     let number = 4
     for (const minutes of [1, 2, 4, 8, 8]) {
@@ -89,7 +89,7 @@ describe('L5: lane standing', () => {
     }
   })
 
-  it('all lanes keep their standing if more than f would lose it, which indicates a slow network', () => {
+  it('no lane is penalized if more than f lanes are affected, which suggests a slow network', () => {
     const one = withoutStanding()
     for (const number of [1, 2, 3]) {
       const effects = [...one.giveBatch(number, 2), ...one.wait(100)]
@@ -103,7 +103,7 @@ describe('L5: lane standing', () => {
   })
 })
 
-describe('a trickle of small batches under load', () => {
+describe('a trickle of small batches', () => {
   const ROOMY = { window: 8, proposalTransactions: 500, bounds: { transactionsMax: 500, bytesMax: 1e6, costMax: 1e3 } }
 
   function underLoad(one: OneReplica): OneReplica {
@@ -119,11 +119,11 @@ describe('a trickle of small batches under load', () => {
     return new Set(proposals.map(({ height }) => height)).size
   }
 
-  it('causes one proposal per 60 ms', () => {
+  it('causes one proposal every 60 ms while the leader is under load', () => {
     expect(trickle(underLoad(new OneReplica(LEADER, ROOMY)), 1)).toBe(6)
   })
 
-  it('causes no extra proposals if its lane has lost its standing', () => {
+  it('causes no extra proposals under load if its lane is penalized', () => {
     expect(trickle(underLoad(withoutStanding(new OneReplica(LEADER, ROOMY))), 4)).toBe(5)
   })
 
@@ -134,8 +134,8 @@ describe('a trickle of small batches under load', () => {
   })
 })
 
-describe('L5: fetches', () => {
-  it('go first to the leader that named the batch, and then to each holder in turn, with increasing delays', () => {
+describe('L5: requests for a missing batch', () => {
+  it('go first to the leader that proposed it, and then to each peer in turn, with increasing delays', () => {
     const one = new OneReplica(2)
     const value = one.valueOf([digest(1)])
     one.propose(1, value)
@@ -178,8 +178,8 @@ function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor
   return { fetches, unserved: left(), regencies: cluster.nodes.map(({ regencies }) => regencies) }
 }
 
-describe('L5: an author that sends only to the leader', () => {
-  it.each([1, 2, 3])('delays only the first few blocks (seed %i)', (seed) => {
+describe('L5: sending batches only to the leader', () => {
+  it.each([1, 2, 3])('forces the followers to fetch only a small share of them (seed %i)', (seed) => {
     const { fetches, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
     // Without the rule, two or three replicas would fetch each of its 80 batches.
     expect(fetches).toBeLessThan(40)
@@ -187,7 +187,7 @@ describe('L5: an author that sends only to the leader', () => {
     expect(regencies).toEqual([1, 1, 1, 1])
   })
 
-  it.each([1, 2, 3])('does not cause a correct leader to be replaced during more than 300 blocks (seed %i)', (seed) => {
+  it.each([1, 2, 3])('causes no leader change over more than 300 blocks (seed %i)', (seed) => {
     const cluster = new Cluster(4, seed, { window: 8, bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const { unserved, regencies } = serve(cluster, 120, 40, 15)
     expect(cluster.chain(0).length).toBeGreaterThan(300)

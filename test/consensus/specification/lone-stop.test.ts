@@ -34,8 +34,8 @@ function afterLoneWish(seed: number, silent?: number): { cluster: Cluster; diges
   return { cluster, digest }
 }
 
-describe('a replica that reconnects after being the only one to request a leader change', () => {
-  it('gets its batch ordered within seconds, in the regency that it wanted to leave', () => {
+describe('after sending a lone STOP and reconnecting, a replica', () => {
+  it('gets its batch ordered within seconds, without a leader change', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const { cluster, digest } = afterLoneWish(seed)
       const done = cluster.run(5_000, () => [0, 1, 2, 3].every((id) => cluster.isFinal(id, digest)))
@@ -44,7 +44,7 @@ describe('a replica that reconnects after being the only one to request a leader
     }
   })
 
-  it.each([1, 2, 3])('does not deprive the network of a quorum when replica %i is silent', (silent) => {
+  it.each([1, 2, 3])('still counts towards a quorum when replica %i is down', (silent) => {
     for (let seed = 1; seed <= 5; seed++) {
       const { cluster, digest } = afterLoneWish(seed, silent)
       const left = [0, 1, 2, 3].filter((id) => id !== silent)
@@ -55,7 +55,7 @@ describe('a replica that reconnects after being the only one to request a leader
   })
 
   it.each([1, 2, 3])(
-    'does not block progress when replica %i is silent and the others have the pending work',
+    "helps to finalize another replica's batch when replica %i is down",
     (silent) => {
       const { cluster } = afterLoneWish(1, silent)
       const left = [0, 1, 2, 3].filter((id) => id !== silent)
@@ -82,7 +82,7 @@ describe('a replica that reconnects after being the only one to request a leader
     expect(cluster.nodes.map(({ regencies }) => regencies)).toEqual([1, 1, 1, 1])
   })
 
-  it('gets a receipt for its transaction when run as a full replica', async () => {
+  it('gets a receipt for its transaction in an end-to-end run', async () => {
     // Only replica 0 ever wants another leader, however slow the machine is.
     const network = new InProcessNetwork(4, PATIENT)
     try {
@@ -100,7 +100,7 @@ describe('a replica that reconnects after being the only one to request a leader
   })
 })
 
-describe('a network with any mix of regencies and requests, in which one replica then falls silent,', () => {
+describe('after random partitions and one crash, the network', () => {
   it("converges, and orders the correct replicas' batches", () => {
     let changed = 0
     for (let seed = 1; seed <= 30; seed++) {

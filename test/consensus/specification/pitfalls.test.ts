@@ -21,8 +21,8 @@ const NONE = [
 
 const problem = (message: StopData): string | undefined => stopDataProblem(message, { window: WINDOW, firstHeight: 1 })
 
-describe('R7: having no lock is different from a lock in the first regency', () => {
-  it('two locks from the first regency and one empty report bind the value', () => {
+describe('R7: a lock from the first regency', () => {
+  it('binds its value if two replicas report the lock and a third reports none', () => {
     const locks = [lock(1, 1, digestOf('decided'))]
     const reports = [{ locks }, { locks }, {}].map((changes) => stopDataOf(REGENCY, changes))
     for (const order of [reports, [...reports].reverse()]) {
@@ -31,7 +31,7 @@ describe('R7: having no lock is different from a lock in the first regency', () 
     }
   })
 
-  it('a replica votes only for the value that a single lock from the first regency binds', () => {
+  it('restricts voting to the locked value, even if only one replica reports the lock', () => {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
     replica.giveBatch(1, 3)
@@ -48,8 +48,8 @@ describe('R7: having no lock is different from a lock in the first regency', () 
   })
 })
 
-describe('R4, R6: STOPDATA proves its last decision', () => {
-  it('a base needs its certificate, with the right height and header', () => {
+describe('R4, R6: the base in a STOPDATA', () => {
+  it('must be proven by a certificate with the same height and header', () => {
     const base = baseAt(7)
     const claim = stopDataOf(REGENCY, { base })
     const proof = finality(7, 1, base.digest, base.header)
@@ -60,7 +60,7 @@ describe('R4, R6: STOPDATA proves its last decision', () => {
     expect(chooseForRegency([claim, stopDataOf(REGENCY)], [], 1)).toContain('not proven')
   })
 
-  it('one STOPDATA with a false base does not stop the regency change: the leader continues with the other messages', () => {
+  it('cannot block a regency change if it is unproven, because the leader uses the other STOPDATA messages', () => {
     const leader = new OneReplica(2)
     leader.stops([0, 1, 3], 2)
     expect(leader.give(0, stopDataOf(2, { base: baseAt(7) }))).toEqual([])
@@ -69,7 +69,7 @@ describe('R4, R6: STOPDATA proves its last decision', () => {
   })
 })
 
-describe('R6: a proof is checked for its height, kind and regency', () => {
+describe('R6: lock validation:', () => {
   const claimed = lock(3, 4, digestOf('a'))
   const good = prepared(3, 4, digestOf('a'))
 
@@ -119,7 +119,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
   })
 })
 
-describe('R8: votes count only in their own regency', () => {
+describe('R8: after a regency change,', () => {
   function inRegency3(): OneReplica {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
@@ -129,7 +129,7 @@ describe('R8: votes count only in their own regency', () => {
     return replica
   }
 
-  it('stored WRITEs from an abandoned regency do not combine with those from the next regency into a certificate', () => {
+  it('WRITEs from the old and the new regency do not combine into a certificate', () => {
     const replica = inRegency3()
     const value = replica.value(1)
     replica.propose(1, value, 3)
@@ -155,11 +155,11 @@ describe('R8: votes count only in their own regency', () => {
   })
 })
 
-describe('R7, L3: a batch that a regency change displaced is proposed again', () => {
+describe('R7, L3: after a regency change, the new leader', () => {
   const named = (effects: readonly ReturnType<typeof sent<'propose'>>[number][]): (readonly [number, string])[] =>
     effects.flatMap(({ height, value }) => value.batches.map((digest) => [height, digest] as const))
 
-  it('by the new leader, above the bound values', () => {
+  it('re-proposes displaced batches at a height above the bound values', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.giveBatch(1, 3)
@@ -179,7 +179,7 @@ describe('R7, L3: a batch that a regency change displaced is proposed again', ()
     )
   })
 
-  it('if it was prepared above a gap and not decided', () => {
+  it('re-proposes a batch that was prepared above a gap but not decided', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.giveBatch(2)
@@ -195,7 +195,7 @@ describe('R7, L3: a batch that a regency change displaced is proposed again', ()
     expect(first).toMatchObject({ height: 1, value: { batches: [testBatch(0, 1).digest, testBatch(0, 2).digest] } })
   })
 
-  it('by the leader that proposed it before, in its next regency', () => {
+  it('re-proposes a displaced batch that it had itself proposed in an earlier regency', () => {
     const leader = new OneReplica(1)
     expect(named(sent(leader.giveBatch(1), 'propose'))).toEqual([[1, testBatch(0, 1).digest]])
     leader.giveBatch(1, 3)

@@ -35,8 +35,8 @@ afterEach(async () => {
   network = undefined
 })
 
-describe('L6: on a transport that drops messages', () => {
-  it('the network is delayed only while all messages of one kind are being lost', () => {
+describe('L6: on a lossy transport,', () => {
+  it('ordering stalls while all messages of one kind are lost, and then resumes without a leader change', () => {
     for (const kind of ['propose', 'write', 'accept'] as const) {
       // The timeouts of leaders are long: lost messages must be repeated without a change.
       const cluster = new Cluster(4, 6, { timings: { ...DEFAULT_TIMINGS, turnMs: 20_000, finishMs: 20_000 } })
@@ -64,7 +64,7 @@ describe('L6: on a transport that drops messages', () => {
     }
   })
 
-  it('full replicas finalize every transaction, even if broken connections lose in-flight messages', async () => {
+  it('replicas finalize every transaction, even if broken connections lose in-flight messages', async () => {
     network = await InProcessNetwork.start(4)
     const { network: links } = network
     const pending = []
@@ -127,8 +127,8 @@ describe('P1: an invalid signature on an ACCEPT', () => {
   })
 })
 
-describe('executed transactions are known after a state transfer', () => {
-  it('a replica that fetched its blocks from peers skips a transaction that a member batches again', async () => {
+describe('after a state transfer, a replica', () => {
+  it('skips an already executed transaction that a member includes in a new batch', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const args = { category: 'c', subject: 's', payload: 'once' }
@@ -156,8 +156,8 @@ describe('executed transactions are known after a state transfer', () => {
   })
 })
 
-describe('N2: a paused replica catches up with bounded memory', () => {
-  it('a replica keeps at most two windows of instances open after votes for 500 heights and 200 regencies', () => {
+describe('N2: a replica', () => {
+  it('keeps at most two windows of instances open after votes for 500 heights and 200 regencies', () => {
     const replica = new OneReplica(2)
     for (let height = 1; height <= 500; height++) {
       const { digest } = replica.value(height)
@@ -169,7 +169,7 @@ describe('N2: a paused replica catches up with bounded memory', () => {
     expect(replica.core.durableRecords().length).toBeLessThanOrEqual(3 + replica.options.window)
   })
 
-  it('a replica catches up across many windows of blocks after being disconnected under load', () => {
+  it('catches up across many windows of blocks after being disconnected under load', () => {
     const cluster = new Cluster(4, 9)
     const paused = 3
     const digests: string[] = []
@@ -191,7 +191,7 @@ describe('N2: a paused replica catches up with bounded memory', () => {
     expect(cluster.run(10_000, finalEverywhere(cluster, [cluster.submit(1)], [1, 2, 3])), situation(cluster)).toBe(true)
   })
 
-  it('full replicas continue without a paused peer, and keep at most two windows of instances open', async () => {
+  it('continues while a peer is disconnected, and keeps at most two windows of instances open', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const paused = 3
@@ -211,7 +211,7 @@ describe('N2: a paused replica catches up with bounded memory', () => {
   })
 })
 
-describe('L6: two links that lose every WRITE', () => {
+describe('L6: losing every WRITE on any two links', () => {
   const links = ALL.flatMap((from) => ALL.filter((to) => to !== from).map((to) => `${from}-${to}`))
 
   function withoutWrites(cluster: Cluster, dropped: readonly string[]): void {
@@ -222,7 +222,7 @@ describe('L6: two links that lose every WRITE', () => {
   const pairs = (all: readonly string[]): (readonly [string, string])[] =>
     all.flatMap((one, i) => all.slice(i + 1).map((other) => [one, other] as const))
 
-  it('do not stall any replica in the first regency, whichever links they are', () => {
+  it('does not stall any replica', () => {
     for (const [seed, pair] of pairs(links).entries()) {
       const cluster = new Cluster(4, seed)
       withoutWrites(cluster, pair)
@@ -233,7 +233,7 @@ describe('L6: two links that lose every WRITE', () => {
     }
   })
 
-  it('do not stall any replica even if a follower is down, because votes are forwarded without a leader change (L6)', () => {
+  it('causes neither a stall nor a leader change, even if a follower is down (L6)', () => {
     let changed = 0
     for (const gone of [0, 2, 3]) {
       const left = ALL.filter((id) => id !== gone)
@@ -252,7 +252,7 @@ describe('L6: two links that lose every WRITE', () => {
   })
 })
 
-describe('L4: timeouts back off, and reads delay nothing', () => {
+describe('L4: leader timeouts and reads:', () => {
   it('consecutive failed regencies double the timeouts up to the maximum, and a block can still become final', () => {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
@@ -275,7 +275,7 @@ describe('L4: timeouts back off, and reads delay nothing', () => {
     [1, 2],
     [2, 1],
     [3, 1],
-  ])('each final height halves a timeout of 4 s, down to its default: after %i, it is %i s', (heights, seconds) => {
+  ])('each final block halves a 4 s timeout, down to the default: after block %i, the timeout is %i s', (heights, seconds) => {
     const replica = new OneReplica(2)
     for (const regency of [3, 5, 7]) replica.changeTo(regency, NONE)
     for (let height = 1; height <= heights; height++) {
@@ -304,7 +304,7 @@ describe('L4: timeouts back off, and reads delay nothing', () => {
     expect(await read()).toBe(true)
   })
 
-  it('reads do not count as pending work against the leader', async () => {
+  it('reads do not count as pending work, so they cause no leader change', async () => {
     // Any work would make these replicas request another leader at once.
     const running = await InProcessNetwork.start(4, { turnMs: 1, finishMs: 1 })
     network = running

@@ -27,14 +27,14 @@ describe('quorums', () => {
 
   const bits = (mask: number): number => mask.toString(2).replaceAll('0', '').length
 
-  it('intersect pairwise in f + 1 replicas (exhaustive for small n)', () => {
+  it('intersect pairwise in at least f + 1 replicas (exhaustive for small n)', () => {
     for (const { n, f, votes } of everyN.slice(0, 8)) {
       const quorums = subsets(n, votes)
       for (const one of quorums) for (const other of quorums) expect(bits(one & other)).toBeGreaterThanOrEqual(f + 1)
     }
   })
 
-  it('intersect any set of n - f STOPDATA senders in f + 1 replicas (exhaustive for small n)', () => {
+  it('share at least f + 1 replicas with any set of n - f STOPDATA senders (exhaustive for small n)', () => {
     for (const { n, f, votes, stopData } of everyN.slice(0, 8)) {
       const gathered = subsets(n, stopData)
       for (const one of subsets(n, votes)) {
@@ -43,7 +43,7 @@ describe('quorums', () => {
     }
   })
 
-  it('of STOPs contain enough correct replicas to make every replica join, for n from 1 to 100', () => {
+  it('contain enough correct replicas to make all others join a leader change, for n from 1 to 100', () => {
     for (const { f, votes, join } of everyN) expect(votes - f).toBeGreaterThanOrEqual(join)
   })
 
@@ -113,8 +113,8 @@ function highest(reports: readonly StopData[], height: number) {
   return locks.filter((one) => one.regency === regency)
 }
 
-describe('the choice of values in a regency change', () => {
-  it('R4: is tested with generated STOPDATA messages that are all well-formed and proven', () => {
+describe('after a leader change, value selection', () => {
+  it('accepts every generated STOPDATA as well-formed and proven (R4)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         for (const report of reports) {
@@ -125,7 +125,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R7: starts at the highest base, and binds exactly the heights from there up to the first gap', () => {
+  it('starts at the highest base, and binds exactly the heights from there up to the first gap (R7)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const { base, top, bindings } = choose(reports)
@@ -139,7 +139,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R7: binds each height to a lock from the highest regency', () => {
+  it('binds each height to the value locked in the highest regency (R7)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         for (const [height, digest] of choose(reports).bindings) {
@@ -160,7 +160,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R6: gives the same result with one proof per statement, and no result if a needed proof is missing', () => {
+  it('gives the same result with a minimal set of certificates, and fails if any of them is missing (R6)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const needed = neededProofs(reports, reports.flatMap(proofsOf), 1)
@@ -174,7 +174,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R6: ignores an unproven false statement if the true statement for the same regency is proven', () => {
+  it('ignores an unproven lock that conflicts with a proven lock from the same regency (R6)', () => {
     fc.assert(
       fc.property(worlds, fc.nat(WINDOW - 1), ({ reports }, at) => {
         const choice = choose(reports)
@@ -192,7 +192,7 @@ describe('the choice of values in a regency change', () => {
     )
   })
 
-  it('R7: re-proposes a decided value whenever a replica that accepted it is among the reporters', () => {
+  it('keeps a decided value whenever a replica that accepted it has sent a report (R7)', () => {
     // A decision in a regency, with all heights below. Every replica that accepted it has a lock for each height below,
     // and nothing else is prepared later.
     const decided = worlds.chain((world) =>
@@ -281,7 +281,7 @@ describe('a vote table', () => {
     )
   })
 
-  it('returns a certificate if and only if a quorum voted, and always the same one per regency', () => {
+  it('returns a certificate exactly when a quorum agrees, regardless of vote order and duplicates', () => {
     let made = 0
     fc.assert(
       fc.property(casts, (votes) => {
@@ -305,7 +305,7 @@ describe('a vote table', () => {
     expect(made).toBeGreaterThan(100)
   })
 
-  it('accepts a certificate only if its signers are a quorum of distinct members in ascending order', () => {
+  it('needs a quorum of distinct members, in ascending order, for a certificate to be valid', () => {
     const good = prepared(1, 1)
     const indexes = fc.array(fc.nat(N + 1), { maxLength: N + 2 })
     fc.assert(
@@ -319,7 +319,7 @@ describe('a vote table', () => {
     )
   })
 
-  it("keeps only each replica's votes from its latest regencies", () => {
+  it('keeps votes from only the latest four regencies of each replica', () => {
     const table = new VoteTable<Write>()
     for (let regency = 1; regency <= 50; regency++) table.add(signed({ sender: 0, regency, value: 0 }))
     const kept = Array.from({ length: 50 }, (_, i) => i + 1).filter((regency) => table.of(regency).length > 0)
