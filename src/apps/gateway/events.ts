@@ -4,7 +4,10 @@ import type { CommonModules } from './metrics.js'
 import type { SortingEvents } from './sorting/sorter.js'
 import { FINDING_CODES } from './store/rows.js'
 
-/** Returns the handlers that report sorting and anchoring results to the log, the metrics and waiting requests. */
+/**
+ * Returns the handlers that report the results of checking and anchoring records to the log, the metrics and waiting
+ * requests.
+ */
 export function eventsOf({ totals, logger }: CommonModules, tickets: Tickets): AnchoringEvents & SortingEvents {
   /** Logs one line for each source and code, because a file can have thousands of records with the same fault. */
   const setAside = (entries: readonly AsideEvent[]): void => {

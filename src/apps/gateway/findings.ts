@@ -16,7 +16,8 @@ import type { Change } from './store/store.js'
 
 /**
  * Number of open counter gaps that a gateway tracks per key.
- * @limit gaps: The oldest stays in the list even if it is filled, and conflicts below it show only in a series.
+ * @limit gaps: The oldest gap stays in the findings even if it is filled. Conflicts at counters up to its end show only
+ * in a series.
  */
 const GAPS_MAX = 256
 /**

@@ -33,7 +33,10 @@ import { isDatabase, openStore } from './store/open-store.js'
 import { RowArchive } from './store/row-archive.js'
 import { Store } from './store/store.js'
 
-/** How long a shutdown waits for each step, such as closing the inputs. Unfinished work resumes at the next start. */
+/**
+ * How long a shutdown waits for each of these steps: closing the inputs, stopping the background loops, and leaving a
+ * shared database. Unfinished work resumes at the next start.
+ */
 const STOP_WAIT_MS = 3_000
 /** How long the health route waits for the database. */
 const HEALTH_WAIT_MS = 500
@@ -41,7 +44,7 @@ const HEALTH_WAIT_MS = 500
 export interface GatewayOptions extends MemberOptions, SorterOptions {
   /** Path of the data folder, or the URL of a database shared between gateways. */
   readonly data: string
-  /** Schema in that database. */
+  /** Name of the PostgreSQL schema, if `data` is a database URL. */
   readonly schema?: string | undefined
   /** Number of records in the backlog at which the inputs pause. */
   readonly backlogMax: number

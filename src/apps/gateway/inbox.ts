@@ -83,7 +83,7 @@ interface Retrying {
 interface PendingGroup {
   readonly deliveries: Delivery[]
   readonly synced: Promise<void>
-  /** Writes the group now, without waiting for further deliveries. */
+  /** Stops waiting for further deliveries, so that the group is written as soon as the previous write has ended. */
   readonly flush: () => void
 }
 
@@ -164,8 +164,9 @@ export class Inbox {
   }
 
   /**
-   * Retries until the write succeeds. If a commit succeeded but its response was lost, the retry stores the deliveries
-   * twice, and the sorter drops the duplicates.
+   * Performs the write. With a shared database, it retries after database errors until the write succeeds or the
+   * gateway stops. If a commit succeeded but its response was lost, the retry stores the deliveries twice, and the
+   * sorter drops the duplicates.
    */
   async #persist(write: (change: Change) => void): Promise<void> {
     const { health, signal } = this.#retrying ?? {}

@@ -12,7 +12,8 @@ export interface LeaderRequests {
   close(): Promise<Closing>
   replace(archive: number): Promise<void>
   /**
-   * Erases records. In the result, `unread` is the number of deliveries that were still unsorted when the erasure ran.
+   * Erases records. In the result, `unread` is 0 if all earlier deliveries were processed before the erasure ran, and
+   * otherwise the number of deliveries that were still queued.
    */
   erase(selection: Selection): Promise<Erasure & { readonly unread: number }>
   setHold(hold: Selection, isHeld: boolean): Promise<boolean>

@@ -31,7 +31,10 @@ const TRIM_BACKOFF_PASSES = 60
 /** The gateway warns if the machine's clock differs from the network time by at least this much. */
 const CLOCK_WARNING_MS = 60_000
 
-/** How long a request waits for earlier deliveries to be processed. */
+/**
+ * Maximum time that an erasure waits for earlier deliveries to be processed. A requested closing waits this long, plus
+ * `waitMs`, for records that are anchored individually.
+ */
 const READ_WAIT_MS = 10_000
 /** How long a requested closing waits during an outage before it fails. */
 const OUTAGE_WAIT_MS = 30_000
@@ -40,8 +43,8 @@ export interface PipelineOptions {
   /** Maximum number of records in a batch. */
   readonly batchSize: number
   /**
-   * How long a record waits before it is anchored, in ms. This gives a batch time to fill up, and gives single records
-   * with lower counters time to arrive.
+   * How long a record waits before it is anchored, in ms. This gives a batch time to fill up. If records are anchored
+   * individually, it gives those with lower counters time to arrive.
    */
   readonly waitMs: number
   /** Age at which anchored and set-aside records are deleted, in ms. If absent or 0, they are kept forever. */
@@ -79,11 +82,11 @@ export class Pipeline implements PipelineStatus {
   readonly #networkClock: NetworkClock
   readonly #clock = new ClockJumpDetector()
   #refreshedMs = Number.NEGATIVE_INFINITY
-  /** Pages below this number are anchored without waiting for a full batch. */
+  /** The records in pages numbered below this value are anchored without waiting for a full batch. */
   #flushBelowPage = 0
   /**
-   * The pending round of single records. Those received by `receivedByMs` may be anchored once all inbox rows numbered
-   * below `inbox` have been sorted.
+   * The next cutoff for anchoring records individually. Records received by `receivedByMs` may be anchored once the
+   * sorters have processed all inbox rows numbered below `inbox`.
    */
   #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
   #trimming: Promise<void> | undefined
@@ -120,8 +123,8 @@ export class Pipeline implements PipelineStatus {
   }
 
   /**
-   * Waits until the deliveries received so far are sorted.
-   * @returns 0 on success, or the number of unsorted deliveries if the wait ended early
+   * Waits until the sorters have processed the deliveries received so far.
+   * @returns 0 on success, or the number of unprocessed deliveries if the wait ended early
    */
   async readInbox(waitMs = READ_WAIT_MS): Promise<number> {
     const { store } = this.#modules
@@ -130,7 +133,11 @@ export class Pipeline implements PipelineStatus {
     return (await this.#until(isRead, waitMs)) ? 0 : store.counts.unread
   }
 
-  /** Resolves when the records received so far are anchored. @throws EtalonError `gateway/busy` */
+  /**
+   * Waits until the records received so far are anchored. For records that are anchored individually, the wait may time
+   * out without an error.
+   * @throws EtalonError `gateway/busy`
+   */
   async flush(): Promise<void> {
     const { store } = this.#modules
     const unread = await this.readInbox(Number.POSITIVE_INFINITY)
@@ -144,8 +151,8 @@ export class Pipeline implements PipelineStatus {
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
     }
-    // Single records have no queue position, so there is no way to tell which arrived before this call. New ones may
-    // keep arriving, so this wait needs a timeout.
+    // Records that are anchored individually have no queue position, so there is no way to tell which arrived before
+    // this call. New ones may keep arriving, so this wait needs a timeout.
     await this.#until(({ singles }) => isOverBudget() || singles === 0, this.#options.waitMs + READ_WAIT_MS)
     if (isOverBudget()) throw new EtalonError('gateway/busy', `identity/over-budget: ${this.#budget.reason}`)
   }
@@ -213,7 +220,8 @@ export class Pipeline implements PipelineStatus {
     }
     await this.#trimmer.dateAside()
     await this.#trim(signal)
-    // An erasure may have removed all records that were waiting.
+    // Stop waiting for the transaction budget if nothing is left to anchor. An erasure may have removed all waiting
+    // records.
     if (store.counts.paged + store.counts.singles === 0) this.#budget.end()
     await this.#repeat(signal, () => this.#budget.attempt(() => this.#batches.anchor(this.#flushBelowPage)))
     const due = receivedByMs === undefined ? undefined : (this.#singlesDue ?? { receivedByMs, inbox: inbox.next })

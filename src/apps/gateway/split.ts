@@ -18,7 +18,7 @@ import { formatOf } from '../verify/signatures.js'
 /** Splits a text that is too large for `readContainer` into pieces that can be parsed independently. */
 
 /**
- * Number of damaged places that are tolerated in one large file or delivery.
+ * Number of damaged parts at which a gateway stops reading a large file or delivery.
  * @limit places: The rest is not read, and the set-aside entry says so.
  */
 const DAMAGED_MAX = 100

@@ -30,7 +30,10 @@ export interface ArchiverOptions {
 
 /** The part of the pipeline that the archiver depends on. */
 export interface PipelineStatus {
-  /** Whether the network is reachable, and the store has been repaired after all known network recoveries. */
+  /**
+   * Whether the pipeline has caught up with the ledger, can submit transactions, and has repaired the store after all
+   * known network recoveries.
+   */
   readonly isReady: boolean
   /** A value that changes whenever the network goes through a recovery. */
   readonly recoveries: number
@@ -173,8 +176,8 @@ export class Archiver {
   async #dueAt(pipeline: PipelineStatus): Promise<TimeMs | undefined> {
     const { closeEveryMs = 0 } = this.#options
     const { closed, sinceMs } = await this.#store.state()
-    // A gateway that has never anchored a record must not open an archive, because an organization has only one current
-    // archive.
+    // A gateway that has never anchored a record must not open an archive. An organization has only one current
+    // archive, so this would lock out the gateway that does hold its records.
     if (closeEveryMs === 0 || (closed === 0 && this.#modules.store.counts.done.next === 0)) return undefined
     const nowMs = await pipeline.networkTime()
     if (sinceMs === null) await this.exclusively(() => this.#store.saveState({ sinceMs: nowMs }))

@@ -36,7 +36,7 @@ import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 /** Writes series. It reads only the runs and buckets of one instrument and period, never the whole archive. */
 
 /**
- * Number of runs searched on each side of a period for its boundary records. A run covers about a day.
+ * Approximate number of runs searched on each side of a period for its boundary records. A run covers about a day.
  * @limit runs: The series is not complete.
  */
 const NEIGHBOURS_MAX = 64
@@ -137,7 +137,10 @@ async function summariesFor(store: ArchiveStore, selection: Selection): Promise<
   }
 }
 
-/** Finds the records and closings of a series. @returns `undefined` if the instrument has no closed record */
+/**
+ * Finds the records and closings of a series.
+ * @returns `undefined` if the closings on the ledger contain no entry that the series needs
+ */
 export async function planSeries(store: ArchiveStore, selection: Selection): Promise<Plan | undefined> {
   const summaries = await summariesFor(store, selection)
   const chain = new Chain(store, selection.instrument)

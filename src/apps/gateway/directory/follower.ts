@@ -16,7 +16,10 @@ import { idName, namesOf, putInstrument } from './names.js'
 const BLOCKS_AT_ONCE = 8
 /** The follower saves its position whenever the height is a multiple of this number, and at the newest block. */
 const BLOCKS_PER_WRITE = 32
-/** If at most this many blocks were missed, the follower always reads them instead of listing all instruments again. */
+/**
+ * Number of missed blocks up to which the follower prefers reading them to listing all instruments again, however small
+ * the fleet is.
+ */
 const FEW_BLOCKS = 100
 /** Number of directory rows deleted per write. */
 const ROWS_AT_ONCE = 4_096
@@ -26,9 +29,9 @@ const UNCHANGING_EVENTS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/bat
 const hasCode = (error: unknown, code: string): boolean => error instanceof EtalonError && error.code === code
 
 /**
- * Keeps the directory, the gateway's copy of the instruments on the ledger, up to date. It lists all instruments once.
- * After that, it rereads only the instruments that each block's proven events name, so the cost does not depend on the
- * size of the fleet.
+ * Keeps the directory, the gateway's copy of the instruments on the ledger, up to date. It lists all instruments at
+ * first, and again if it falls far behind or the network goes through a recovery. Otherwise it rereads only the
+ * instruments named in each block's proven events, so the cost does not depend on the size of the fleet.
  */
 export class Follower {
   readonly #store: Store

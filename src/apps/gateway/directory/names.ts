@@ -32,8 +32,9 @@ export const namesOf = ({ serial, keys }: InstrumentRecord): readonly string[] =
 ]
 
 /**
- * Returns whether one of the names currently belongs to an instrument. The directory also lists it under a serial number
- * that has since been corrected, and that may be another instrument's.
+ * Returns whether any of `names` is a current name of this instrument. A directory match alone does not show that:
+ * after a serial number is corrected, the instrument stays listed under the old one, which may belong to another
+ * instrument.
  */
 export function isNamedBy(record: InstrumentRecord, names: Iterable<string>): boolean {
   const own = [idName(record.instrument), ...namesOf(record)]

@@ -3,7 +3,10 @@ import type { FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { isLoopback } from '../../../node/checkup/open-reads.js'
 
-/** A gateway's bearer tokens. Without an operator token, the gateway serves only programs on its own machine. */
+/**
+ * A gateway's bearer tokens. Without an operator token, the protected routes serve only programs on the gateway's own
+ * machine.
+ */
 export interface Tokens {
   /** Grants access to all routes. */
   readonly operator?: string | undefined

@@ -6,14 +6,14 @@ import type { InputModules } from '../inputs/input.js'
 import type { Outcome } from '../sorting/placer.js'
 
 /**
- * Time a gateway waits to report each record's outcome, after it has safely stored the request body.
- * @limit ms: It answers 202 without these outcomes.
+ * Time a gateway waits for the outcome of each record in a request.
+ * @limit ms: It answers 202 without these outcomes, once the body is safely stored.
  */
 const OUTCOME_WAIT_MS_MAX = 5_000
 
 /**
  * Callbacks for the requests that are waiting for the outcomes of their delivery, indexed by ticket. Calling one
- * without outcomes makes its request respond with 202 immediately.
+ * without outcomes makes its request respond with 202 as soon as the delivery is stored.
  */
 export type Tickets = Map<string, (outcomes?: readonly Outcome[]) => void>
 

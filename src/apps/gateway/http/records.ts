@@ -74,7 +74,7 @@ function notFound(which: string): never {
 }
 
 function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: ArchivedRecord): object {
-  // Records stored by release 0.2.0 have no time until they are migrated.
+  // `time` is null if the record has no signed time, or was stored by release 0.2.0 and has not been migrated yet.
   return {
     id,
     instrument,

@@ -50,7 +50,11 @@ export function createServer({ tokens, tls }: HttpOptions, logger: Logger): Fast
   return app
 }
 
-/** @returns `http://host:port` with the actual port. @throws EtalonError `api/port-in-use` */
+/**
+ * Starts listening.
+ * @returns the server's URL with the actual port: `http://host:port`, or `https://host:port` with TLS
+ * @throws EtalonError `api/port-in-use`
+ */
 export async function listen(app: FastifyInstance, { host, port, tls }: HttpOptions): Promise<string> {
   try {
     return (await app.listen({ host, port })).replace(/^https?/, tls === undefined ? 'http' : 'https')

@@ -4,8 +4,8 @@ import type { DataFolder } from '../store/open-store.js'
 import type { SessionNote } from '../store/rows.js'
 
 /**
- * Time after its first connection during which a new gateway switches to another default client id if a second gateway
- * uses the same one.
+ * Time for which a new gateway's default MQTT client id stays provisional after it first connects. If another gateway
+ * uses that id meanwhile, the new gateway picks a different one.
  * @limit ms: It keeps the id, and both gateways report the conflict.
  */
 const PROVISIONAL_MS = 30_000

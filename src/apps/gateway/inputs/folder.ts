@@ -66,7 +66,10 @@ const versionOf = ({ size, mtimeMs }: File['stats']): string => `${size}-${Math.
 const displayName = (name: string): string => Buffer.from(name, 'latin1').toString()
 
 const byName = new Intl.Collator('en', { numeric: true }).compare
-/** Sorts oldest first. Single records must be anchored in counter order, which usually matches their files' age. */
+/**
+ * Sorts oldest first. Records that are anchored individually rather than in a batch must be submitted in counter order,
+ * which usually matches the order in which their files were written.
+ */
 const byAge = (a: File, b: File): number => a.stats.mtimeMs - b.stats.mtimeMs || byName(a.name, b.name)
 
 /**
@@ -110,8 +113,9 @@ export class FolderInput implements Input {
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
-    // A previous run may have left files unread, and those may contain lower counters. Marking files as waiting delays
-    // the anchoring of single records until the first scan is done.
+    // A previous run may have left files unread, and those may contain lower counters than the stored records. Marking
+    // files as waiting holds back the records that are anchored individually, in counter order, until the first scan is
+    // done.
     modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input
@@ -133,8 +137,8 @@ export class FolderInput implements Input {
       this.#failure = undefined
       const isSweep = scans % SCANS_PER_SWEEP === 0
       const isMore = await this.#scan(isSweep).catch((error: unknown) => this.#note(error))
-      // Clear `waitingFiles` after a failure too, so that files that cannot be moved do not delay single records
-      // forever.
+      // Clear `waitingFiles` after a failure too. Otherwise a file that cannot be moved would forever hold back the
+      // records that are anchored individually.
       if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
       if (this.#failure === undefined) health.clear('folder')
       else if (!signal.aborted) health.report('folder', this.#failure)

@@ -21,8 +21,8 @@ export class Recoveries {
   /** Monotonic time from which `learnIfStale` asks the replicas again. */
   #staleMs = 0
   /**
-   * Why the client rejected the replicas' views in the last `learn`. Set only if it rejected those of every replica
-   * that responded.
+   * Why the client rejected the replicas' views, as of the last `learn` that got enough responses. Set only if it
+   * rejected the views of every replica that responded.
    */
   #conflict: string | undefined
 

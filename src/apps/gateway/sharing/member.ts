@@ -11,13 +11,13 @@ import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
 /**
- * Number of heartbeats, one per second, for which a gateway may write nothing to the shared database.
- * @limit heartbeats: The others take over its work.
+ * Number of consecutive heartbeats, one per second, that a gateway with a shared database may miss.
+ * @limit heartbeats: The other gateways take over its work.
  */
 const SILENT_BEATS_MAX = 10
 /**
- * Number of consecutive heartbeats for which the leading gateway may fail to use the replicas.
- * @limit heartbeats: It steps down, since other gateways may reach them.
+ * Number of consecutive heartbeats during which the leading gateway's requests to the replicas may fail.
+ * @limit heartbeats: It hands over to another gateway, if there is one, which may be able to reach them.
  */
 const FAILING_BEATS_MAX = 30
 /** Minimum interval between heartbeats, however short a pass is. */

@@ -8,7 +8,7 @@ export interface SharedSessionOptions {
   /** The client id that the operator chose for this gateway. */
   readonly given: string | undefined
   readonly broker: string
-  /** Network, organization and topic filters. */
+  /** The network, organization and topic filters, from which the default client ids are derived. */
   readonly purpose: readonly string[]
   readonly passMs: number
 }

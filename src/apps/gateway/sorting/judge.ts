@@ -17,13 +17,13 @@ import type { Accepted, Delivery, Mode, Reason } from '../store/rows.js'
 import { type ReadRecord, type Unpacked, unpack } from '../unpack.js'
 
 /**
- * The expensive part of sorting, which runs in worker threads. It parses records, looks up their instruments in the
- * directory, and decides whether they may be anchored. It has no access to the store, and requests the rows that it
- * needs.
+ * The expensive part of the sorter's work, which normally runs in worker threads. It parses records, looks up their
+ * instruments in the directory, and decides whether they may be anchored. It has no access to the store, and requests
+ * the rows that it needs.
  */
 
 export interface Judging {
-  /** Rows of a queue, in JSON. */
+  /** The queue rows to judge. Each is a JSON array of deliveries. */
   readonly rows: readonly string[]
   readonly mode: Mode
   /** The organization that anchors the records. */
@@ -188,8 +188,8 @@ function unsigned(names: readonly string[], found: readonly string[]): Reason {
 
 /** Returns the instrument's key that signed a record, or `undefined` if none did. Tries the newest key first. */
 function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadRecord): Signer | undefined {
-  // Only the contract formats other than OCMF must be parsed again for each key. In the remaining formats, the signed
-  // bytes depend on neither the instrument nor the curve.
+  // Parse the record again for each key only if its format is in `CONTRACT_FORMATS` and is not OCMF. In all other
+  // formats, the signed bytes depend on neither the instrument nor the curve.
   const isBound = record.format !== 'ocmf' && CONTRACT_FORMATS.some((format) => format === record.format)
   for (const key of instrument.keys.toReversed()) {
     const signed = isBound ? readCorrectedRecord(key.curve, { ...record, instrument: instrument.instrument }) : first

@@ -39,10 +39,10 @@ export interface SortingEvents {
 
 type Modules = CommonModules & { readonly network: Network; readonly events: SortingEvents }
 
-/** The rows at the head of a queue that are sorted in one round. */
+/** The rows at the head of a queue that the sorters process in one round, at most `ROUND_ROWS`. */
 interface Round {
   readonly queue: Queue
-  /** Keys of the rows that are not known to be sorted, in queue order. */
+  /** Keys of the rows that, as far as this gateway knows, have not been processed yet, in queue order. */
   left: readonly string[]
   /** The row number just past the end of the round. */
   readonly end: number
@@ -50,12 +50,12 @@ interface Round {
   isCurrent(counts: Counts): boolean
 }
 
-/** Returns the number of the first row that is not known to be sorted. */
+/** Returns the number of the first row that may still be unprocessed, or the end of the round if there is none. */
 const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
 
 /**
- * Sorts the deliveries that the leader has released for sorting. It sends their records to the `JudgePool`, and writes
- * the results in arrival order.
+ * Processes the queued deliveries that the leader has released, and classifies each record as accepted, duplicate or
+ * set aside. It sends the records to the `JudgePool`, and writes the results in arrival order.
  */
 export class Sorter {
   readonly #options: SorterOptions
@@ -106,8 +106,8 @@ export class Sorter {
   }
 
   /**
-   * Returns whether this gateway should sort a row. If HTTP requests are waiting for a row's outcomes, it goes to the
-   * gateway that holds those requests. All other rows are distributed by row number.
+   * Returns whether this gateway should process a row. If HTTP requests are waiting for a row's outcomes, it goes to
+   * the gateway that holds those requests. All other rows are distributed by row number.
    */
   #isOwn(key: string): boolean {
     const { counts, engine } = this.#modules.store
@@ -116,13 +116,16 @@ export class Sorter {
     return engine.member === (members.includes(member) ? member : members[number % members.length])
   }
 
-  /** Sorts this gateway's share of a round. @returns whether it had any rows */
+  /**
+   * Processes this gateway's share of a round.
+   * @returns false if the share was empty, or if a shutdown or a repair interrupted the work
+   */
   async #sort(round: Round, signal: AbortSignal): Promise<boolean> {
     const { store, network } = this.#modules
     const { mode, workers = 0 } = this.#options
     const own = round.left.filter((key) => this.#isOwn(key))
-    // A gateway advances the queue only past rows that it knows are sorted, so a shared queue's position can lag. If
-    // this gateway has no rows to sort, advance it with an empty write.
+    // A gateway advances the queue's head only past rows that it knows have been processed, so the head of a shared
+    // queue can lag. If this gateway has no rows of its own, advance the head with an empty write.
     if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
     const running: Promise<readonly JudgedRow[]>[] = []
     for await (const rows of this.#jobsOf(own)) {

@@ -16,7 +16,10 @@ import { type Change, need, type Rows, type Store } from './store.js'
 
 /** Finds and deletes records that are stored in pages or in their own rows. Erased records are simply absent. */
 
-/** Number of record rows read at once. A single record's row is large, because it includes the receipt. */
+/**
+ * Number of record rows read at once. The row of an individually anchored record is large, because it includes the
+ * receipt.
+ */
 const INDEX_ROWS = 256
 const PAGES_AT_ONCE = 4
 
@@ -32,7 +35,7 @@ export function anchorsOf(rows: Rows, done: AnchoredGroup): readonly Anchored[] 
   return singlesIn(rows, done.ids).flatMap(({ anchored }) => anchored ?? [])
 }
 
-/** Yields the records of a group that is not closed, page by page. */
+/** Yields the records of an anchored group, page by page. The group must not be part of a closing yet. */
 export async function* recordsIn(
   store: Store,
   done: AnchoredGroup,

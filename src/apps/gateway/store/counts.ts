@@ -5,8 +5,8 @@ import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.js'
 /** The `counts` row of the store, which is written with every commit. */
 
 /**
- * How far the queues have been released for sorting. In each queue, the rows numbered below the given value may be
- * judged, because the directory was refreshed after they arrived.
+ * How much of each queue the leader has released to the sorters. The rows numbered below a queue's value may be judged,
+ * because the directory was refreshed after they arrived.
  */
 export interface Admitted extends Readonly<Record<Queue, number>> {
   /** The network time at which the released rows are judged. */
@@ -26,7 +26,9 @@ export interface ForwardedRequest {
 export interface Sharing {
   /** A version number that increases with every commit. */
   version: number
-  /** Maps each running gateway to the version of its last commit. */
+  /**
+   * Maps each gateway to the version of its last commit. A crashed gateway stays listed until another one removes it.
+   */
   members: Record<string, number>
   /** The current leader. `token` changes with each commit that it makes as the leader. */
   leader: { readonly member: string; token: string } | null
@@ -62,11 +64,14 @@ export interface Sharing {
 export interface Counts {
   inbox: Span
   retries: Span
-  /** How far the queues have been released for sorting. `null` until the directory is filled, and during a repair. */
+  /**
+   * How much of each queue the leader has released to the sorters. `null` before the first release, and from the start
+   * of a repair until the next release.
+   */
   admitted: Admitted | null
   /** The pages that are not in an anchored batch yet. */
   pages: Span
-  /** The range of `done` rows: the groups of anchored records that have not been trimmed yet. */
+  /** The numbers of the groups of anchored records (`KEYS.done`) that `--keep` has not deleted yet. */
   done: Span
   /** Number of deliveries in `inbox` and `retries`. */
   unread: number
@@ -87,8 +92,8 @@ export interface Counts {
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
   /**
-   * The newest plausible time of any trimmed record. `null` if nothing was trimmed, or if only an earlier release
-   * trimmed records.
+   * An upper bound on the plausible times of all records that `--keep` has trimmed. `null` if nothing was trimmed, or
+   * if only an earlier release trimmed records.
    */
   trimmedUntilMs: TimeMs | null
   /**
@@ -96,17 +101,17 @@ export interface Counts {
    * a plausible time.
    */
   hasUntimedFloors?: true
-  /** Height of the newest block that anchored a trimmed record. */
+  /** Height of the newest block that anchored a trimmed record. A repair caps it at the recovery's base height. */
   trimmedHeight: Height
   /** The network recoveries for which the store has been repaired. */
   recoveries: readonly Recovery[]
   /** The state of the archive. */
   books: ArchiveState
-  /** The pending closing, with the range of `done` rows that it covers. */
+  /** The pending closing. `rows` gives the numbers of the groups of anchored records that it covers. */
   cut: (PendingClosing & { readonly rows: Readonly<Span> }) | null
-  /** The `done` rows below this number are part of a closing. */
+  /** The groups of anchored records numbered below this value are part of a closing. */
   closedDone: number
-  /** The `done` rows below this number have had their pages deleted. */
+  /** The groups of anchored records numbered below this value have had their pages deleted. */
   pagedDone: number
   /** Number of listed findings, per code. */
   findings: Record<FindingCode, number>

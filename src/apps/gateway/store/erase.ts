@@ -74,7 +74,10 @@ export async function erase(store: Store, selection: Selection): Promise<Erasure
   return erasure
 }
 
-/** Counts the records that an erasure removes, and those that stay although their counters lie between removed ones. */
+/**
+ * Counts the records that an erasure removes. It also counts the records without a plausible time that stay although
+ * their counters lie between removed ones.
+ */
 class Tally {
   readonly #erased = new Set<string>()
   /** The lowest and the highest erased counter of each key and stream. */
@@ -228,8 +231,8 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
 }
 
 /**
- * Returns whether a delivery contains a selected record. An unreadable delivery matches if it arrived in the period and
- * mentions the instrument's id or serial number.
+ * Returns whether a delivery contains a record of the selected instrument and period. An unreadable delivery matches if
+ * it arrived in the period, and either was sent for that instrument or quotes its id or serial number.
  */
 function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection

@@ -68,8 +68,8 @@ export const KEYS = {
   /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /**
-   * Holds the id of a waiting single record. An instrument's rows sort by key number and then by counter, because the
-   * contract requires each key's records in counter order.
+   * Holds the id of a record that is waiting to be anchored individually. An instrument's rows sort by key number and
+   * then by counter, because the contract requires each key's records in counter order.
    */
   waitingSingle: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
     `turn/${instrument} ${sorted(key)} ${sorted(counter ?? 0)} ${sorted(Math.max(0, timeMs))} ${id}`,
@@ -86,7 +86,7 @@ export const KEYS = {
   asideDate: (before: number): Key<AsideDate> => `aside-date/${sorted(before)}`,
   awaiting: (name: string, number: number): Key<number> => `awaiting/${JSON.stringify(name)}${sorted(number)}`,
   instrument: (id: string): Key<InstrumentRecord> => `instrument/${id}`,
-  /** Maps a serial number or public key to the ids of the instruments that have it. */
+  /** Maps a serial number or public key to the ids of the instruments that have it or once had it. */
   name: (name: string): Key<readonly string[]> => `name/${name}`,
   /** The counters and last values seen from an instrument, indexed by `streamName`. */
   seen: (instrument: string): Key<Record<string, Seen>> => `seen/${instrument}`,
@@ -97,7 +97,7 @@ export const KEYS = {
   finding: ({ instrument, key, stream }: Accepted, counter: number, code: FindingCode): Key<Finding> =>
     `finding/${instrument} ${key} ${stream} ${sorted(counter)} ${code}`,
   closing: (sequence: number): Key<Closing> => `closing/${sorted(sequence)}`,
-  /** Holds the number of the first `done` row after a closing. */
+  /** Holds the number of the first group of anchored records that comes after those in this closing. */
   closedDone: (sequence: number): Key<number> => `closed-done/${sorted(sequence)}`,
   /**
    * A run of records. The key starts with the closing, so that new runs sort last and do not make LevelDB rewrite old
@@ -151,8 +151,8 @@ export const RANGES = {
 } as const
 
 /**
- * Returns a key that sorts after all waiting single records of the same instrument, and before those of the next
- * instrument.
+ * Given a `KEYS.waitingSingle` key, returns a key that sorts after all such keys of the same instrument, and before
+ * those of the next instrument.
  */
 export const afterInstrumentOf = (waitingKey: string): string => `${waitingKey.slice(0, waitingKey.indexOf(' '))}!`
 

@@ -8,7 +8,10 @@ import { isBinary, KEYS, type Range } from './keys.js'
 const AS_BYTES = { valueEncoding: 'view' } as const
 const ROWS_AT_ONCE = 1_024
 
-/** Stores a gateway's rows in LevelDB. As in the ledger, iterators and writes never overlap (ADR 18). */
+/**
+ * Stores a gateway's rows in LevelDB. As in the ledger, each write first waits for the open iterators, so that no
+ * iterator overlaps more than one write (ADR 18).
+ */
 export class LevelEngine implements Engine, Transaction {
   /** Resolves at the first failed write, because LevelDB accepts no further writes after that. */
   readonly failed: Promise<EtalonError>

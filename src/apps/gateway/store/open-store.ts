@@ -27,7 +27,7 @@ interface Marker {
   readonly format: typeof FORMAT | typeof FIRST_FORMAT
   /** Network id, hexadecimal. */
   readonly network: string
-  /** This gateway's MQTT client id. */
+  /** This gateway's default MQTT client id, used unless `--mqtt-client-id` is given. */
   readonly id: string
   /**
    * `false` while `id` is still the random placeholder of a new folder, which `DataFolder.name` replaces. Absent in

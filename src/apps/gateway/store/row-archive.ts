@@ -215,8 +215,9 @@ export class RowArchive implements ArchiveStore {
       await store.update((change) => {
         change.counts.pagedDone = number
         for (const key of pages.map(KEYS.page)) {
-          // Keep the page if it holds a record that was already closed as a single record before a recovery moved it
-          // into a batch. Such a record is in none of this closing's runs.
+          // Keep the page if it holds a record that an earlier closing already covers: one that was first anchored
+          // individually, and then anchored again in a batch after a recovery. Such a record is in none of this
+          // closing's runs.
           const mustStay = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
           if (mustStay !== true) change.delete(key)
         }

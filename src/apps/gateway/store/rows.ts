@@ -92,7 +92,9 @@ export interface Seen {
   readonly exactFrom?: number
   /** The last value of each register, kWh. */
   readonly values: Readonly<Record<string, string>>
-  /** Time of the record with the highest counter. */
+  /**
+   * Time of the record with the highest counter: its signed time if that is plausible, and otherwise its arrival time.
+   */
   readonly timeMs: TimeMs
 }
 
@@ -161,8 +163,8 @@ export interface SessionNote {
 }
 
 /**
- * A group of anchored records that are trimmed together. `doneMs` comes from the local clock, so it is never used to
- * decide their age.
+ * Anchored records that `--keep` deletes together: either one batch, or a list of individually anchored records.
+ * `doneMs` comes from the local clock, so it is never used to decide their age.
  */
 export type AnchoredGroup = { readonly doneMs: TimeMs } & (
   | { readonly ids: readonly string[] }

@@ -15,7 +15,10 @@ import type { Change, Rows } from './store.js'
 
 /** The closed records of an instrument: one compressed row per run, and an index of the runs. */
 
-/** Shorter runs are stored uncompressed, because starting the compressor would cost more than it saves. */
+/**
+ * A run whose JSON has fewer characters than this is stored uncompressed, because starting the compressor would cost
+ * more than it saves.
+ */
 const COMPRESSED_LENGTH_MIN = 2_048
 const COMPRESSED = 0
 

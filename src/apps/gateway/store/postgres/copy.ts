@@ -16,7 +16,10 @@ const LARGE_ROWS_AT_ONCE = 32
 const SMALL = /^(?:record|turn|noted|seen|floor|instrument|name|run-index|finding)\//
 const WRITE_BYTES = 4 * 1024 * 1024
 
-/** Yields all rows except the counts, in chunks of roughly `WRITE_BYTES`. */
+/**
+ * Yields all rows except the counts, in chunks. A chunk ends once it reaches `WRITE_BYTES`, or at the end of a page of
+ * keys.
+ */
 async function* rowsOf(source: Pick<Transaction, 'keys' | 'getMany'>): AsyncGenerator<ReadonlyMap<string, Value>> {
   let gt: string | undefined = ''
   while (gt !== undefined) {

@@ -23,7 +23,7 @@ import {
  */
 const READERS_MAX = 4
 /**
- * Duration of a gateway's PostgreSQL transaction, except a migration.
+ * Timeout for one of a gateway's PostgreSQL transactions. Migrations, backups and exports have none.
  * @limit ms: The gateway reconnects and retries.
  */
 const TRANSACTION_MS_MAX = 60_000
@@ -68,7 +68,7 @@ export class Database {
   }
 
   /**
-   * Runs a task in a transaction. The first call creates or migrates the tables.
+   * Runs a task in a transaction. If the owner specifies a network, the first call creates or migrates the tables.
    * @throws EtalonError `gateway/database-away`, `gateway/database-refused`, and the errors of `setUp`
    */
   async transaction<T>(

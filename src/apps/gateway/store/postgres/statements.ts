@@ -6,7 +6,10 @@ import { CURRENT, type Names, selectCurrent, tableOf } from './schema.js'
 
 const { TEXT, BYTEA } = pg.types.builtins
 const ARRAY_HEADER_BYTES = 20
-/** Limits how many versions of a `CURRENT` row a lookup reads. Updates within a generation do not touch the index. */
+/**
+ * Number of writes after which a `CURRENT` row moves to its next generation. This limits how many versions of the row a
+ * lookup reads. Updates within a generation do not touch the index.
+ */
 const WRITES_PER_GENERATION = 16
 
 /**
