@@ -19,8 +19,8 @@ function start(self: number, changes: Partial<CoreOptions> = {}): OneReplica {
 
 const cids = (effects: readonly Effect[], kind: 'propose' | 'write') => sent(effects, kind).map(({ height }) => height)
 
-describe('V3: the height just below a view', () => {
-  it('is final for all members, so a STOPDATA needs no proof for it, and regencies from other views do not count', () => {
+describe("V3: the previous view's last height", () => {
+  it('needs no certificate when it is the base of a STOPDATA', () => {
     const follower = start(0)
     expect(follower.core.status().regency).toBe(1)
     const effects = follower.stops([1, 2, 3], 2)
@@ -44,34 +44,34 @@ describe('V3: the height just below a view', () => {
   })
 })
 
-describe('V3: in a new view', () => {
-  it('the leader proposes a block immediately, even if the block is empty', () => {
+describe("V3: a view's first leader", () => {
+  it('proposes a block immediately, even if the block is empty', () => {
     const leader = start(1)
     const [first] = sent(leader.wait(50), 'propose')
     expect(first).toMatchObject({ height: FIRST, value: { batches: [] } })
     expect(sent(leader.wait(1_000), 'propose').every(({ height }) => height === FIRST)).toBe(true)
   })
 
-  it('the leader does not propose an empty first block if this is the genesis view', () => {
+  it('does not propose an empty first block in the genesis view', () => {
     expect(sent(new OneReplica(1).wait(1_000), 'propose')).toEqual([])
   })
 
-  it('a leader that fails to propose the first block is replaced', () => {
+  it('is replaced if it fails to propose the first block', () => {
     expect(start(0).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })
 
-describe('V1: a view that ends', () => {
+describe('V1: when a view is ending,', () => {
   const ends = { lastHeight: FIRST + 1 }
 
-  it('is filled with empty blocks up to its last height, and no further', () => {
+  it("the leader proposes empty blocks up to the view's last height, and no further", () => {
     const leader = start(1, ends)
     const effects = [...leader.wait(300), ...leader.giveBatch(1), ...leader.wait(300)]
     expect(new Set(cids(effects, 'propose'))).toEqual(new Set([FIRST, FIRST + 1]))
     expect(sent(effects, 'propose').every(({ value }) => value.batches.length === 0)).toBe(true)
   })
 
-  it('is filled up to its last height once the block that sets this height is final', () => {
+  it('the leader proposes the remaining blocks once the block that sets the last height is final', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.executes = false
@@ -94,7 +94,7 @@ describe('V1: a view that ends', () => {
     expect(cids(leader.wait(1_000), 'propose').filter((height) => height > 3)).toEqual([])
   })
 
-  it('gets no WRITE, ACCEPT or lock above its last height', () => {
+  it("a replica sends no WRITE or ACCEPT, and reports no lock, above the view's last height", () => {
     const one = start(0, ends)
     const empty = one.valueOf([])
     const effects = [FIRST, FIRST + 1, FIRST + 2].flatMap((height) => [
@@ -106,7 +106,7 @@ describe('V1: a view that ends', () => {
     expect(sent(one.stops([1, 2, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([FIRST, FIRST + 1])
   })
 
-  it('is not ended by a speculative block: its last height applies only once that block is final (V2)', () => {
+  it('the last height takes effect only once the block that sets it is final (V2)', () => {
     const one = new OneReplica(2)
     one.executes = false
     one.prepare(1)
@@ -121,13 +121,13 @@ describe('V1: a view that ends', () => {
     expect(cids(one.propose(4), 'write')).toEqual([])
   })
 
-  it('has its leader replaced if that leader fails to propose the remaining blocks', () => {
+  it('a replica requests a leader change if the remaining blocks are not proposed', () => {
     expect(start(0, ends).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })
 
-describe('a replica that only follows', () => {
-  it('never votes, whatever it receives, but learns which heights are final', () => {
+describe('a non-voting replica', () => {
+  it('sends no consensus messages, but learns which heights are final', () => {
     const one = new OneReplica(9, { votes: false })
     const effects = [...one.decide(1), ...one.write(), ...one.stops([0, 1, 2], 2), ...one.wait(60_000)]
     expect(effects.filter(({ kind }) => kind === 'send')).toEqual([])

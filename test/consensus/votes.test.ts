@@ -8,7 +8,7 @@ const write = (sender: number, regency: number) =>
   signedBy<Write>(sender, { kind: 'write', height: 1, regency, digest })
 
 describe('the vote table', () => {
-  it('R8: counts votes for one value separately in each regency', () => {
+  it('counts votes for one value separately in each regency (R8)', () => {
     const table = new VoteTable<Write>()
     for (const vote of [write(0, 1), write(1, 1), write(1, 2), write(2, 2)]) table.add(vote)
     expect(table.count({ regency: 2, digest })).toBe(2)
@@ -16,7 +16,7 @@ describe('the vote table', () => {
     expect(table.hasSame(0, write(0, 2).message)).toBe(false)
   })
 
-  it('keeps only the newest regencies for a replica that votes in many regencies', () => {
+  it('drops the oldest votes of a replica that votes in many regencies', () => {
     const table = new VoteTable<Write>()
     const regencies = Array.from({ length: 100 }, (_, i) => i + 1)
     table.add(write(0, 1))

@@ -51,7 +51,7 @@ describe('N1: the proposal bounds', () => {
 })
 
 describe('N2: the window', () => {
-  it('ends W above the highest block that is both final and executed, so a certificate alone does not advance it', () => {
+  it('advances only once a block is both certified and executed', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     for (let height = 1; height <= 5; height++) one.giveBatch(height)
@@ -81,7 +81,7 @@ describe('N2: the window', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
-  it('is measured from the durable height for ACCEPTs', () => {
+  it('advances for ACCEPTs only once a block is written to the ledger', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
@@ -126,7 +126,7 @@ describe('N2a: WRITE', () => {
     expect(one.give(0, { kind: 'propose', height: 1, regency: 2, value })).toEqual([])
   })
 
-  it('is sent only for the first proposal; a second one is evidence and ends the regency', () => {
+  it('is not sent for a second, conflicting proposal, which is reported and triggers a STOP', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.giveBatch(1, 3)
@@ -139,7 +139,7 @@ describe('N2a: WRITE', () => {
     expect(sent(effects, 'stop')).toMatchObject([{ regency: 2 }])
   })
 
-  it('is sent in a later regency only after its SYNC', () => {
+  it("is sent in a new regency only after that regency's SYNC", () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.stops(one.others, 3)
@@ -181,7 +181,7 @@ describe("L7: a proposal's timestamp", () => {
     expect(sent(proposed(far, clockDriftMsMax + 300), 'write')).toHaveLength(1)
   })
 
-  it('may differ from the local clock by twice as much after each successive failed regency, up to a minute', () => {
+  it('may differ more from the local clock after repeated failed regencies, but by at most a minute', () => {
     const one = new OneReplica(SELF)
     one.changeTo(3, THREE)
     one.changeTo(5, THREE)
@@ -224,7 +224,7 @@ describe("L7: a proposal's timestamp", () => {
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
   })
 
-  it('delays the network by only seconds if two of four clocks briefly jump ten minutes ahead', () => {
+  it('does not stall the network for long if two of four clocks briefly jump ten minutes ahead', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = new Cluster(4, seed)
       for (const id of [1, 2]) cluster.clockErrorMs.set(id, 600_000)
@@ -239,11 +239,11 @@ describe("L7: a proposal's timestamp", () => {
   })
 })
 
-describe('L1: under the lane order rule, a proposal', () => {
+describe('L1: a proposal', () => {
   it.each([
     ['was executed before', 1],
     ['leaves a gap', 3],
-  ])('is rejected, and its leader is replaced, if the batch %s', (_, number) => {
+  ])('is rejected and triggers a STOP if its only batch %s', (_, number) => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (const known of [1, 2, 3]) one.giveBatch(known)
@@ -262,7 +262,7 @@ describe('L1: under the lane order rule, a proposal', () => {
     expect(sent(one.propose(3, one.valueOf([])), 'write')).toHaveLength(1)
   })
 
-  it('is accepted if an unknown height below may contain the previous batch', () => {
+  it('is accepted despite a gap in a lane if an earlier, unseen proposal may contain the missing batch', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(2)
     expect(sent(one.propose(2, one.value(2)), 'write')).toHaveLength(1)
@@ -295,7 +295,7 @@ describe("N1a: a proposal's batches", () => {
     expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
   })
 
-  it.each([1, 3])('are neither kept nor fetched once they exceed a bound (regency %i)', (regency) => {
+  it.each([1, 3])('are neither kept nor fetched once they exceed the proposal bounds (regency %i)', (regency) => {
     const { one, deliver, effects } = proposed(64, regency)
     expect(held(one)).toBe(5)
     expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)

@@ -95,7 +95,7 @@ describe('canonical JSON', () => {
     [0.5, 'a value'],
     [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
   ])(
-    'reveals the path of the invalid number in %j only to the contract author, because a contract could store the error message',
+    'gives the path of the invalid number in %j in the fault text, but not in the error message',
     (value, place) => {
       expect.assertions(2)
       try {

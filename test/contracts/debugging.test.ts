@@ -36,7 +36,7 @@ export default defineContract({
   },
 })`
 
-describe('a deployed contract in a test', () => {
+describe('when it runs a deployed contract, TestNetwork', () => {
   let code: BuiltCode
   beforeAll(async () => {
     code = await builtWithMap(CONTRACT)
@@ -72,7 +72,7 @@ describe('a deployed contract in a test', () => {
     expect(new Set(fuel).size).toBe(3)
   })
 
-  it('formats values as Node does, and prints them by default', () => {
+  it('formats logged values as Node does, and prints them by default', () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
     new TestNetwork([code.text]).submit('maker', 'probe', 'show', {})
     expect(log.mock.calls.flat()).toEqual([
@@ -104,7 +104,7 @@ describe('a deployed contract in a test', () => {
     expect(() => start(['probe.js.map'])).toThrow('takes the texts')
   })
 
-  it('stops logging where the fuel ran out, and after 1,000 lines', () => {
+  it('stops logging when the fuel runs out, or after 1,000 lines', () => {
     const { network, runs, call } = start()
     const spin = (n: number) => network.submit('maker', 'probe', 'spin', { n })
     let affordable = 0
@@ -116,7 +116,7 @@ describe('a deployed contract in a test', () => {
     expect(runs.at(-1)?.logs.slice(999)).toEqual(['999', expect.stringContaining('the rest is left out')])
   })
 
-  it("leaves the call's outcome unchanged if the listener throws", async () => {
+  it("keeps a call's effects even if the onRun listener throws", async () => {
     const onRun = ({ kind }: CodeRun): void => {
       if (kind === 'method') throw new Error('from the listener')
     }
@@ -126,7 +126,7 @@ describe('a deployed contract in a test', () => {
   })
 })
 
-it('the logs of a file that silences the console are still shown, with control characters escaped', () => {
+it("TestNetwork prints a contract's logs, with control characters escaped, even if the code replaces the console", () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
   const body = `Object.assign(globalThis, { console: { log() {} } }); console.log('a\\x1b[2J\\nb'); return '["done",1]'`
   new TestNetwork([handWritten(body)]).submit('maker', 'probe', 'call', {})

@@ -61,7 +61,7 @@ describe('defineContract', () => {
     expect(network.submit('nmi', 'shop', 'typo', {}).fault?.message).toContain('must have the form shop/…')
   })
 
-  it('infers arguments and results', () => {
+  it('infers the types of arguments and results', () => {
     type Order = DefinedMethod<{ readonly type: string; readonly pieces?: number }, { type: string; pieces: number }>
     expectTypeOf(shop.methods.order).toEqualTypeOf<Order>()
     expectTypeOf(shop.methods.close).toEqualTypeOf<DefinedMethod<Record<string, never>, null>>()
@@ -77,7 +77,7 @@ describe('defineContract', () => {
     expect(new TestNetwork([shop, next]).submit('nmi', 'shop', 'more', { n: 1 }).result).toBe(2)
   })
 
-  it('does not compile with a field that would have no effect', () => {
+  it('rejects a misspelled or misplaced field, both at compile time and at run time', () => {
     // @ts-expect-error: the field is `roles`
     const misspelt = () => defineContract({ name: 'a', methods: { x: { role: [], handler: (ctx) => ctx.timeMs } } })
     // @ts-expect-error: anyone may ask a query
@@ -156,7 +156,7 @@ describe('a contract added by vote', () => {
     expect(switchTo(network, next)).toBe(997)
   })
 
-  it('starts with an empty state and has a different code hash if it is defined as in 0.4.0, without opting in to an initial state', () => {
+  it('starts empty, and has a different code hash, if it lacks genesisWhenAdded as in 0.4.0', () => {
     expect(switchTo(new TestNetwork([asIn040], { versions: { tokens: null } }), asIn040)).toBe(-1)
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })

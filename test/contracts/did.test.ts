@@ -56,7 +56,7 @@ describe("an organization's DID", () => {
     expect([didDocumentMetadata, next]).toEqual([{ deactivated: false }, null])
   })
 
-  it('excludes retired members', async () => {
+  it('resolves to a document that omits retired members', async () => {
     const chain = start()
     chain.send('identity.retire', { from: 'maker', args: { name: 'operator' } })
     expect(names(await resolve(chain, 'maker'))).toEqual(['admin'])
@@ -84,7 +84,7 @@ describe("an organization's DID", () => {
 })
 
 describe("a member's DID", () => {
-  it.each(KNOWN)('contains the key as the expected Multikey: %s', async (keyType, multikey) => {
+  it.each(KNOWN)("resolves to a document with the member's %s key in Multikey format", async (keyType, multikey) => {
     const chain = start()
     const { compressed } = parsePublicKey(`did:key:${multikey}`) as PublicKey
     expect(enroll(chain, 'known', keyType, compressed)).toBe('')
@@ -97,7 +97,7 @@ describe("a member's DID", () => {
     })
   })
 
-  it('contains the new key after a rotation', async () => {
+  it('resolves to the new key after a rotation', async () => {
     const chain = start()
     const [[, multikey]] = KNOWN
     const { compressed: publicKey } = parsePublicKey(`did:key:${multikey}`) as PublicKey
@@ -107,7 +107,7 @@ describe("a member's DID", () => {
     expect(didDocument.verificationMethod.map((it) => it.publicKeyMultibase)).toEqual([multikey])
   })
 
-  it('is deactivated without a key after the member is retired', async () => {
+  it('is deactivated, and lists no key, after the member is retired', async () => {
     const chain = start()
     chain.send('identity.retire', { from: 'maker', args: { name: 'operator' } })
     expect(await resolve(chain, 'maker:operator')).toMatchObject({
@@ -134,7 +134,7 @@ describe('an invalid DID', () => {
     expect(await start().ask('identity.did', { id })).toMatchObject({ ok: false, code: 'identity/bad-did' })
   })
 
-  it('is refused before it is parsed if it is too long', async () => {
+  it('fails argument validation if it exceeds the maximum length', async () => {
     const id = didOf(`${'m'.repeat(64)}:${'m'.repeat(64)}`)
     expect(await start().ask('identity.did', { id })).toMatchObject({ code: 'identity/unknown-organization' })
     expect(await start().ask('identity.did', { id: `${id}m` })).toMatchObject({ code: 'runtime/invalid-arguments' })

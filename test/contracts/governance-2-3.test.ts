@@ -8,7 +8,7 @@ const start = (governance = '2.3.0') =>
   new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: { ...foundingVersions(), governance } }))
 
 describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill(7))))(
-  'V3: admitting an admin whose key is of type $keyType',
+  'V3: admitting an organization ($keyType admin key)',
   ({ keyType, publicKey, sign }) => {
     const key = { keyType, publicKey }
     const other = { name: 'squatter', keyType: 'ed25519', publicKey: ed25519Key(90) }
@@ -40,7 +40,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       )[1]
 
     it.each(['before', 'after', 'and retired', 'and rotated'])(
-      'succeeds even if another organization claims the key before or after the proposal (key enrolled %s)',
+      'succeeds even if another organization has claimed the same key (case: enrolled %s)',
       async (when) => {
         const chain = start()
         const admins = async () =>
@@ -67,7 +67,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       },
     )
 
-    it('rejects a key without a proof of possession for this organization', async () => {
+    it('fails with a proof of possession for another organization, or without a proof if the key has been taken', async () => {
       const chain = start()
       expect(await propose(chain, 'another')).toBe('governance/bad-key')
       expect(await propose(chain)).toBe('')
@@ -75,7 +75,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       expect(vote(chain)).toBe('void')
     })
 
-    it('does not accept a proof of possession under 2.2.0', async () => {
+    it('is refused by governance 2.2.0 if the proposal includes a proof of possession', async () => {
       expect(await propose(start('2.2.0'), 'late')).toBe('runtime/invalid-arguments')
     })
   },

@@ -48,7 +48,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toHaveLength(OBSERVERS_MAX)
   })
 
-  it('can make a voter an observer only if it is removed from the view, and can disconnect a former voter only once', async () => {
+  it('cannot target a current voter, but can disconnect a former voter or make it an observer', async () => {
     const chain = start()
     expect(refusal(chain, add(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
     expect(refusal(chain, remove(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
@@ -68,7 +68,7 @@ describe('votes on observers', () => {
     expect(propose(chain, add('c', organization)).code).toBe('governance/unknown-organization')
   })
 
-  it('cannot add two observers whose keys map to the same number', () => {
+  it('cannot add two observers whose peer ids hash to the same observer id', () => {
     const seen = new Map()
     let peerId = ''
     for (let i = 0; !seen.has(observerId(peerId)); peerId = `k${(++i * 2_654_435_761).toString(36)}`)
@@ -92,7 +92,7 @@ describe('votes on observers', () => {
     expect(refusal(start('2.4.0'), add('a'))).toContain('has no settings'))
 })
 
-it("an observer's number never changes, because configs store it", () => {
+it('observer ids are derived by a fixed hash, because configuration files store them', () => {
   // The 32-bit FNV-1a hash of "foobar" is 0xbf9cf968.
   expect(observerId('foobar')).toBe(1_000_000_000 + (0xbf9cf968 % 1_000_000_000))
 })

@@ -32,21 +32,21 @@ function reach(chain, height) {
   while (chain.height < height) chain.block()
 }
 
-describe('a later vote on a contract with a pending switch', () => {
+describe('a vote on version switches', () => {
   it.each([
-    ['brings it forward', to('2.2.0', 0), ['2.2.0 15']],
-    ['postpones it', to('2.2.0', 900), ['2.2.0 900']],
-    ['replaces it at the same height', to('2.1.0', 500), ['2.1.0 500']],
-    ['plans a further step', to('2.1.0', 501), ['2.2.0 500', '2.1.0 501']],
-    ['cancels it', CANCEL, []],
-  ])('%s', async (_, change, expected) => {
+    ['bring a pending switch forward', to('2.2.0', 0), ['2.2.0 15']],
+    ['postpone a pending switch', to('2.2.0', 900), ['2.2.0 900']],
+    ['replace a pending switch with another at the same height', to('2.1.0', 500), ['2.1.0 500']],
+    ['schedule a second switch after a pending one', to('2.1.0', 501), ['2.2.0 500', '2.1.0 501']],
+    ['cancel a pending switch', CANCEL, []],
+  ])('can %s', async (_, change, expected) => {
     const chain = start()
     decide(chain, to('2.2.0', 500))
     expect(decide(chain, change)).toBe('approved')
     expect(await planned(chain)).toEqual(expected)
   })
 
-  it('can cancel the switch, so that a version that is never released does not halt the network', () => {
+  it('can cancel a pending switch, so that a version that is never released does not halt the network', () => {
     const chain = start()
     decide(chain, to('2.1.0', 0), to('9.0.0', 30))
     reach(chain, 12)
@@ -58,7 +58,7 @@ describe('a later vote on a contract with a pending switch', () => {
   it.each([
     [11, 'approved', []],
     [12, 'void', ['2.2.0 20']],
-  ])('that is decided in block %i, with the switch due in block 20, is %s', async (height, status, expected) => {
+  ])('can cancel a switch only more than a window ahead (due in block 20, decided in block %i: %s)', async (height, status, expected) => {
     const chain = start()
     decide(chain, to('2.2.0', 20))
     const { value } = propose(chain, CANCEL)
@@ -68,21 +68,21 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(await planned(chain)).toEqual(expected)
   })
 
-  it('does not change a switch that is due within the window, even to the same version', async () => {
+  it('cannot postpone a switch that is due within one window', async () => {
     const chain = start()
     decide(chain, to('2.2.0', 0))
     decide(chain, to('2.2.0', 900))
     expect(await planned(chain)).toEqual(['2.2.0 12', '2.2.0 900'])
   })
 
-  it('is refused if its steps contradict each other, or if it cancels a switch that does not exist', () => {
+  it('is refused if it schedules versions out of order, or cancels a switch that does not exist', () => {
     const chain = start()
     expect(propose(chain, to('2.2.0', 500), to('2.1.0', 400)).code).toBe('governance/bad-version')
     expect(propose(chain, CANCEL).receipt.detail).toBe('no switch of pki is more than a window ahead')
   })
 
   it.each(['2.2.0', '2.3.0'])(
-    'keeps the old behaviour under governance %s: it can add a switch, but cannot replace or cancel one',
+    'can add a switch under governance %s, but cannot replace or cancel one',
     async (governance) => {
       const chain = start(governance)
       decide(chain, to('2.2.0', 500))

@@ -57,7 +57,7 @@ function takeOver(chain, members = ['admin', 'operator'], more = {}) {
   return retireKeys(chain, 'ptb', [], more)
 }
 
-describe('a takeover by a new admin', () => {
+describe('an admin takeover', () => {
   it.each([ed25519Signer, p256Signer])(
     'takes effect after the delay, and the old keys can no longer act',
     async (make) => {
@@ -85,7 +85,7 @@ describe('a takeover by a new admin', () => {
     },
   )
 
-  it('freezes enrolments and rotations only for the affected organization, until a vote cancels it', async () => {
+  it("freezes only the affected organization's enrolments and rotations, until a vote cancels the takeover", async () => {
     const chain = start()
     decide(chain, await replacement())
     const rotate = (kind) =>
@@ -100,7 +100,7 @@ describe('a takeover by a new admin', () => {
     expect(propose(chain, KEEP).receipt.detail).toBe('no new admin is approved for grid')
   })
 
-  it('can be replaced by another vote, which restarts the delay, but cannot be cancelled once it is due', async () => {
+  it('cannot be cancelled once it is due, but a vote for another admin replaces it and restarts the delay', async () => {
     const chain = start()
     decide(chain, await replacement(THIEF))
     chain.timeMs += DELAY_MS
@@ -111,7 +111,7 @@ describe('a takeover by a new admin', () => {
     expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
   })
 
-  it('completes only after more than f replicas confirm it and the last old admin is retired, so a faulty replica cannot keep an old key valid', async () => {
+  it('completes only after more than f replicas confirm it and all old admins are retired', async () => {
     const chain = start()
     enroll(chain, 'thief', THIEF)
     decide(chain, await replacement())
@@ -190,7 +190,7 @@ describe('a takeover by a new admin', () => {
       expect(chain.send('governance.retireKeys', { ...sent, args }).code).toBe('governance/no-vote')
   })
 
-  it.each(['grid', 'rival'])("installs the new admin's key even if %s has already enrolled that key", async (from) => {
+  it.each(['grid', 'rival'])('installs the new admin\'s key even if the organization "%s" has already enrolled that key', async (from) => {
     const chain = start()
     expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
     decide(chain, await replacement())
@@ -203,11 +203,11 @@ describe('a takeover by a new admin', () => {
   it.each([
     ["the organization's admission, which is public", `etalon governance admission 1\ngrid\n${NEW.publicKey}`],
     ['another organization', `etalon governance takeover 1\nrival\nadmin\n${NEW.publicKey}`],
-  ])("is refused if the key's proof was signed for %s", async (_, statement) => {
+  ])("is refused if the new key's proof of possession was signed for %s", async (_, statement) => {
     expect(propose(start(), await replacement(NEW, statement)).code).toBe('governance/bad-takeover')
   })
 
-  it('is refused if its delay is too short, if the proposal has two takeover changes for the organization, or if the organization does not exist', async () => {
+  it('is refused if its delay is too short, the same proposal cancels it, or the organization is unknown', async () => {
     const [chain, change] = [start(), await replacement()]
     expect(propose(chain, { ...change, delayMs: 9_999 }).code).toBe('runtime/invalid-arguments')
     expect(propose(chain, change, KEEP).code).toBe('governance/bad-takeover')
@@ -228,7 +228,7 @@ const vote = (chain, sent, proposal, approve = true) =>
 const approve = (chain, id) => VIEW.map(({ organization: from }) => vote(chain, { from }, id))[2].value.status
 const proposalOf = async (chain, id) => (await chain.ask('governance.proposal', { id })).value
 
-describe('pending proposals and votes by the old keys', () => {
+describe("after a takeover, the old admin's open proposals and votes", () => {
   /** The thief approves proposal 1, rejects proposal 2, and opens proposal 3, all during the delay. */
   async function afterTheft(governance) {
     const chain = start({ governance })
@@ -240,7 +240,7 @@ describe('pending proposals and votes by the old keys', () => {
     return { chain, events: takeOver(chain).events }
   }
 
-  it('are cleared by the takeover, so the new admin votes afresh', async () => {
+  it('are discarded, so the new admin can vote afresh', async () => {
     const { chain, events } = await afterTheft('2.5.0')
     expect(events.slice(1)).toEqual([{ name: 'governance/closed', data: { proposal: 3, status: 'withdrawn' } }])
     expect((await chain.ask('governance.candidates', {})).value).toEqual([])
@@ -249,7 +249,7 @@ describe('pending proposals and votes by the old keys', () => {
     expect(vote(chain, signedBy(NEW), 2).value).toMatchObject({ approvals: 1, rejections: 0 })
   })
 
-  it('are kept under 2.4.0', async () => {
+  it('are kept under governance 2.4.0', async () => {
     const { chain } = await afterTheft('2.4.0')
     expect((await proposalOf(chain, 3)).status).toBe('open')
     expect(vote(chain, { from: 'body' }, 1).value.status).toBe('approved')
@@ -298,14 +298,14 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     }
   })
 
-  it('does not block a takeover once it has been superseded', async () => {
+  it('no longer blocks takeovers after the network has switched to 2.5.0 again', async () => {
     const chain = start()
     decide(chain, switchTo(version, 20), switchTo('2.5.0', 21))
     while (chain.height < 21) chain.block()
     decide(chain, await replacement())
   })
 
-  it('is not checked for conflicts with takeovers under 2.4.0, and a conflict approved there does not block unrelated proposals later', async () => {
+  it('does not block unrelated proposals if it was approved together with a takeover under 2.4.0', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

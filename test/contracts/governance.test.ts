@@ -31,7 +31,7 @@ const view = async (chain: Chain, id?: number) => {
 }
 
 describe('a proposal', () => {
-  it('takes effect a window after the decisive vote, and assigns a new id to the replica', async () => {
+  it('adds a replica, with a new id, one window after the deciding vote', async () => {
     const chain = start()
     expect(propose(chain, [{ kind: 'add', ...FOURTH }]).value).toEqual({ proposal: 0, replicas: [3] })
     expect(await chain.ask('governance.candidates')).toMatchObject({ value: [{ replica: { id: 3 } }] })
@@ -95,7 +95,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 1).value).toMatchObject({ status: 'void' })
   })
 
-  it('is merged into a single new view with another proposal that passes in the same block', async () => {
+  it('shares a single new view with another proposal that passes in the same block', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(31) }], 'grid')
@@ -116,14 +116,14 @@ describe('a proposal', () => {
   })
 })
 
-describe('V4: the catch-up requirement for joining replicas', () => {
+describe('V4: a proposal to add replicas', () => {
   const approved = (chain: Chain) => {
     propose(chain, [{ kind: 'add', ...FOURTH }])
     vote(chain, 'inmetro', 0)
     return vote(chain, 'ptb', 0)
   }
 
-  it('delays an approved proposal until a window after the replica reports that it is ready', async () => {
+  it('stays open despite enough votes until the new replica reports that it is ready', async () => {
     const chain = start()
     expect(approved(chain).value).toMatchObject({ status: 'open', approvals: 2, needed: 2, waitsFor: [3] })
     expect(await view(chain)).toMatchObject({ id: 0 })
@@ -133,7 +133,7 @@ describe('V4: the catch-up requirement for joining replicas', () => {
     expect(await view(chain)).toMatchObject({ id: 1, from: chain.height + WINDOW + 1 })
   })
 
-  it('waits for every new replica, and treats readiness as valid for one minute of block time', () => {
+  it('passes only if every new replica has reported that it is ready within the last minute of block time', () => {
     const chain = start()
     const fifth = { ...FOURTH, organization: 'grid', consensusKey: ed25519Key(22), peerId: 'peer4' }
     propose(chain, [
@@ -158,7 +158,7 @@ describe('V4: the catch-up requirement for joining replicas', () => {
     expect(vote(chain, 'body', 0).value).toMatchObject({ status: 'approved' })
   })
 
-  it('refuses a readiness statement for an expired proposal', () => {
+  it('accepts no readiness statement after the proposal has expired', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }], 'maker', 2_000)
     chain.block()
@@ -166,7 +166,7 @@ describe('V4: the catch-up requirement for joining replicas', () => {
     expect(ready(chain).code).toBe('governance/not-open')
   })
 
-  it('replaces a readiness statement only with a newer one', () => {
+  it('accepts another readiness statement from the same replica only if the statement is newer', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const said = { height: chain.height, timeMs: chain.timeMs }
@@ -190,7 +190,7 @@ describe('V4: a key rotation', () => {
     expect(await chain.ask('governance.candidates')).toMatchObject({ value: [] })
   })
 
-  it('does not accept the proof of one proposed key for another', () => {
+  it('needs a separate proof of possession for each proposed key', () => {
     const chain = start()
     propose(chain, [rotation(31)], 'grid')
     propose(chain, [rotation(32), rotation(33)])
@@ -201,7 +201,7 @@ describe('V4: a key rotation', () => {
 })
 
 describe('consensus keys', () => {
-  it('cannot be announced by a replica that does not hold them, so that a replica cannot void a proposal by claiming its key', () => {
+  it('can be announced only by their holder, so nobody can void a proposal by claiming the proposed key', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }
@@ -219,7 +219,7 @@ describe('consensus keys', () => {
     expect(announce(chain, 'ptb', 41).code).toBe('')
   })
 
-  it('that were announced are used in the next view, and cannot be announced again', async () => {
+  it('take effect in the next view after they are announced, and cannot be announced twice', async () => {
     const chain = start()
     expect(announce(chain, 'ptb', 41).value).toEqual({ replica: 1 })
     expect(announce(chain, 'ptb', 42).code).toBe('')

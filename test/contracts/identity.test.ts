@@ -6,8 +6,8 @@ import { Chain, genesisOf, p256Key } from './support.js'
 
 const ED25519 = 'd75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a'
 
-describe('genesis', () => {
-  it('contains organizations, members and keys, in ascending key order', () => {
+describe('the genesis state', () => {
+  it('contains organizations, members and their public keys, sorted by state key', () => {
     const changes = new Chain().runtime.genesisState()
     const keys = changes.map(({ key }) => key)
     expect(keys).toEqual([...keys].sort())
@@ -30,14 +30,14 @@ describe('genesis', () => {
     ['a key that is not a point', withMember({ publicKey: '07'.repeat(33) })],
     ['a key of small order', withMember({ keyType: 'ed25519', publicKey: `01${'00'.repeat(31)}` })],
     ['a key in upper case', withMember({ keyType: 'ed25519', publicKey: ED25519.toUpperCase() })],
-  ])('is refused with %s', (_, organizations) => {
+  ])('is refused if it has %s', (_, organizations) => {
     const genesis = genesisOf({ organizations: organizations as Genesis['organizations'] })
     const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis })
     expect(() => runtime.genesisState()).toThrow(expect.objectContaining({ code: 'identity/bad-genesis' }))
   })
 })
 
-describe('enroll and retire', () => {
+describe('identity.enroll and identity.retire', () => {
   const enroll = (chain: Chain, args: object, kind?: 'operator') =>
     chain.send('identity.enroll', {
       from: 'maker',
@@ -45,7 +45,7 @@ describe('enroll and retire', () => {
       args: { name: 'robot', keyType: 'ed25519', publicKey: ED25519, kind: 'operator', ...args },
     })
 
-  it('let an admin enroll a key, which can then act for the organization', async () => {
+  it('let an admin enroll a key as a new member of the organization', async () => {
     const chain = new Chain()
     const { value, events } = enroll(chain, {})
     expect(value).toEqual({ organization: 'maker', name: 'robot' })
@@ -124,7 +124,7 @@ describe('enroll and retire', () => {
   })
 })
 
-describe('queries', () => {
+describe('identity queries', () => {
   it('list organizations and members in pages', async () => {
     const chain = new Chain()
     const ids = async (args: object) => {

@@ -74,7 +74,7 @@ describe('logbook.record', () => {
     return bytes === undefined ? undefined : JSON.parse(new TextDecoder().decode(bytes))
   }
 
-  it('extends the chains of the subject and the category', () => {
+  it('links each entry to the previous entry for its subject and for its category', () => {
     const chain = new Chain()
     const one = recorded(chain, { subject: 's', category: 'c', payload: '1' })
     const two = recorded(chain, { subject: 's', category: 'd', payload: '2' })
@@ -126,7 +126,7 @@ describe('logbook.record', () => {
     expect(chain.faults).toEqual([])
   })
 
-  it('lists subjects and categories with the heads of their chains', async () => {
+  it('updates the entry counts that the subjects and categories queries return', async () => {
     const chain = new Chain()
     for (const subject of ['b', 'a', 'b']) recorded(chain, { subject, category: 'c', payload: 'x' })
     expect(await chain.ask('logbook.subjects')).toMatchObject({
@@ -215,7 +215,7 @@ describe('the registry of calibration certificates', () => {
     expect(chain.faults).toEqual([])
   })
 
-  it('finds a certificate by its file, and lists all certificates with their status', async () => {
+  it("finds a certificate by its file's hash, and lists all certificates with their status", async () => {
     const chain = new Chain()
     registered(chain, 'D-1')
     registered(chain, 'D-2', { supersedes: 'D-1' })

@@ -29,7 +29,7 @@ describe('an algorithm deployed as code', () => {
     })
   })
 
-  it('cannot be run through a lower-cost method or a query', async () => {
+  it('cannot be run through the cheaper measure method or through a query', async () => {
     const bench = new Bench().withCode(fileOf('for (;;);'))
     expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
     const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
@@ -77,7 +77,7 @@ describe('an algorithm deployed as code', () => {
     expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
   })
 
-  it('is charged for loading on each call, and a test network reports the same fuel', () => {
+  it('is charged for loading, and uses the same fuel in runAlgorithm as in a test network', () => {
     const file = `${answering(EMPTY)}\nfor (let i = 0; i < 20000; i++);`
     const { fuel } = runAlgorithm(file, {}, {})
     expect(fuel).toBeGreaterThan(runAlgorithm(answering(EMPTY), {}, {}).fuel + 20_000)
@@ -127,7 +127,7 @@ describe('an algorithm deployed as code', () => {
     expect(() => runAlgorithm(fileOf('return host("[]")'), {}, {})).toThrow('cannot use the ledger')
   })
 
-  it("counts once toward its manufacturer's quota, even if no approval is needed", () => {
+  it("counts toward its manufacturer's quota even if it needs no approval, and only once if versions share it", () => {
     const bench = new Bench({ parameters: { ...genesisOf().parameters, endorsements: 0 } })
     bench.plant('kept-code/maker', 255)
     expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })
@@ -137,17 +137,17 @@ describe('an algorithm deployed as code', () => {
   })
 })
 
-describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) => {
+describe.each(['scale', 'brake'])('for the "%s" system, signed raw data', (system) => {
   const inputs = system === 'scale' ? LOAD : BRAKE
 
-  it('give a result that identifies the instrument and reports how many counters were skipped', () => {
+  it('gives a result that identifies the instrument and reports how many counters were skipped', () => {
     const bench = new Bench().withInstrument()
     const first = { origin: 'instrument', signed: { instrument: 'meter', key: 1, counter: 5, gap: 0 } }
     expect(bench.signed(system, 5)).toMatchObject({ value: first, events: [{ data: first }] })
     expect(bench.signed(system, 8).value).toMatchObject({ signed: { gap: 2 } })
   })
 
-  it('cannot be reused, even with another system, version or key', () => {
+  it('cannot reuse a counter, even with another system, version or key', () => {
     const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.2.0' } }).withInstrument()
     expect(bench.signed(system, 5, { version: '9.0.0' }).value).toMatchObject({ outcome: 'refused-version' })
     expect(bench.signed(system, 5).value).toMatchObject({ outcome: 'measured' })
@@ -162,7 +162,7 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
     expect(bench.signed(system, 6).code).toBe('measuring/bad-signature')
   })
 
-  it('give a result that names the key that signed them', () => {
+  it('gives a result that identifies the signing key', () => {
     const bench = new Bench().withInstrument()
     const next = testKey('ed25519', 2)
     bench.chain.rotate('meter', KEY, next)
@@ -170,7 +170,7 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
     expect(value).toMatchObject({ signed: { key: 2 } })
   })
 
-  it('are bound to the network, the instrument, the system, the counter and the data', () => {
+  it('is refused if the signature covers another network, instrument, system, counter or input', () => {
     const bench = new Bench().withInstrument()
     for (const changes of [
       { network: hashOf('') },
@@ -184,13 +184,13 @@ describe.each(['scale', 'brake'])('signed raw data for the system %s', (system) 
       )
   })
 
-  it('are refused if the signing key is suspended', () => {
+  it('is refused if the signing key is suspended', () => {
     const bench = new Bench().withInstrument()
     bench.chain.suspend('meter')
     expect(bench.signed(system, 1).code).toBe('measuring/key-not-valid')
   })
 
-  it('are required: measure and measureCode both refuse unsigned data', () => {
+  it('is required, so measure and measureCode both refuse unsigned data', () => {
     const bench = new Bench().withInstrument()
     expect(bench.measure(system, '1.0.0', BRAKE).code).toBe('measuring/unsigned')
     expect(bench.code(system, inputs).code).toBe('measuring/unsigned')
@@ -225,7 +225,7 @@ it("measuring 1.0.0 supports neither code nor instruments, and does not report t
 })
 
 it.each(Object.entries(MEASURING_CASES))(
-  'measuring 1.1.0 gives the same refusal as 1.0.0: %s',
+  'the latest measuring version gives the same refusal as 1.0.0: %s',
   async (name, produce) => {
     expect(await produce(new Bench().chain)).toBe(name.split(' ')[1])
   },

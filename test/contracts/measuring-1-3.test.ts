@@ -166,7 +166,7 @@ describe('a program version', () => {
   it.each([
     ['1.2.0', 32],
     ['1.3.0', 256],
-  ])('may return, under measuring %s, a result with up to %i values', (version, count) => {
+  ])('is limited by measuring %s to %i values per result', (version, count) => {
     const bench = new DeviceBench().switchTo(version).withProgram()
     const codeWith = (length: number) => {
       const result = { ...RESULT, values: Array(length).fill(resultWith(1).values[0]) }
@@ -180,7 +180,7 @@ describe('a program version', () => {
     ['declared twice', [GAIN, GAIN], {}],
     ['both a parameter and a device parameter', [{ ...GAIN, name: 'base' }], {}],
     ['in a test vector, gainPpm has no value', [GAIN], { vectors: [{ rawData: sha256(VECTOR), result: RESULT }] }],
-  ])('with invalid device parameters is refused with the detail "%s"', (detail, declared, changes) => {
+  ])('is refused if its device parameters are invalid (detail: "%s")', (detail, declared, changes) => {
     expect(outcomeOf(new DeviceBench().proposeDeclaring(declared, changes))).toMatch(
       new RegExp(`^measuring/bad-parameters .*${detail}`),
     )
@@ -206,14 +206,14 @@ describe('device values', () => {
     expect(codes).toEqual(['identity/not-authorized', SEALED, SEALED, '', SEALED, '', ''])
   })
 
-  it('cannot be changed by a manufacturer that is also a notified body', () => {
+  it('cannot be changed by the manufacturer, even if it is also a notified body', () => {
     const bench = new DeviceBench().withDevice()
     bench.calibrate({ gainPpm: 1 })
     bench.plant('software/heat/1.0.0', { ...(bench.value('software/heat/1.0.0') as object), organization: 'rival' })
     expect(bench.calibrate({ gainPpm: 2 }, 'rival').code).toBe(SEALED)
   })
 
-  it('enter the event log with their old and new values', async () => {
+  it('are logged with the old and the new value on every change', async () => {
     const bench = new DeviceBench().withDevice()
     const first = bench.calibrate({ gainPpm: 10 })
     expect(first.events).toMatchObject([{ data: { counter: 2, changes: [{ name: 'gainPpm', from: null, to: 10 }] } }])
@@ -230,7 +230,7 @@ describe('device values', () => {
     })
   })
 
-  it('belong to the instrument, so another system does not reset them', () => {
+  it('belong to the instrument, so registering it in another system does not let the manufacturer set them again', () => {
     const bench = new DeviceBench().withDevice()
     bench.calibrate({ gainPpm: 1 }, 'maker', { system: 'metered' })
     bench.register('second', 'heat', { instrument: 'meter' })

@@ -40,7 +40,7 @@ describe('a recalibration', () => {
     expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
   })
 
-  it('by default starts no earlier than the previous one, even if a new parameter was calibrated in between', () => {
+  it('starts no earlier than the previous one by default, even if a new parameter was calibrated in between', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
@@ -74,14 +74,14 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it('keeps only the last 64 values, and older data is refused instead of being evaluated with a newer value', () => {
+  it('drops the oldest value once 64 are stored, so data that needs the dropped value is refused', () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('leaves the values set under 1.3.0 in effect for late data, and is overridden by a change made after a downgrade', () => {
+  it('keeps the values set under 1.3.0 for late data, but a change made after a downgrade applies to all counters', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -104,10 +104,10 @@ describe('initial device values', () => {
   })
 })
 
-describe('an operator that also has an authority role', () => {
+describe('an authority', () => {
   const OWN = /^measuring\/sealed body operates or has operated/
 
-  it("cannot recalibrate the instrument that it operates, even through another operator's system", () => {
+  it("cannot recalibrate an instrument that it operates, even through another operator's system", () => {
     const bench = calibrated()
     bench.transfer('body')
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
@@ -121,13 +121,13 @@ describe('an operator that also has an authority role', () => {
     expect(outcomeOf(bench.calibrate({ gainPpm: 20 }, 'body', { system: 'own' }))).toMatch(OWN)
   })
 
-  it('cannot recalibrate an instrument that it has transferred away', () => {
+  it('cannot recalibrate an instrument that it used to operate', () => {
     const bench = calibrated()
     for (const operator of ['body', 'grid']) bench.transfer(operator)
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it('cannot use calibration values that it set itself, even through a system that it has delegated', () => {
+  it('cannot have a delegate record results with calibration values that the authority itself set', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')
@@ -136,7 +136,7 @@ describe('an operator that also has an authority role', () => {
   })
 
   it.each(['1.3.0', '1.4.0'])(
-    'cannot use calibration values that it set itself under %s, until another authority sets them',
+    'cannot record results with calibration values that it set under %s, until another authority sets them',
     (version) => {
       const bench = calibrated(version)
       bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -149,10 +149,10 @@ describe('an operator that also has an authority role', () => {
   )
 })
 
-describe('a version that ignores a device value', () => {
+describe('a software version that ignores a device value', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
-  it('is refused while another effective version applies the value, but only for systems that have such a value', () => {
+  it('is refused on systems that have that value, as long as another effective version applies it', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
@@ -161,13 +161,13 @@ describe('a version that ignores a device value', () => {
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('measured')
   })
 
-  it('is still refused if the version that applies the value has been superseded by a successor that has not been used yet', () => {
+  it('is refused even if the only effective version that applies the value has not been used yet', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is still refused if the successor that applies the value needed no endorsements', () => {
+  it('is refused even if the version that applies the value was approved without endorsements', () => {
     const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
     bench.proposeDeclaring([GAIN])
     bench.propose('brake-2', '0.1.0', { software: 'heat' })
@@ -190,15 +190,15 @@ describe('a version that ignores a device value', () => {
     expect(gainAt(bench, 1)).toBe(10)
   })
 
-  it('is logged as a refused attempt if it has been withdrawn', () => {
+  it('gets the usual refused-version outcome once it has been withdrawn', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.withdrawAs('body', '0.1.0')
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('refused-version')
   })
 })
 
-describe('a transfer of the instrument', () => {
-  it("ends the former operator's right to record results with any method, until it gets the instrument back", () => {
+describe('transferring an instrument', () => {
+  it('stops the former operator from recording results with any method, until the instrument is transferred back', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('body')
     const refusal = 'measuring/not-operator meter was transferred to body, which needs a system of its own'
@@ -210,7 +210,7 @@ describe('a transfer of the instrument', () => {
     expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
   })
 
-  it("ends the recording right of the former operator's delegate, but not of the manufacturer's delegate", () => {
+  it("stops the former operator's delegate from recording results, but not the manufacturer's delegate", () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('maker')
     const register = (system: string, from: string) =>
@@ -225,7 +225,7 @@ describe('a transfer of the instrument', () => {
     expect(['by-grid', 'by-maker'].map(measure)).toEqual(['measuring/not-operator', ''])
   })
 
-  it("ends the former operator's right in a system that the manufacturer registered", () => {
+  it('stops the former operator from recording results, even in a system that the manufacturer registered', () => {
     const bench = new DeviceBench().withInstrument()
     const args = { system: 'delivered', software: 'brake', operator: 'grid', instrument: 'meter' }
     expect(bench.send('register', args, 'maker').code).toBe('')
@@ -243,7 +243,7 @@ describe('a transfer of the instrument', () => {
 })
 
 describe("a result's quality findings", () => {
-  it('report an expired verification in the result and its event, without changing the finding hash', () => {
+  it('report an expired verification, appear in the event too, and do not affect findingHash', () => {
     const bench = new DeviceBench().withInstrument()
     const before = bench.signed('brake', 1).value
     expect(before.quality).toEqual({ findings: [] })
@@ -254,7 +254,7 @@ describe("a result's quality findings", () => {
     expect([value.quality, events[0].data.quality, value.findingHash]).toEqual([quality, quality, before.findingHash])
   })
 
-  it('report a weak curve', () => {
+  it('report an instrument key on a weak elliptic curve', () => {
     const bench = new DeviceBench().withInstrument()
     const key = testKey('secp192r1', 2)
     bench.chain.enliven('old', key, { operator: 'grid' })

@@ -91,7 +91,7 @@ describe('analyse', () => {
     expect(dispensers.map(({ rank }) => rank)).toEqual([1, 2, 3])
   })
 
-  it('flags suspects, which an inspection then confirms or clears, and starts a new epoch for a cleared dispenser', async () => {
+  it('flags suspects, which an inspection then confirms or clears', async () => {
     const field = analysed({ d7: -83_382, d8: -83_382 })
     field.analyse()
     expect(field.inspect('d7', -80_000, false).value).toMatchObject({ outcome: 'confirmed', status: 'condemned' })
@@ -116,14 +116,14 @@ describe('analyse', () => {
     expect((await field.verdict('d8')).cusumMilli).toBeLessThan(2_000)
   })
 
-  it('ignores reference dispensers whose inspection has expired, and marks no dispenser as suspect without an anchor', async () => {
+  it('flags no suspect once the inspections of all reference dispensers have expired', async () => {
     const field = analysed({ d7: -83_382 })
     field.timeMs += SETTINGS.anchorMs
     expect(field.analyse().value).toMatchObject({ anchors: 0, suspects: 0 })
     expect(await field.verdict('d7')).toMatchObject({ verdict: 'inconclusive', reasons: ['no-anchor'], errorPpm: null })
   })
 
-  it('continues the CUSUM of the previous analysis', async () => {
+  it('leaves the CUSUM unchanged if it runs again without new readings', async () => {
     const field = analysed({ d7: -83_382 })
     field.analyse()
     const first = (await field.verdict('d7')).cusumMilli as number

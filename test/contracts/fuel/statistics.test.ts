@@ -34,7 +34,7 @@ import { cases } from '../../support/search.js'
 
 const volume = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER })
 
-describe('integer arithmetic', () => {
+describe('integer arithmetic:', () => {
   it('lnRatioPpm is accurate to half a ppm, which is the rounding error', () => {
     fc.assert(
       fc.property(volume, volume, (a, b) => {
@@ -44,7 +44,7 @@ describe('integer arithmetic', () => {
     )
   })
 
-  it('lnRatioPpm is just as accurate near 1, where fuel errors lie', () => {
+  it('lnRatioPpm is accurate to half a ppm for ratios near 1, which are typical of refuels', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1_000_000, max: 100_000_000 }),
@@ -133,7 +133,7 @@ describe('linear systems in fixed point', () => {
   const fixed = (matrix: readonly (readonly number[])[]) =>
     factor(matrix.map((row, i) => row.slice(0, i + 1).map((x) => Math.round(x * UNIT))))
 
-  it('have the same solutions and variances as in floating point', () => {
+  it('give solutions and variances close to the floating-point ones', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e9 }), (seed) => {
         const matrix = randomSystem(seed)
@@ -210,7 +210,7 @@ describe('the sequential test', () => {
     expect(naive / 400).toBeGreaterThan(0.3)
   })
 
-  it('uses the largest log likelihood ratio on the grid, minus the logarithm of the grid size', () => {
+  it('computes its log e-value as the best log-likelihood ratio over n candidate shortages, minus ln(n)', () => {
     const score = scoreOf(estimate(-53_005, 8_000), MPE)
     const exact = Math.max(
       ...SHORTAGES_PPM.map(
@@ -225,7 +225,7 @@ describe('the sequential test', () => {
     expect(soundMilli(estimate(-20_000, 4_000), 20_000)).toBe(-12_500)
   })
 
-  it('detects fraud that starts after a long honest period sooner with CUSUM than by pooling all readings (Page 1954)', () => {
+  it('detects late-starting fraud sooner with CUSUM than by pooling all readings (Page 1954)', () => {
     const random = new Random(5)
     let [sum, cusum] = [0, 0]
     let before: Score = { score: 0, information: 0 }
@@ -277,7 +277,7 @@ describe('weights of readings', () => {
   })
 })
 
-describe('selection among many dispensers', () => {
+describe('selecting suspects:', () => {
   it('e-BH selects the k largest e-values that satisfy e >= m / (rate * k) (Wang and Ramdas 2022)', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: -5_000, max: 15_000 }), { maxLength: 60 }), (logs) => {
@@ -292,7 +292,7 @@ describe('selection among many dispensers', () => {
     )
   })
 
-  it('the posterior rule selects the largest set whose mean probability of conformity is within the rate', () => {
+  it('the posterior rule selects the largest set whose expected false discovery rate is within the limit', () => {
     expect([...likelyFraud([900_000, 1_000, 120_000, 0, 60_000], 45_000)]).toEqual([3, 1, 4])
     expect(likelyFraud([], 45_000).size).toBe(0)
     expect(likelyFraud([46_000], 45_000).size).toBe(0)
@@ -313,13 +313,13 @@ describe('selection among many dispensers', () => {
     expect([...found].filter((i) => i >= 30).length).toBeLessThanOrEqual(3)
   })
 
-  it('the common error level is corrected only within its own uncertainty, so a shift of all dispensers stays visible', () => {
+  it('a shortage shared by all dispensers is detected if it far exceeds the uncertainty of the reference level', () => {
     const shifted = Array.from({ length: 60 }, () => ({ ...estimate(-9_000, 4_000), levelDeviationPpm: 1_000 }))
     const { fraudPpm } = groupsOf(shifted, rules)
     expect(fraudPpm).toBeGreaterThan(500_000)
   })
 
-  it('probabilities never exceed one million ppm, even with no dispensers', () => {
+  it('probabilities stay between zero and one million ppm for arbitrary estimates', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: -400_000, max: 400_000 }), fc.integer({ min: 100, max: 90_000 }))),

@@ -22,14 +22,14 @@ function accused(fleets: readonly string[] = ['bus', 'cab'], changes: object = {
   return chain
 }
 
-describe('the evidence of one result', () => {
+describe("a result's evidence score", () => {
   it.each([
     [0, 10_000, 10_000],
     [-50_000, 10_000, 10_000],
     [-100_000, 35_000, 30_000],
     [-30_000, 300_000, 30_000],
     [80_000, 5_000, 10_000],
-  ])('equals the formula for %i +/- %i ppm', (deviationPpm, uncertaintyPpm, margin) => {
+  ])('matches the floating-point formula for a deviation of %i +/- %i ppm', (deviationPpm, uncertaintyPpm, margin) => {
     const ratios = [2e4, 4e4, 8e4].map((it) => Math.exp((it * (-deviationPpm - margin - it / 2)) / uncertaintyPpm ** 2))
     const expected = Math.log(0.1 + (0.9 * ratios.reduce((a, b) => a + b)) / 3)
     expect(evidenceOf({ deviationPpm, uncertaintyPpm }, margin) / 1_000).toBeCloseTo(expected, 1.7)
@@ -43,7 +43,7 @@ describe('the evidence of one result', () => {
 })
 
 describe('the verdict on a station', () => {
-  it('is `suspect` once two fleets report it, even if the owner never registered', async () => {
+  it("is `suspect` once two fleets report a shortage, even if the station's owner never registered", async () => {
     expect(await accused().verdict('a')).toMatchObject({
       name: 'Posto a',
       address: 'Rua a 1',
@@ -88,7 +88,7 @@ describe('the verdict on a station', () => {
     expect(await chain.order({ timeMs: endMs })).toEqual([])
   })
 
-  it("drops only that fleet's result when a fleet withdraws or replaces it", async () => {
+  it("keeps the other fleets' results when one fleet withdraws or replaces its own", async () => {
     const chain = accused(['bus', 'cab', 'van'])
     chain.must('withdrawResults', 'bus', { stations: ['sp/a'] })
     expect((await chain.verdict('a')).finding?.organizations).toBe(2)
@@ -106,7 +106,7 @@ describe('the verdict on a station', () => {
     expect((await chain.verdict('a')).stationVerdict).toBe('lead')
   })
 
-  it('keeps its evidence when the register renames and closes the station', async () => {
+  it('is unchanged when the station is renamed and marked as closed', async () => {
     const chain = accused()
     expect(chain.list(['a', 'd'], { name: 'New', closed: true }).value).toEqual({ region: 'sp', added: 1, updated: 1 })
     const { stations, register } = await chain.ranking()
@@ -135,7 +135,7 @@ describe('an inspection', () => {
     expect(await chain.order()).toEqual(['a', 'b'])
   })
 
-  it('does not hide an accusation that is reported later for a period before the inspection', async () => {
+  it('does not hide an accusation that is reported later for a period that began before the inspection', async () => {
     const chain = new SurveyChain()
     inspect(chain)
     chain.timeMs = at('2026-10-02')
@@ -150,7 +150,7 @@ describe('an inspection', () => {
 })
 
 describe('the ranking', () => {
-  it('ranks stations found by several fleets above single-fleet leads', async () => {
+  it('puts stations accused by several fleets above those accused by only one', async () => {
     const chain = new SurveyChain()
     chain.list(['d'], { city: 'Itu', area: 'SP' })
     for (const fleet of ['bus', 'cab', 'post']) {
@@ -192,7 +192,7 @@ describe('the ranking', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('fuel/station-ranks/'))).toHaveLength(320)
   })
 
-  it('is marked as incomplete when long strings make the response too large, and the stations can be listed in pages', async () => {
+  it('is marked as incomplete if the response would be too large, while listedStations pages through all stations', async () => {
     const chain = new SurveyChain()
     for (let first = 0; first < 160; first += 16) {
       const ids = Array.from({ length: 16 }, (_, i) => `s${first + i}`)
@@ -215,8 +215,8 @@ describe('the ranking', () => {
   })
 })
 
-describe('a report that is split across several calls', () => {
-  it('stores the hash of all its results, and rejects repeated or out-of-order parts', async () => {
+describe('a multi-part report', () => {
+  it('is stored with a hash of all its results, and its parts cannot be repeated or reordered', async () => {
     const chain = new SurveyChain()
     const survey = hashOf('statement')
     const results = ['a', 'b', 'c'].map((id) => result(id, -1))
@@ -240,7 +240,7 @@ describe('a report that is split across several calls', () => {
   })
 })
 
-describe('a survey call', () => {
+describe('the fuel contract', () => {
   const reporting =
     (changes: object, from = 'bus') =>
     (chain: SurveyChain) =>
@@ -260,13 +260,13 @@ describe('a survey call', () => {
     ['runtime/invalid-arguments', calling('listStations', 'watch', { ...list, stations: [{ id: 'a', name: 'a\nb' }] })],
     ['identity/not-authorized', calling('inspectStation', 'body', { station: 'sp/a', passed: true })],
     ['fuel/no-result', calling('withdrawResults', 'oil', { stations: ['sp/a'] })],
-  ])('is refused with %s (case %#)', async (code, produce) => {
+  ])('refuses an invalid survey call with %s (case %#)', async (code, produce) => {
     const chain = accused()
     expect(await produce(chain)).toBe(code)
     expect(chain.faults).toEqual([])
   })
 
-  it("lets another authority take over an expelled authority's list", () => {
+  it("lets another authority take over an expelled authority's station register", () => {
     const chain = new SurveyChain()
     chain.decide({ kind: 'expel', organization: 'watch' })
     expect(chain.do('listStations', 'inmetro', list).code).toBe('')

@@ -67,8 +67,8 @@ function judged(rows: readonly Row[], anchors = ANCHORS, settings = SETTINGS): J
 
 const suspectsOf = ({ findings }: Judgement) => findings.flatMap(({ verdict }, i) => (verdict === 'suspect' ? [i] : []))
 
-describe('verdicts', () => {
-  it('detect and estimate short measure, and do not mark an honest dispenser as suspect', () => {
+describe('fraud detection', () => {
+  it('finds and estimates short measure, without marking an honest dispenser as suspect', () => {
     const judgement = judged(crowd(1, DISPENSERS, 400, { 7: -51_293, 8: -83_382 }))
     expect(suspectsOf(judgement)).toEqual([7, 8])
     const found = judgement.findings[7]
@@ -78,13 +78,13 @@ describe('verdicts', () => {
     expect(conforming.length).toBeGreaterThan(10)
   })
 
-  it('come with separate estimates of the reading noise and the spread of vehicle biases', () => {
+  it('estimates the reading noise and the spread of vehicle biases separately', () => {
     const { readingNoisePpm, vehicleNoisePpm } = judged(crowd(2, DISPENSERS, 400))
     expect(Math.abs(readingNoisePpm - 50_000)).toBeLessThan(2_500)
     expect(Math.abs(vehicleNoisePpm - 30_000)).toBeLessThan(4_000)
   })
 
-  it('are inconclusive without an anchor, because only differences are known', () => {
+  it('is inconclusive without a reference dispenser, because readings show only relative errors', () => {
     const judgement = judged(crowd(3, DISPENSERS, 400, { 7: -51_293 }), [])
     for (const { verdict, reasons, errorPpm } of judgement.findings) {
       expect({ verdict, reasons, errorPpm }).toEqual({
@@ -95,7 +95,7 @@ describe('verdicts', () => {
     }
   })
 
-  it('do not use a reference dispenser to judge dispensers that are not linked to it by any vehicle', () => {
+  it('gives no verdict on dispensers that no vehicle links to a reference dispenser', () => {
     const island = crowd(4, 5, 100, { 3: -105_361 }).map((row) => ({
       ...row,
       vehicle: row.vehicle + 5_000,
@@ -107,12 +107,12 @@ describe('verdicts', () => {
     for (const { reasons } of judgement.findings.slice(25)) expect(reasons).toEqual(['no-anchor'])
   })
 
-  it('use reference dispensers to detect that all other dispensers deliver short measure, which differences alone cannot show', () => {
+  it('finds short measure even if every dispenser except the reference dispensers cheats equally', () => {
     const errors = Object.fromEntries(Array.from({ length: 27 }, (_, i) => [i + 3, -30_459]))
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
 
-  it('detect a reference dispenser that was honest only during its inspection, and are not skewed by it', () => {
+  it('catches a reference dispenser that was honest only during its inspection, without skewing other estimates', () => {
     const errors = { 0: -105_361, 9: -51_293 }
     const five = [0, 1, 2, 3, 4].map((dispenser) => ({ dispenser, errorPpm: 0, uncertaintyPpm: 500 }))
     const { findings } = judged(crowd(7, DISPENSERS, 600, errors), five)
@@ -122,7 +122,7 @@ describe('verdicts', () => {
     expect(findings[9]?.verdict).toBe('suspect')
   })
 
-  it('need enough vehicles and enough organizations', () => {
+  it('is inconclusive for a dispenser with readings from too few vehicles or organizations', () => {
     const rows = crowd(8, DISPENSERS, 400, { 7: -105_361 })
     const few = rows.filter(({ dispenser, vehicle }) => dispenser !== 7 || vehicle % 50 === 0)
     expect(judged(few).findings[7]).toMatchObject({

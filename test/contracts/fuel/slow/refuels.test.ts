@@ -12,7 +12,7 @@ function ready(): Forecourt {
 
 const open = { vehicle: 'car', dispenser: 'd1' }
 
-describe('a refuel that is committed, declared and revealed', () => {
+describe('a completed refuel', () => {
   it('is settled as a log ratio of the volumes, and leaves no pending record', async () => {
     const field = ready()
     const result = field.refuel({ ...open, declared: 20 * LITRE, reading: { volumeMicrolitre: 19 * LITRE } })
@@ -47,7 +47,7 @@ describe('a refuel that is committed, declared and revealed', () => {
     ['a median of few samples', { ...open, reading: { samples: 30 } }, 'few-samples'],
     ['a level sensor that reads full', { ...open, reading: { levelAfterPpm: 850_001 } }, 'sensor-full'],
     ['a small volume', { ...open, declared: 4_999_999 }, 'small-volume'],
-  ])('is settled but not counted with %s', (_, plan, counting) => {
+  ])('is settled but not counted in the case of %s', (_, plan, counting) => {
     const field = ready()
     expect(field.refuel(plan).value).toMatchObject({ counting })
   })
@@ -102,8 +102,8 @@ describe('a refuel that is committed, declared and revealed', () => {
   })
 })
 
-describe('a refuel step', () => {
-  it('is refused if it is a reveal or a declaration without a commitment', () => {
+describe('the fuel contract refuses', () => {
+  it('a reveal or a declaration without a commitment', () => {
     const field = ready()
     const { declare, reveal } = field.plan(open)
     expect(field.do('declare', 'oil', declare).code).toBe('fuel/not-committed')
@@ -111,14 +111,14 @@ describe('a refuel step', () => {
     expect(field.changes).toEqual([])
   })
 
-  it('is refused if it is a reveal before the declaration, because the owner must not know the reading', () => {
+  it("a reveal before the declaration, so that the dispenser's owner must declare without knowing the reading", () => {
     const field = ready()
     const { commit, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
     expect(field.do('reveal', 'club', reveal).code).toBe('fuel/not-declared')
   })
 
-  it('is refused if it is a second reveal or declaration', () => {
+  it('a second reveal or declaration of the same refuel', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -133,7 +133,7 @@ describe('a refuel step', () => {
     ['samples', 32],
     ['stationary', false],
     ['nonce', hashOf('another')],
-  ])('is refused if the revealed %s differs from the committed one', (name, value) => {
+  ])('a reveal whose %s field differs from the committed value', (name, value) => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -141,7 +141,7 @@ describe('a refuel step', () => {
     expect(field.do('reveal', 'club', { ...reveal, [name]: value }).code).toBe('fuel/commitment-mismatch')
   })
 
-  it("is refused if the dispenser's or the vehicle's volume is zero or exceeds the tank's capacity", () => {
+  it("a declared or revealed volume that is zero or exceeds the tank's capacity plus a margin", () => {
     const field = ready()
     const most = Math.trunc((TANK * (1_000_000 + SETTINGS.tankMarginPpm)) / 1_000_000)
     const first = field.plan(open)
@@ -162,17 +162,17 @@ describe('a refuel step', () => {
 
   it.each<[string, unknown]>([
     ['a negative volume', { volumeMicrolitre: -1 }],
-    ['a fraction', { volumeMicrolitre: 1.5 }],
-    ['a string', { volumeMicrolitre: '1' }],
+    ['a fractional volume', { volumeMicrolitre: 1.5 }],
+    ['a volume given as a string', { volumeMicrolitre: '1' }],
     ['a volume larger than any tank', { volumeMicrolitre: 1e12 }],
-  ])('is refused for invalid arguments: %s', (_, changes) => {
+  ])('a declaration of %s', (_, changes) => {
     const field = ready()
     const { commit, declare } = field.plan(open)
     field.must('commit', 'club', commit)
     expect(field.do('declare', 'oil', { ...declare, ...(changes as object) }).code).toBe('runtime/invalid-arguments')
   })
 
-  it('is refused if the wrong organization submits it', () => {
+  it('a commitment, declaration or reveal from the wrong organization', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     expect(field.do('commit', 'taxi', commit).code).toBe('fuel/foreign-organization')
@@ -183,7 +183,7 @@ describe('a refuel step', () => {
     expect(field.do('reveal', 'taxi', reveal).code).toBe('fuel/foreign-organization')
   })
 
-  it('is refused for unknown vehicles and dispensers, and for the wrong dispenser', () => {
+  it('a commitment for an unknown vehicle or dispenser, and a declaration for the wrong dispenser', () => {
     const field = ready()
     const { commit, declare } = field.plan(open)
     expect(field.do('commit', 'club', { ...commit, vehicle: 'ghost' }).code).toBe('fuel/unknown-vehicle')
@@ -192,7 +192,7 @@ describe('a refuel step', () => {
     expect(field.do('declare', 'oil', { ...declare, dispenser: 'd2' }).code).toBe('fuel/other-dispenser')
   })
 
-  it('is refused if its signature was made by another key or over other data', () => {
+  it('a commitment whose signature was made by another key or over other data', () => {
     const field = ready()
     const { commit } = field.plan(open)
     const { vehicle, dispenser, sequence, commitment } = commit
@@ -201,7 +201,7 @@ describe('a refuel step', () => {
     expect(field.do('commit', 'club', { ...commit, dispenser: 'd2' }).code).toBe('fuel/bad-signature')
   })
 
-  it('is refused if its sequence number does not increase, so a commitment can be used only once', () => {
+  it('a replayed commitment, both before and after the refuel is settled', () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -211,7 +211,7 @@ describe('a refuel step', () => {
     expect(field.do('commit', 'club', commit).code).toBe('fuel/sequence-replayed')
   })
 
-  it("is refused if it reuses the commitment of another vehicle's open refuel", () => {
+  it("a commitment copied from another vehicle's open refuel", () => {
     const field = ready()
     field.enrol('copy', 'taxi')
     const { commit } = field.plan(open)
@@ -222,7 +222,7 @@ describe('a refuel step', () => {
     expect(field.do('commit', 'taxi', copied).code).toBe('fuel/commitment-reused')
   })
 
-  it('is refused after the declaration or reveal deadline', () => {
+  it('a declaration or a reveal after its deadline', () => {
     const field = ready()
     const first = field.plan(open)
     field.must('commit', 'club', first.commit)
@@ -235,7 +235,7 @@ describe('a refuel step', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('is refused if too many refuels are pending, until they expire and are counted as withheld', async () => {
+  it('a commitment while the vehicle has too many open refuels, until they expire and count as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')
@@ -248,7 +248,7 @@ describe('a refuel step', () => {
     expect([...field.state.entries.keys()].filter((key) => key.startsWith('fuel/refuels/'))).toHaveLength(1)
   })
 
-  it('is refused for an expired pseudonym key until it is rotated', () => {
+  it('commitments from a vehicle whose key has expired, until the key is rotated', () => {
     const field = ready()
     field.timeMs += SETTINGS.keyMs
     const { commit } = field.plan(open)
@@ -263,7 +263,7 @@ describe('a refuel step', () => {
 })
 
 describe('dispensers', () => {
-  it('cannot be overwritten, and belong to their owners', () => {
+  it("cannot be registered twice, or at another organization's station", () => {
     const field = ready()
     expect(field.do('openRegion', 'watch', { region: 'sp', country: 'br' }).code).toBe('fuel/already-registered')
     expect(field.do('openRegion', 'watch', { region: 'x', country: 'xx' }).code).toBe('fuel/unknown-country')
@@ -279,14 +279,14 @@ describe('dispensers', () => {
     expect(field.do('registerVehicle', 'taxi', car).code).toBe('fuel/already-registered')
   })
 
-  it('are limited per region, and analysing a full region without readings changes fewer than 20 keys', () => {
+  it('are limited in number per region, and a full region can still be analysed', () => {
     const field = new Forecourt(Array.from({ length: REGION_DISPENSERS_MAX }, (_, i) => `d${i}`))
     expect(field.do('registerDispenser', 'oil', { dispenser: 'more', station: 's1' }).code).toBe('fuel/region-full')
     expect(field.analyse().value).toMatchObject({ dispensers: REGION_DISPENSERS_MAX, readings: 0 })
     expect(field.changes.length).toBeLessThan(20)
   })
 
-  it('need signed declarations if their pulser has a key in pki', () => {
+  it('must sign their declarations if they are linked to an instrument in the pki contract', () => {
     const field = ready()
     const pulser = p256Key(31)
     const args = { dispenser: 'signed', station: 's1', instrument: 'pulser-1' }
@@ -303,7 +303,7 @@ describe('dispensers', () => {
     field.must('reveal', 'club', reveal)
   })
 
-  it("cannot declare volumes after their pulser's key is revoked", () => {
+  it("cannot declare volumes after their instrument's key is revoked", () => {
     const field = ready()
     const pulser = p256Key(32)
     field.activate('pulser-2', pulser)
@@ -339,7 +339,7 @@ describe('dispensers', () => {
     })
   })
 
-  it('can be inspected only by other organizations, with consistent results and a limited validity', () => {
+  it('cannot be inspected by their owner, or with an inconsistent result or an invalid expiry time', () => {
     const field = ready()
     field.must('registerStation', 'rival', { station: 's2', region: 'sp' })
     field.must('registerDispenser', 'rival', { dispenser: 'r1', station: 's2' })
@@ -360,7 +360,7 @@ describe('dispensers', () => {
   })
 })
 
-describe('queries', () => {
+describe('fuel queries', () => {
   it('refuse unknown ids', async () => {
     const field = ready()
     const code = async (query: string, args: unknown) => {

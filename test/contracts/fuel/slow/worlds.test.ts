@@ -25,12 +25,12 @@ describe("the fuel contract's simulation", () => {
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
 
-  it('gives no unfounded verdict if all dispensers are shifted and there is no anchor', () => {
+  it('gives no unfounded verdict if all dispensers share an error and there is no reference dispenser', () => {
     const world = { ...WORLDS.shifted, dispensers: 20, vehicles: 100 }
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
 
-  it('gives verdicts only near a reference dispenser if each vehicle uses a single station', () => {
+  it('gives verdicts only on dispensers linked to a reference dispenser if each vehicle uses a single station', () => {
     const outcome = runWorld('small', { ...SMALL, singleStation: true, inspectedShare: 0.05 }, 7)
     expect(outcome.unfounded).toBe(0)
     expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
@@ -60,7 +60,7 @@ describe('the survey simulation', () => {
     vehicles: 50,
   })
 
-  it('finds the stations that deliver short measure, and a single lying fleet can make an honest station a lead but not a suspect', async () => {
+  it('finds the stations that deliver short measure, and marks no honest station as suspect if one fleet lies', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])

@@ -65,7 +65,7 @@ describe('an inspection', () => {
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
   })
 
-  it('keeps a failed station in the ranking until the station passes another inspection', async () => {
+  it('keeps a failed station in the ranking for five years, or until the station passes another inspection', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
@@ -77,7 +77,7 @@ describe('an inspection', () => {
   })
 })
 
-describe('an earlier accusation', () => {
+describe('an accusation from before an inspection', () => {
   it('survives clean reports and a second inspection, but ends when its results are withdrawn', async () => {
     const chain = accused()
     inspect(chain, { note: 'first' })
@@ -100,14 +100,14 @@ describe('an earlier accusation', () => {
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it('is not erased by a result for only a part of its period', async () => {
+  it('is not erased by a result that covers only part of the same period', async () => {
     const chain = accused(['bus'])
     inspect(chain)
     chain.report('bus', [result('a', 0)], { from: '2026-04' })
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it('no longer rests on the results of an expelled organization', async () => {
+  it("loses an organization's results when that organization is expelled", async () => {
     const chain = accused()
     inspect(chain)
     chain.decide({ kind: 'expel', organization: 'bus' })
@@ -125,7 +125,7 @@ describe('an earlier accusation', () => {
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it("expires together with the results that support it, and a third fleet's result cannot end it sooner", async () => {
+  it('expires with its supporting results, not with an older clean result from another fleet', async () => {
     const chain = accused()
     chain.report('van', [result('a', 0)], { from: '2025-06', to: '2025-08' })
     inspect(chain)
@@ -136,10 +136,10 @@ describe('an earlier accusation', () => {
   })
 })
 
-describe('when a station changes owner', () => {
+describe('station sales:', () => {
   const sell = (chain: SurveyChain, name: string, taxId: string) => chain.list(['a'], { name, taxId })
 
-  it('the new owner inherits no accusation, which stays ranked under the former name even after a second sale', async () => {
+  it('an accusation stays with the former owner, even after a second sale', async () => {
     const chain = accused()
     sell(chain, 'Second', '22222222000122')
     sell(chain, 'Third', '33333333000133')
@@ -149,7 +149,7 @@ describe('when a station changes owner', () => {
     expect((await chain.verdict('a')).former?.finding?.stationVerdict).toBe('lead')
   })
 
-  it('the new owner is accountable only for periods that start after the sale, and the former owner only for periods that end before it', async () => {
+  it('a result counts against an owner only if its whole period falls within that ownership', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 0 })
@@ -173,7 +173,7 @@ describe('when a station changes owner', () => {
     expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: AUTUMN })
   })
 
-  it("a station's first tax number is not mistaken for a sale", async () => {
+  it("listing a station's tax number for the first time is not mistaken for a sale", async () => {
     const chain = accused([])
     chain.report('bus', [result('b', -10)])
     chain.list(['b'], { taxId: '22222222000122' })
@@ -186,7 +186,7 @@ describe('when a station changes owner', () => {
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
   ])(
-    "the sale is inferred only from a real change: after a listing with %j, the station's verdict is %s",
+    'relisting a suspect station with %j gives the verdict "%s"',
     async (changes, verdict) => {
       const chain = accused()
       chain.list(['a'], changes)
@@ -195,7 +195,7 @@ describe('when a station changes owner', () => {
   )
 })
 
-describe("a fleet's additional result", () => {
+describe("a fleet's new result", () => {
   it.each([
     ['older', {}, { to: '2026-05' }],
     ['thinner', { uncertaintyPpm: 20_000 }, {}],
@@ -218,7 +218,7 @@ describe("a fleet's additional result", () => {
     [10_000, 'counts'],
     [10_001, 'thinner'],
   ])(
-    'counts only if its smallest detectable shortage is at most 25 % larger than that of the earlier result (uncertainty: %i ppm)',
+    'replaces the earlier result only if its detection limit is at most 25 % higher (uncertainty: %i ppm)',
     (uncertaintyPpm, standing) => {
       const chain = accused([])
       // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
@@ -227,7 +227,7 @@ describe("a fleet's additional result", () => {
     },
   )
 
-  it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused if its period is overridden with %j', (period) => {
+  it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused if it specifies an invalid period: %j', (period) => {
     const chain = accused([])
     expect(chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', 0, period)])).code).toBe('fuel/bad-period')
   })
@@ -253,7 +253,7 @@ it.each([
   [-60_000, 0],
   [-30_000, -35_000],
 ])(
-  'the evidence weights the odds for the whole period (%i ppm) by three quarters, and those for recent months (%i ppm) by one quarter',
+  'the evidence is a 3:1 weighted mean of the odds for the whole period (%i ppm) and recent months (%i ppm)',
   (...ppm) => {
     const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
     const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
@@ -262,7 +262,7 @@ it.each([
   },
 )
 
-it('a shortage in the last three months is detected even if the whole period hides it', async () => {
+it('a shortage in the last three months is detected even if the average over the whole period hides it', async () => {
   const chain = accused([])
   const recent = { deviationPpm: -70_000, uncertaintyPpm: 14_000 }
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', -1, { recent }), own(fleet, 'b', -1)])
