@@ -1,7 +1,10 @@
 /** Shows the user one line of text while a task runs. */
 export type Say = (text: string) => void
 
-/** Throttles `say`: a line is dropped unless `intervalMs` has passed since the last line shown, or since this call. */
+/**
+ * Returns a throttled `say`, which shows at most one line per `intervalMs` and drops the others. It shows nothing
+ * during the first interval.
+ */
 export function atMostEvery(intervalMs: number, say: Say): Say {
   let saidMs = performance.now()
   return (text) => {

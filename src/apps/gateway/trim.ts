@@ -13,7 +13,8 @@ import type { AnchoredGroup } from './store/rows.js'
 
 /**
  * Deletes data that is older than `--keep`. Ages are measured between the times of proven blocks, so a wrong local
- * clock cannot cause early deletion. Records that are under a hold or not yet anchored are never deleted.
+ * clock cannot cause early deletion. Accepted records are never deleted while they are under a hold or not yet
+ * anchored.
  */
 export class Trimmer {
   readonly #modules: CommonModules

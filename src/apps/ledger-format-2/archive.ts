@@ -122,7 +122,7 @@ export class ArchiveCheck {
   #header: BlockHeader | undefined
   #rows: StateRoot | undefined
 
-  /** @param light must have followed the links to a view before that view's blocks are checked */
+  /** @param light the light client. It must already have verified a view before any block of that view is checked */
   constructor(light: LightClient) {
     this.#light = light
   }

@@ -44,8 +44,8 @@ function numberOf(source: string, value: unknown): Decimal {
 }
 
 /**
- * Returns whether a number is within a tolerance of the expected one. @param tolerance absolute, or a percentage of the
- * expected number
+ * Returns whether a number is within a tolerance of the expected one.
+ * @param tolerance either an absolute amount, or a percentage of the expected number such as `0.01%`
  */
 function isWithin(source: string, actual: unknown, expected: unknown, tolerance: unknown): boolean {
   const wanted = numberOf(source, expected)

@@ -25,7 +25,8 @@ import {
  */
 
 /**
- * Algorithms built by any release validate the parameters before the raw data, and report a mismatch with this prefix.
+ * Prefix of the message with which an algorithm rejects its parameters. Algorithms built by any release use it, and
+ * validate the parameters before the raw data.
  */
 const PARAMETERS_PROBLEM = 'in the parameters, '
 /**
@@ -72,8 +73,8 @@ function rejectionBy(program: Program, parameters: Json): string | undefined {
 }
 
 /**
- * Runs the algorithm with `null` as its raw data. It avoids `runAlgorithm`, which would report a long problem
- * description as a fault, hiding that the parameters are the cause.
+ * Runs the algorithm with `null` as its raw data. It does not use `runAlgorithm`, because that reports an overlong
+ * rejection message as a sandbox fault, which would hide that the parameters are the cause.
  */
 function answerWithoutRawData({ image }: Program, parameters: Json): readonly unknown[] {
   const machine = machineOfCalls()

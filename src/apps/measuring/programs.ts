@@ -32,7 +32,10 @@ export interface ProgramFile {
   readonly content: Uint8Array
   readonly hash: Digest
   readonly kind: ProgramKind
-  /** Without a profile, the program runs as it did in release 0.6.0. */
+  /**
+   * The profile that the program runs under (see docs/reference/program-profile.md). Without one, the program runs as
+   * it did in release 0.6.0.
+   */
   readonly profile?: Profile | undefined
 }
 
@@ -43,7 +46,7 @@ const isBinary = (content: Uint8Array): boolean =>
   content.subarray(0, 256).includes(0) && encodingOf(content) === 'utf-8'
 
 /**
- * Returns whether a file comes from a compiler, and not from `etalon code build`.
+ * Returns whether a file is binary, like a compiler's output, rather than text, like that of `etalon code build`.
  * @throws EtalonError `cli/unreadable`
  */
 export const isBinaryFile = (path: string): boolean => isBinary(readBinaryFile(path))
@@ -66,7 +69,8 @@ export function readProgramFile(path: string, expected?: Digest): ProgramFile {
       remedy: 'Compile it for WASI preview 1 (wasm32-wasip1). Native programs and WASI 0.2 components cannot run.',
     })
   }
-  // An editor or git may have changed the line endings of a built algorithm.
+  // Read the file again with normalized line endings, because an editor or git may have changed them since the
+  // algorithm was built.
   const built = readBuiltFile(path, 'algorithm')
   return { content: utf8(built.text), hash: built.hash, kind: 'js' }
 }

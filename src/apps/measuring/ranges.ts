@@ -5,8 +5,9 @@ import { type ProgramFile, parametersArgument, runProgram } from './programs.js'
 import type { Vector } from './vectors.js'
 
 /**
- * Runs the test vectors at both ends of each device parameter's range, and returns warnings. A program that ignores a
- * parameter would still have its results attested next to the device values, as if they had been applied.
+ * Tries both ends of each device parameter's range on the test vectors, until one vector shows an effect. Returns
+ * warnings for parameters that have no effect or give no result. A program that ignores a parameter would still have
+ * its results attested next to the device values, as if they had been applied.
  */
 export async function rangeWarnings(
   program: ProgramFile,

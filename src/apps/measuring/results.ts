@@ -61,7 +61,11 @@ export async function readVersion(client: EtalonClient, software: string, versio
   return value as SoftwareRecord
 }
 
-/** Reads the code of a version from the ledger, and checks its hash. @throws EtalonError `measure/other-code` */
+/**
+ * Reads a version's custom algorithm from the ledger, and checks its hash.
+ * @returns `undefined` if the version does not use a custom algorithm
+ * @throws EtalonError `measure/other-code`
+ */
 export async function readAlgorithm(client: EtalonClient, record: SoftwareRecord): Promise<string | undefined> {
   if (!isCode(record)) return undefined
   const file = await provenCode(client, 'measuring', record.codeHash)

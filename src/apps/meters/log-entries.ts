@@ -12,7 +12,7 @@ export interface LogEntry {
 }
 
 /**
- * An indented message in an OCPP log.
+ * Length of a pretty-printed, multi-line message in an OCPP log.
  * @limit characters: Its parts are read separately, without their station.
  */
 const INDENTED_LENGTH_MAX = 262_144

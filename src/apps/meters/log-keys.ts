@@ -32,8 +32,9 @@ const SIGNED = /signed|OCMF\||\bAP;/i
 export const isOcppLog = (text: string): boolean => OCPP.test(text)
 
 /**
- * Keys without a serial number that are tried on the records of one meter.
- * @limit keys: Its key is reported as missing.
+ * Number of keys, announced in an OCPP log without a serial number, that are tried on a meter's record to find its
+ * signer.
+ * @limit keys: The meter's key is reported as missing.
  */
 const UNNAMED_KEYS_MAX = 1_024
 

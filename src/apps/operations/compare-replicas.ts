@@ -9,13 +9,13 @@ const TIMEOUT_MS = 5_000
 export interface Comparison {
   /** The highest height that all responding replicas have reached. */
   readonly finalizedHeight: Height
-  /** Number of replicas whose block differs from the most common one. */
+  /** Number of replicas that did not return the most common block, including those that did not respond. */
   readonly divergent: number
 }
 
 /**
- * Gives the replicas up to `settleMs` to catch up, and then compares their blocks at the highest height that all of
- * them have. A replica that does not return the block counts as divergent.
+ * Gives the replicas up to `settleMs` to catch up, and then compares their blocks at the highest height that all
+ * responding replicas have. A replica that does not return the block is treated as disagreeing with all the others.
  */
 export async function compare(
   replicas: readonly { readonly url: string; readonly token?: string }[],

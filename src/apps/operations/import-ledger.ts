@@ -43,8 +43,8 @@ export interface ImportResult {
 }
 
 /**
- * Imports blocks from another replica's data folder or backup. Only the source's ledger is read, and it is not
- * modified.
+ * Imports blocks from another replica's data folder or backup. It reads only the source's ledger and backup manifest,
+ * and modifies neither.
  * @throws EtalonError `cli/no-ledger`, `cli/usage`, `ledger/locked`, `ledger/other-network`, and the errors of
  * `importBlocks`
  */
@@ -69,7 +69,8 @@ export async function importLedger(config: NodeConfig, folder: string, say: Say)
       const onProgress = (height: Height): void => report(`  imported block ${height}`)
       const modules = { ledger, source, runtime, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
       await importBlocks(contextIn(config, ledger), { ...modules, onProgress, onRepaired })
-      // Only the backup's manifest shows whether the source has lost its newest blocks.
+      // Fail if the backup has lost its newest blocks and this ledger still lacks them. Only the height in the backup's
+      // manifest reveals such a loss.
       if (
         backup !== undefined &&
         difference(heightsFrom(source.tip().header.height + 1, backup.height ?? 0), blocksOf(ledger)).length > 0

@@ -14,7 +14,9 @@ export interface DataProblem {
 
 /** What the write-ahead log shows about the height that the ledger should have reached. */
 export interface LogWitness {
-  /** A height that the ledger must have reached, or 0 if the log proves none. Absent if there is no log. */
+  /**
+   * A height that the ledger must have reached, or 0 if the log proves none. Absent if the log is missing or damaged.
+   */
   readonly reached?: Height
   /**
    * The highest height for which this replica logged an ACCEPT. After a crash, the ledger may be a few blocks short of

@@ -30,8 +30,9 @@ export function twinsIn(rows: readonly Row[]): readonly OperatedReplica[] {
 }
 
 /**
- * Returns the members that did not respond, or an empty list unless there are exactly as many of them as failed
- * addresses. The count is the only check available, because it is not known which member has which address.
+ * Returns the members that did not respond, provided that their number equals the number of failed addresses. Otherwise
+ * returns an empty list. Addresses cannot be mapped to members, so equal counts are the only sign that those members
+ * were asked at all.
  */
 export function unansweredMembers(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)

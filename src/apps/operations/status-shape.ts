@@ -7,7 +7,7 @@ import { SCHEMAS } from '../../node/api/generated/schemas.js'
  */
 
 /**
- * Entries per list in a status that a command reads.
+ * Number of entries that a command accepts in any one list of a replica's status.
  * @limit entries: The command shows `client/unexpected-answer` for that replica.
  */
 const ENTRIES_MAX = 2_048

@@ -155,7 +155,8 @@ function problemOf(
   if (why !== undefined) return `is not voting (${why})`
   if (view !== state.view) return `is in view ${view}, not ${state.view}`
   if (peer.regency !== regency) return `is in regency ${peer.regency}, not ${regency}`
-  // A peer whose disk has stalled still adopts final blocks for a while, but no longer votes (rule N5).
+  // Compare `written`, not `finalized`, because a peer whose disk has stalled still adopts final blocks for a while,
+  // although it no longer votes (rule N5).
   return written < height ? `is behind, at height ${written} of ${height}` : undefined
 }
 

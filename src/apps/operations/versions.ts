@@ -46,7 +46,10 @@ const SANDBOX_REMEDY =
 
 export const missingRemedy = (missing: Missing): string => (isDeployed(missing) ? SANDBOX_REMEDY : MISSING_REMEDY)
 
-/** Returns the statuses of the replicas that respond. Release 0.1.0 reports nothing about versions. */
+/**
+ * Returns the statuses of the replicas that respond, which list their releases and contract versions. A status from
+ * release 0.1.0 lacks those fields.
+ */
 export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
   return statesIn(await Promise.all(urls.map(statusOf)))
 }
@@ -157,9 +160,9 @@ export function builtInCode(name: string, version: string): string | undefined {
 }
 
 /**
- * Warns about members that lack a proposed version. Unless `unseen` is set, it also rejects a version that is neither
- * built into this release nor present on all responding replicas. If no replica has a version, all of them stop, and no
- * vote can revert the change.
+ * Warns about members that lack a proposed contract version. Unless `unseen` is set, it also rejects a version that is
+ * not built into this release, except if all responding replicas have it and there was nothing to warn about. Approving
+ * a version that no replica has would stop them all, and no vote could then revert the change.
  */
 export async function checkVersions(
   { id, changes }: ProposalRecord,

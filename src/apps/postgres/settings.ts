@@ -136,8 +136,8 @@ function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
 
 function sslModeOf(given: Parameters, all: Parameters): string {
   const mode = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode ?? usualSslMode(given, all)
-  // If a root certificate is given, upgrade the mode to `require`. In the weaker modes, libpq would fall back to an
-  // unencrypted connection if the server's certificate failed verification.
+  // If a root certificate is given, upgrade `allow` and `prefer` to `require`. In those two modes, libpq could use an
+  // unencrypted connection even though the server's certificate fails verification.
   return all.sslrootcert !== undefined && (mode === 'allow' || mode === 'prefer') ? 'require' : mode
 }
 

@@ -34,9 +34,9 @@ export async function ownTimeouts(client: pg.Client, { lockMs, idleMs }: Waits):
 }
 
 /**
- * Runs a statement that cannot run in a transaction, such as VACUUM, with the session's timeouts disabled. Behind a
- * pooler the timeouts are left alone, because other clients would inherit the change. After a failure, the caller must
- * close the connection.
+ * Runs a statement that cannot run in a transaction, such as VACUUM, with the session's statement and transaction
+ * timeouts disabled. Behind a pooler the timeouts are left alone, because other clients would inherit the change. After
+ * a failure, the caller must close the connection.
  */
 export async function queryWithoutTimeouts(client: pg.Client, statement: string): Promise<void> {
   const lifted = (await hasOwnSession(client)) ? await limitsOf(client) : []

@@ -37,16 +37,16 @@ export async function readCohort(
 export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
 
 /**
- * Cohort members that `etalon privacy verify-sum` lists.
+ * Number of cohort members that `etalon privacy verify-sum` lists.
  *
- * Each takes two reads with a proof.
+ * The list is capped because each member costs two state reads with proofs.
  * @limit meters: It lists the first ones, and says so.
  */
 export const MEMBERS_NAMED_MAX = 10_000
 
 /**
- * Returns the members of a closed cohort. One replica lists them, but each member and the total count are verified by
- * proofs.
+ * Returns the members of a closed cohort, at most `MEMBERS_NAMED_MAX`. One replica lists them, but each member and the
+ * total count are verified by proofs.
  * @throws EtalonError `client/unproven`
  */
 export async function membersOf(

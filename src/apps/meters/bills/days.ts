@@ -30,11 +30,16 @@ const spans: Dating = (row, charge) =>
 
 export interface DayFit {
   readonly around: SeriesVerdict
-  /** The charges that began or ended on the row's days. */
+  /** The charges that began or ended on the row's days, and that match its card, outlet and meter. */
   readonly touching: readonly SeriesCharge[]
-  /** The subset of those charges that fit the table's dating convention. */
+  /**
+   * The charges in `touching` that fit a dating convention that the table may use, or all of them if no convention
+   * explains the table.
+   */
   readonly fitting: readonly SeriesCharge[]
-  /** The line number of another row whose only fitting charge is the same one, if any. */
+  /**
+   * The line number of another row that bills the same register, and whose only fitting charge is `fitting[0]`, if any.
+   */
   readonly rival: number | undefined
 }
 
@@ -47,8 +52,8 @@ export async function fitByDays(bill: Bill, others: Others, checker: Checker): P
     return fitAmong(bill, near, await verdictAround(bill, marginMs + DAY_MS, checker))
   }
   const narrow = await fitWithin(0)
-  // Widen the search only if needed: the convention matters only for a charge that spans midnight, and verifying two
-  // weeks of records is slow.
+  // Widen the search only if needed, because verifying two weeks of records is slow. The convention matters only if a
+  // charge spans midnight or the row covers several days.
   const isInside = narrow.touching.every((it) => begins(bill, it) && ends(bill, it))
   return others.length === 0 || (isInside && isOneDay(bill)) ? narrow : fitWithin(DAYS_AROUND_MS)
 }

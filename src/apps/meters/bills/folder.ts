@@ -30,7 +30,7 @@ interface Progress {
   /** The last line of the input table that has been checked. */
   line: number
   readonly counts: Record<BillResult, number>
-  /** Sizes of the two result tables at that line, in bytes. */
+  /** Sizes of the two result tables at the last checkpoint, in bytes. */
   sizes: readonly number[]
 }
 

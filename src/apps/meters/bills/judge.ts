@@ -14,7 +14,7 @@ import type { Checker, Others } from './nearby.js'
 /** Fetches the series for one bill, and verifies it in the same way as the customer will. */
 
 /**
- * Successive meters whose series a billing run adds up for one bill.
+ * Number of meters whose series are added up for one bill, if the meter was exchanged during its period.
  * @limit meters: The bill is undecided.
  */
 const METERS_OF_BILL_MAX = 8

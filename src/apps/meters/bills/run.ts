@@ -9,7 +9,7 @@ const CHECKPOINT_MS = 1_000
 
 /**
  * Checks the bills that have no result in the folder yet, and adds the results in table order.
- * @param onProgress called at each checkpoint, with the number of bills that this call has added
+ * @param onProgress called at each checkpoint except the final one, with the number of bills that this call has added
  */
 export async function runBills(
   table: BillTable,

@@ -4,8 +4,8 @@ import { LIST_ROWS_MAX } from '../../readers/lists/list-file.js'
 import type { Refusal, Request } from './action.js'
 
 /**
- * Finds the rows of a list that name the same instrument or the same public key. There is no way to tell which of them
- * is right, so all are refused. An exact repeat of an earlier row is harmless.
+ * Finds the rows of a list that name the same instrument and key number, or the same public key. There is no way to
+ * tell which of them is right, so all are refused. An exact repeat of an earlier row is harmless.
  */
 export class Duplicates {
   readonly #subjects = new FirstLines()

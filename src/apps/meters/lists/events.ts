@@ -14,8 +14,8 @@ import { conversionOf } from '../../readers/lists/damage.js'
 import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
 
 /**
- * List actions for an instrument's keys. Each plan identifies the key by its number, so that a transaction that is
- * signed again later cannot affect a different key.
+ * List actions for an instrument's keys. A plan that targets one key identifies it by its number, so that a transaction
+ * that is signed again later cannot affect a different key.
  */
 
 export interface EventArgs {

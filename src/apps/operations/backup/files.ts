@@ -28,7 +28,10 @@ export interface Manifest {
   readonly height: number
   readonly hash: string
   readonly time: string
-  /** The contract versions that the replica had in addition to those in every release. Absent in backups from 0.1.0. */
+  /**
+   * The contract versions that the replica had besides the built-in ones that every release includes. Absent in backups
+   * from release 0.1.0.
+   */
   readonly contracts?: readonly ContractVersion[]
   readonly files: readonly BackupFile[]
 }

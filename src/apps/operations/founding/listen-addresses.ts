@@ -13,8 +13,8 @@ type Family = keyof typeof WILDCARD
 
 /**
  * Returns the multiaddrs on which a replica must listen so that peers can reach it at the given ones. A loopback
- * address stays on loopback. Any other address may belong to a router in front of the machine, so the replica listens
- * on all interfaces of that IP version.
+ * address stays on loopback, and a `wss` address maps to `BEHIND_PROXY`. Any other address may belong to a router in
+ * front of the machine, so the replica listens on all interfaces of that IP version.
  * @param addresses valid multiaddrs such as `/dns6/replica.example/tcp/4001`
  */
 export function listenAddresses(addresses: readonly string[]): string[] {

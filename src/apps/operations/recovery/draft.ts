@@ -16,8 +16,8 @@ interface Candidate {
   readonly path: string
   readonly document: CandidateDocument
   /**
-   * The candidate's verified newest block, and a light client that has followed the views up to the next height. Absent
-   * if its ledger is empty.
+   * The candidate's verified newest block, and a light client that has verified all views up to the one that would
+   * order the next block. Absent if the candidate's ledger is missing or empty.
    */
   readonly base?: { readonly light: LightClient; readonly sealed: SealedHeader }
 }
@@ -90,8 +90,9 @@ function checked(path: string, sealed: SealedHeader, document: AdministratorDocu
 }
 
 /**
- * Returns the members of the old view with their new keys, in the order of the old view. @throws EtalonError
- * `recovery/members`
+ * Returns the members of the new view: those of the old view, in the same order and with their new keys, except the
+ * organizations in `without`.
+ * @throws EtalonError `recovery/members`
  */
 function membersOf(old: View, candidates: readonly Candidate[], without: readonly string[]) {
   const members = new Map<number, CandidateDocument>()

@@ -35,7 +35,10 @@ export function openStatement(path: string, genesis: Genesis): Statement {
   return checkStatement(path, readStatement(path), genesis)
 }
 
-/** Verifies a statement document. @throws EtalonError the same codes as `openStatement` */
+/**
+ * Verifies a statement document.
+ * @throws EtalonError `recovery/bad-file`, `recovery/other-network`, `recovery/not-proven`
+ */
 export function checkStatement(path: string, document: StatementDocument, genesis: Genesis): Statement {
   const light = lightFor(path, document.network, genesis)
   followLinks(path, light, document.proof.views)
@@ -59,7 +62,10 @@ export function lightFor(path: string, network: string, genesis: Genesis): Light
   )
 }
 
-/** @throws EtalonError `recovery/not-proven` */
+/**
+ * Has the light client verify and follow the view links in a file.
+ * @throws EtalonError `recovery/bad-file`, `recovery/not-proven`
+ */
 export function followLinks(path: string, light: LightClient, documents: readonly unknown[]): void {
   const links = documents.map((link) => readLink(path, link))
   const problem = light.follow(links)

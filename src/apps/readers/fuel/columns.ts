@@ -45,8 +45,8 @@ export class Columns<Role extends string> {
       forms?.[role] ? { role, form: new RegExp(`^(?:${forms[role]})${UNIT}$`) } : [],
     )
     const isKnown = (key: string): boolean => known.has(key) || patterns.some(({ form }) => form.test(key))
-    // Skip cells that start with a digit. Most cells are numbers or dates, and normalizing them would dominate the time
-    // for a small file.
+    // Unless `--column` is used, skip cells that start with a number. Most cells are numbers or dates, and normalizing
+    // them would dominate the time for a small file.
     const mayBeTitle = (cell: string): boolean => cell !== '' && (chosen.size > 0 || !/^-?\d/.test(cell))
     const scores = head.map(({ cells }) => cells.filter((cell) => mayBeTitle(cell) && isKnown(keyOf(cell))).length)
     const header = head[scores.indexOf(Math.max(...scores))]

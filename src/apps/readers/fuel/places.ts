@@ -67,7 +67,8 @@ export const plainNumber = (text: string): string => plainText(text).replaceAll(
 /** Returns a key that identifies a station. The id alone is not enough, because a whole chain may share one id. */
 export function placeKey({ id, name, address, city, taxId }: Place): string {
   const number = plainNumber(id) || plainNumber(taxId)
-  // A station's name changes with its owner, so the name is used only if the id or the address is missing.
+  // A station's name changes with its owner, so the name is used only if the station has no address, or has neither an
+  // id nor a tax id.
   const isNameNeeded = number === '' || address === ''
   return [number, isNameNeeded ? plainText(name) : '', plainText(address), plainText(city)].join('|')
 }

@@ -159,7 +159,8 @@ function entryOf(row: Row, columns: Columns<Role>): RegisterEntry {
   const [name, brand] = [cell('name'), cell('brand')]
   const isBrandNamed = plainText(name).includes(plainText(brand))
   return {
-    // A tax number can serve as the id, but its slash would be mistaken for the separator after the region name.
+    // If the id is a tax number with a slash, such as a CNPJ, keep only its digits. The slash would be mistaken for the
+    // separator between a region's name and a station's id.
     id: /^\d[\d.-]*\/[\d.-]+$/.test(cell('id')) ? cell('id').replaceAll(/\D/g, '') : cell('id'),
     name: fitted('name', isBrandNamed ? name : name === '' ? brand : `${name} (${brand})`),
     address: fitted('address', `${cell('address')} ${cell('house-number')}`),

@@ -174,7 +174,10 @@ function refuelsOf(
   return { file, refuels, stepLitres }
 }
 
-/** @example lastPlaceOf(12.25) // 0.01 */
+/**
+ * Returns the place value of a number's last decimal digit, from 1 for an integer down to 0.001.
+ * @example lastPlaceOf(12.25) // 0.01
+ */
 const lastPlaceOf = (number: number): number =>
   [1, 0.1, 0.01].find((place) => Math.abs(number / place - Math.round(number / place)) < 1e-6) ?? 0.001
 

@@ -34,7 +34,8 @@ export interface FuelLog extends FileRefuels {
 
 export interface FuelLogOptions {
   /**
-   * Used only if the dates fit both day-first and month-first order, because members' phones may use different orders.
+   * The date order to assume if a log's dates fit both day-first and month-first. It is only a fallback, because the
+   * drivers' phones may use different orders.
    */
   readonly order: DateOrder | undefined
   readonly months: MonthNames

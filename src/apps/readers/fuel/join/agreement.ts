@@ -46,7 +46,8 @@ function sharedCount(rows: readonly Entry[], others: readonly Entry[]): number {
 }
 
 /**
- * Throws if two statements list the same refuels with different volumes.
+ * Throws if two statements list the same refuels, and too many of them have different volumes (see `CONFLICTS_MIN` and
+ * `CONFLICT_SHARE_MIN`).
  * @param repeats the rows that appear in both statements with the same volume
  */
 export function refuseOtherVolumes(bills: readonly Entry[], entries: readonly Entry[], repeats: readonly Pair[]): void {
@@ -70,8 +71,9 @@ export function refuseOtherVolumes(bills: readonly Entry[], entries: readonly En
 }
 
 /**
- * Returns whether the pairs really are the same refuels. A vehicle may use two cards on the same days, but then neither
- * the times nor the volumes in the two statements are correlated.
+ * Returns whether the paired rows really describe the same refuels, which shows in closely matching times or correlated
+ * volumes. Rows also pair up if a vehicle refuels with two different cards on the same days, but then they show
+ * neither.
  */
 function areSameRefuels(pairs: readonly Pair[], aheadMs: number): boolean {
   const offsetsMs = pairs.filter(isTimed).map(({ apartMs }) => Math.abs(apartMs - aheadMs))

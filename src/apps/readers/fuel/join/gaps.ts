@@ -9,8 +9,9 @@ import { type Alignment, type Entry, reachMsOf } from './pairs.js'
  */
 
 /**
- * Maximum fraction of a vehicle's unmarked intervals that may contain an undetected, unbilled refuel. Up to this
- * fraction, the survey can reject those intervals as outliers.
+ * Maximum estimated fraction of a vehicle's seemingly clean intervals that may in fact contain an unbilled refuel. Up
+ * to this fraction, the survey can reject those intervals as outliers. Above it, none of the vehicle's intervals is
+ * used.
  */
 const HIDDEN_SHARE_MAX = 0.2
 

@@ -22,7 +22,8 @@ import {
  * Finds rows in different files that describe the same refuel, and merges them. The order of the files does not matter.
  *
  * Files that cover the same vehicle must agree on its refuels. If they disagree on a few, the affected intervals are
- * not used. If they disagree on most, the join fails. Reader versions before 3 (see `READING`) do not apply this rule.
+ * not used. If they disagree on most, the join fails unless it is forced. Reader versions before 3 (see `READING`) do
+ * not apply this rule.
  */
 
 export interface JoinOptions {

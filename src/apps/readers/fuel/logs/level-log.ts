@@ -26,8 +26,8 @@ import { LogClock } from './log-clock.js'
  */
 const LOG_READINGS_MAX = 20_000_000
 /**
- * A log counts as periodic if its samples are at most this far apart, since a list of refuels would rarely have rows
- * this close together.
+ * A log counts as periodic if the median interval between its samples is at most this long, since a list of refuels
+ * would rarely have rows this close together.
  */
 const PERIODIC_STEP_MS_MAX = 2 * HOUR_MS
 

@@ -15,7 +15,7 @@ import type { Kind, LevelLog, LogChannel } from './level-log.js'
  */
 
 /**
- * Typical interval between a log's fuel level samples.
+ * Median interval between a log's fuel level samples.
  * @limit ms: A warning says that refuels will be missed.
  */
 const LOG_STEP_MS_MAX = 120_000
