@@ -51,7 +51,7 @@ it('only the listed source files use blocking disk syncs', () => {
   expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
 })
 
-it('create-node.ts calls only the blocking helpers for startup and shutdown', () => {
+it('create-node.ts calls no blocking helpers other than those for startup and shutdown', () => {
   const calls = sourceOf('node/create-node.ts').match(new RegExp(`\\b(${HELPERS.join('|')})(?=\\()`, 'g'))
   expect(calls).toEqual(['withWritableKeys', 'noteContracts', 'countStart', 'countStop'])
 })

@@ -69,7 +69,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('treats a call as new if its idempotency key differs or is absent, and preserves the JSON property order of a call without a key', async () => {
+  it('executes a call again with a different idempotency key or none, and keeps the property order if there is none', async () => {
     const invoice = nextInvoice()
     const options = keyed('a')
     await handle().pay({ invoice }, options)
@@ -187,7 +187,7 @@ it('a client reports an unknown outcome if a call is cancelled after it was sent
   expect(await timesPaid(invoice)).toBe(1)
 })
 
-it('a client with readYourWrites lists entries at or above the height of its last write', async () => {
+it('a client with readYourWrites passes the height of its last write as minHeight when it lists keys', async () => {
   const urls = []
   const recording = clientWith({
     readYourWrites: true,

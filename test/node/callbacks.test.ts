@@ -109,7 +109,7 @@ it('a listener that re-registers itself is called only once per block', async ()
 })
 
 describe('every submission gets exactly one response', () => {
-  it('if the node stops while its signature is being verified, or has already stopped', async () => {
+  it('if the node stops during signature verification, or has already stopped', async () => {
     const { node, encode, submit } = await start()
     const [first, second] = [await encode(), await encode()]
     let finish = (_: readonly boolean[]): void => undefined

@@ -19,7 +19,7 @@ function withPeers(addresses: readonly string[]) {
   return () => readConfig(path)
 }
 
-it('the config reader refuses peer addresses that would have no effect', () => {
+it('the config reader rejects an empty list of peer addresses, and addresses that cannot be dialled', () => {
   expect(withPeers(['/dns4/b.example/tcp/4001'])().peers).toEqual({ 1: ['/dns4/b.example/tcp/4001'] })
   for (const addresses of [[], ['127.0.0.1:4001'], ['/ip4/127.0.0.1'], ['b.example']]) {
     expect(withPeers(addresses)).toThrow(/invalid value at \/peers/)

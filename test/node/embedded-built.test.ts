@@ -24,7 +24,7 @@ const fileOf = (version: string, fee: number): string =>
     { version, genesis: true },
   )
 
-it('startNetwork deploys a built file alongside a module, and makes it available on every replica', async () => {
+it('startNetwork deploys a built contract to every replica, alongside a trusted module', async () => {
   const { nodes, stop } = await startNetwork({ contracts: [fileOf('1.0.0', 19), module], logger: silent })
   onTestFinished(stop)
   const answers = await Promise.all(nodes.map((node) => node.contract(probe).ask()))

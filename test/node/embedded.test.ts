@@ -80,7 +80,7 @@ const old = { ...defineContract({ name: 'old' }), methods: {}, queries: { flood 
 /** Gives calls the client's full validity period, which a slow machine needs. */
 const parameters = { dedupWindowMs: 600_000 }
 
-describe('a network in this process', () => {
+describe('an in-process network', () => {
   let network: Network
 
   beforeAll(async () => {
@@ -162,7 +162,7 @@ describe('a network in this process', () => {
     expect((await handle.add({ by: 0 })).status).toBe('done')
   })
 
-  it('answers each query from a single block, with its height and time, while transfers run', async () => {
+  it("answers each query from the state at one block, and reports that block's height and time, while transfers run", async () => {
     const handle = network.nodes[0].contract(bank)
     await handle.open()
     const overHttp = clientOf('maker').contract(bank)
@@ -202,7 +202,7 @@ describe('a network in this process', () => {
     }
   })
 
-  it("yields one contract's calls with their types, and stops when aborted", async () => {
+  it('streams the typed calls of one contract until the stream is aborted', async () => {
     const [node] = network.nodes
     const abort = new AbortController()
     const blocks = node.blocks({ contract: counter, signal: abort.signal })
@@ -285,7 +285,7 @@ describe('a single-replica network', () => {
     expect(observers).toEqual([])
   })
 
-  it('L8: executes more calls than the replica admits at once, in order', async () => {
+  it('L8: executes all calls in order, even if more are made than the replica admits at once', async () => {
     // A call waits only until it expires after 45 s, so a running clock would make this a test of speed.
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())

@@ -17,7 +17,7 @@ it('freePorts reserves the chosen ports, so that no other network on this machin
   expect(await Promise.all(ports.map(isClaimed))).toEqual(ports.map(() => true))
 })
 
-it('claimPorts gives the default ports to only one of two networks that start at the same time', async () => {
+it('claimPorts refuses a range of ports that overlaps a range that is already claimed', async () => {
   const claimed = async (first: number): Promise<number> => ((await claimPorts(first, 4)) ? first : claimed(first + 10))
   const first = await claimed(33_000)
   expect(await claimPorts(first + 3, 4)).toBe(false)

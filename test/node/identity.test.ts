@@ -24,14 +24,14 @@ function start(changes: Partial<NodeConfigFile>) {
   return startNode(readConfig(path('config.json')), { logger: silent })
 }
 
-it("a node rejects another replica's id", async () => {
+it('a node refuses to start if its config and its key file belong to different replicas', async () => {
   await expect(start({ replica: 2 })).rejects.toMatchObject({
     code: 'config/wrong-key',
     message: 'the key file belongs to replica 1 of notified, but the config names replica 2',
   })
 })
 
-it('a node refuses to start for another organization', async () => {
+it('a node refuses to start if its config names the wrong organization', async () => {
   await expect(start({ organization: 'maker' })).rejects.toMatchObject({ code: 'config/wrong-key' })
 })
 

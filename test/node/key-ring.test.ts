@@ -28,7 +28,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const open = (): FileKeyRing => new FileKeyRing(path, readReplicaKeys(path))
 
-it('the key ring changes nothing while its file cannot be written, and offers only stored keys', () => {
+it('the key ring changes nothing while its file cannot be written, and never hands out an unsaved key', () => {
   const keys = open()
   keys.retain([first])
   mkdirSync(`${path}.new`)
@@ -42,7 +42,7 @@ it('the key ring changes nothing while its file cannot be written, and offers on
 })
 
 describe('a key created for a recovery', () => {
-  it('stays unused, even across restarts, until a view that contains it begins, and is then used permanently', () => {
+  it('stays marked as unused, even across restarts, until a view that contains it begins', () => {
     expect(open().isUnused(made)).toBe(true)
     expect(open().isUnused(first)).toBe(false)
     expect(open().signer(made)).toBeDefined()
@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('does not replace the announced next key until that key can no longer be used', () => {
+  it('does not change the announced next key, which is replaced only once it can no longer be used', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()
@@ -81,7 +81,7 @@ describe('a key created for a recovery', () => {
     expect(readReplicaKeys(path)).toMatchObject({ erased: 1, unused: [] })
   })
 
-  it('is erased along with its marker once a later key is active', () => {
+  it('is erased, along with its "unused" flag, once a later key is active', () => {
     const keys = open()
     keys.retain([first])
     const next = keys.next()

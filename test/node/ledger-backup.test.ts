@@ -9,7 +9,7 @@ import { readConfig } from '../../src/node/config/config.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { RealNode } from '../support/real-node.js'
 
-it('a backup retries if the oldest block was pruned between the copies of the two databases, and fails if the source ledger lacks that block', async () => {
+it('a backup retries if the copy lacks the oldest block, and fails if the source ledger lacks it too', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ sync: false })

@@ -35,7 +35,7 @@ it('the ledger growth tracker saves its totals every minute, so that a crash los
 })
 
 it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])(
-  'the ledger growth tracker starts over if its saved totals are %s',
+  'the ledger growth tracker starts from zero if its saved totals are corrupt: %s',
   (text) => {
     started('damaged')
     writeFileSync(at('damaged', 'added-bytes.json'), text)

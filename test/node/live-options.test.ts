@@ -30,7 +30,7 @@ function reload(live: LiveOptions) {
   return { level: logger.level, problems }
 }
 
-describe('a reload', () => {
+describe('a config reload', () => {
   it('replaces tokens, quotas and the log level', () => {
     const live = new LiveOptions(readConfig(path))
     expect([live.quotaOf('billing'), live.quotaOf('')]).toEqual([5, REQUESTS_PER_SECOND_MAX])
@@ -45,14 +45,14 @@ describe('a reload', () => {
     ['config/invalid', 'did you mean logLevel', () => node.configure({ clients: [], logLevl: 'debug' })],
     ['config/invalid', 'not JSON', () => writeFileSync(path, '{"format":')],
     ['config/unreadable', 'config.json', () => rmSync(path)],
-  ])('keeps the old settings after %s (%s)', (code, why, spoil) => {
+  ])('keeps the old options if it fails with %s (%s)', (code, why, spoil) => {
     const live = new LiveOptions(readConfig(path))
     spoil()
     expect(reload(live)).toEqual({ level: 'warn', problems: [{ code, problem: expect.stringContaining(why) }] })
     expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('always lists the changed options that need a restart, but ignores explicitly written defaults', () => {
+  it('lists the changed options that need a restart every time, but not an option that is merely set to its default', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })
@@ -64,7 +64,7 @@ describe('a reload', () => {
     }
   })
 
-  it('serves a certificate from new files, and keeps it if later files are invalid', async () => {
+  it('switches to a new TLS certificate, and keeps that certificate if the next one is invalid', async () => {
     const { api } = node.config()
     node.configure({ api: { ...api, tls: writeCertificate(node.path(), 'a.example') } })
     const live = new LiveOptions(readConfig(path))

@@ -28,15 +28,15 @@ describe('a secret file', () => {
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],
   ])(
-    'that belongs to %s (mode %i, owner %i:%i, user %i) counts as private: %s',
+    'is checked for private permissions when it belongs to %s (mode %i, owner %i:%i, user %i, private: %s)',
     (_, mode, uid, gid, user, expected) => {
       expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
     },
   )
 })
 
-describe('a key file that never changes', () => {
-  it('counts as already used if all folders are lost after firstStartBefore has passed', async () => {
+describe('a node with a read-only key file', () => {
+  it('assumes that it has lost its votes if all its folders are missing after firstStartBefore has passed', async () => {
     const files = await create({ stateDir: 'volume/state', data: 'volume/data', firstStartBefore: inHours(1) })
     chmodSync(files.path('keys.json'), 0o400)
     await files.start()
@@ -53,7 +53,7 @@ describe('a key file that never changes', () => {
   })
 
   it.each(['tomorrow', '2026-07-01', '2026-07-01T12:00:00'])(
-    'cannot be configured with the invalid firstStartBefore value %s',
+    'rejects the invalid firstStartBefore value %s',
     async (time) => {
       const files = await create({ firstStartBefore: time })
       expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with a time zone')
@@ -61,7 +61,7 @@ describe('a key file that never changes', () => {
   )
 })
 
-it('the deployment check warns about an unprotected key, a missing IP version, and too little memory', async () => {
+it('the deployment check warns about a missing or distant firstStartBefore, an IP version mismatch, and low memory', async () => {
   const config = readConfig((await create({})).path('config.json'))
   const warned = (changes: Partial<NodeConfig>, memoryBytes = 512 * MIB): string[] =>
     deploymentFindings({ ...config, ...changes }, memoryBytes).map(({ what }) => what)

@@ -58,7 +58,7 @@ describe("when one contract's queries are heavy, the scheduler", () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it('keeps charging that contract for its time across consecutive queries', async () => {
+  it("keeps track of that contract's time even if its queries arrive one at a time", async () => {
     const { ran, ask } = setUp()
     ask('light', 5, 60)
     void (async () => {

@@ -34,7 +34,7 @@ describe('startup after a crash', () => {
     for (const _ of [1, 2]) await expect(withoutTime()).rejects.toMatchObject(refusal)
   })
 
-  it('ignores a table that the crash left unfinished, and a damaged note', async () => {
+  it('tolerates an unfinished table and a damaged running.json', async () => {
     const data = at('healthy')
     await tableIn(data)
     writeFileSync(join(data, 'ledger', '000099.ldb'), '')

@@ -17,15 +17,15 @@ afterEach(() => node.close())
 /** The only replica of a network refuses to start. Others abstain. */
 const check = () => areVotesLost(readConfig(node.path('config.json')), readReplicaKeys(node.path('keys.json')))
 
-describe("a key's latest votes", () => {
-  it('count as present in the data folder after a graceful shutdown, even if the start counter beside the key file is deleted', async () => {
+describe('the startup check for lost votes', () => {
+  it('passes after a graceful shutdown, even if the start counter beside the key file is deleted', async () => {
     await node.stop()
     expect(check()).toBe(false)
     rmSync(node.path('keys.json.used'))
     expect(check()).toBe(false)
   })
 
-  it('are missing from a copy that was made before the graceful shutdown', async () => {
+  it('fails on a copy of the data folder that was made before the graceful shutdown', async () => {
     cpSync(node.path('data'), node.path('copy'), { recursive: true })
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
@@ -33,7 +33,7 @@ describe("a key's latest votes", () => {
     expect(check).toThrow('does not hold its last votes')
   })
 
-  it('are missing on a machine that received only the key file', async () => {
+  it('fails on a machine that received only the key file', async () => {
     await node.stop()
     for (const name of ['data', 'keys.json.used']) rmSync(node.path(name), { recursive: true })
     expect(check).toThrow('does not hold its last votes')
@@ -43,7 +43,7 @@ describe("a key's latest votes", () => {
     expect(countStart(readConfig(node.path('config.json')), keys)).toBeGreaterThan(1_000_000)
   })
 
-  it('V5: may be lost without preventing startup if the network has grown beyond one replica', async () => {
+  it('V5: reports a loss without preventing startup if the network has grown beyond one replica', async () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     node.configure({ peers: { 0: node.config().listen } })
@@ -54,7 +54,7 @@ describe("a key's latest votes", () => {
     expect(check()).toBe(true)
   })
 
-  it('are not reported as lost on the first start', async () => {
+  it('passes on the first start', async () => {
     await node.stop()
     const { started: _, ...keys } = readReplicaKeys(node.path('keys.json'))
     for (const name of ['data', 'keys.json', 'keys.json.used']) rmSync(node.path(name), { recursive: true })

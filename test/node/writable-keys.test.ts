@@ -9,7 +9,7 @@ import { RealNode } from '../support/real-node.js'
 const files = await RealNode.create()
 afterAll(() => files.close())
 
-it("a node does not modify the key file's folder if a separate state folder is set", async () => {
+it('a node keeps its start counter in the state folder instead of beside the key file if stateDir is set', async () => {
   files.configure({ stateDir: 'state' })
   const config = readConfig(files.path('config.json'))
   const before = readdirSync(dirname(config.keys)).sort()

@@ -14,7 +14,7 @@ describe('a TLS handshake certificate', () => {
     expect((await certificateOwner(derOf(cert))).toString()).toBe(peerIdOf(key))
   })
 
-  it.each([-200, 200])('is accepted by a replica whose clock is wrong by %i years', async (years) => {
+  it.each([-200, 200])('is accepted even if it was created with a clock that is off by %i years', async (years) => {
     const key = await generateTransportKey()
     vi.useFakeTimers({ now: Date.now() + years * 365 * 24 * 3_600_000, toFake: ['Date'] })
     const { cert } = await createCertificate(key)

@@ -36,14 +36,14 @@ it("the transport skips a peer's unresponsive DNS names, and falls back to the l
   await connected()
 })
 
-it('the transport dials the other IP version if a name has no address of the requested one, as earlier releases did', async () => {
+it('the transport falls back to IPv4 if a /dns6 name has no IPv6 address, as earlier releases did', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await connected()
   expect(a.count('dialFailures')).toBe(0)
 })
 
-it('the transport dials only the IP version that an address specifies if the name has both', async () => {
+it('the transport dials only the requested IP version if a DNS name has both IPv4 and IPv6 addresses', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1', '::1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await until('the dial fails', () => a.count('dialFailures') > 0)

@@ -70,7 +70,7 @@ describe('FrameDecoder', () => {
     expect(decoder.next()).toEqual(Uint8Array.of(1, 2, 3))
   })
 
-  it('does not copy a frame that lies within one chunk, and returns no Buffer', () => {
+  it('returns a frame that lies within one chunk as a plain Uint8Array, without copying it', () => {
     const decoder = new FrameDecoder(LIMIT)
     const chunk = Buffer.from(encode(Uint8Array.of(1, 2, 3)))
     decoder.push(chunk)

@@ -28,7 +28,7 @@ describe('a transport key', () => {
     }
   })
 
-  it('has a peer id that isTransportPeerId accepts, unlike other strings', async () => {
+  it('has a peer id that isTransportPeerId distinguishes from other strings', async () => {
     expect(isTransportPeerId(peerIdOf(await generateTransportKey()))).toBe(true)
     for (const text of ['', 'peer', '12D3KooW', 'QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n']) {
       expect(isTransportPeerId(text)).toBe(false)

@@ -24,7 +24,7 @@ it.each([
   ['lets everyone read', `D:P(A;;FA;;;${USER})(A;;FR;;;WD)`, true],
   ['lets the users of the domain read', `D:(A;;FR;;;${USER.replace('1001', '513')})`, true],
   ['is missing', 'D:NO_ACCESS_CONTROL', true],
-])('the permission check detects whether other users have access under a Windows ACL that %s', (_, list, isShared) => {
+])('the permission check correctly classifies a Windows ACL that %s', (_, list, isShared) => {
   expect(grantsToStrangers(list)).toBe(isShared)
 })
 

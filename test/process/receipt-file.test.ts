@@ -36,7 +36,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const verifies = (bytes: Uint8Array): boolean => 'proven' in light.readReceipt(Buffer.from(bytes).toString('utf8'))
 
-describe.each(['done', 'refused'])('the receipt file of a transaction with the status %s', (status) => {
+describe.each(['done', 'refused'])('a receipt file with the status "%s"', (status) => {
   const read = (): Buffer => readFileSync(join(folder, `${status}.json`))
 
   it('verifies offline against the genesis file alone', () => {
@@ -73,7 +73,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     expect(verifies(Buffer.concat([file, file]))).toBe(false)
   })
 
-  it('does not verify with white space in a value', () => {
+  it('does not verify if a space is inserted into any of its strings', () => {
     const text = read().toString('utf8')
     const values = text.matchAll(/"(?:[^"\\]|\\.)*"/g)
     for (const { index } of values) {
@@ -81,7 +81,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     }
   })
 
-  it('has one canonical form, and is marked as reformatted in any other', () => {
+  it('is marked as reformatted if its white space differs from the canonical form', () => {
     const text = read().toString('utf8')
     const proven = light.readReceipt(text)
     expect(proven).toMatchObject({ isReformatted: false })

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest'
 import type { NodeConfig } from '../../../src/node/config/config.js'
 import { createTracing } from '../../../src/node/monitoring/tracing.js'
 
-it('tracing reports that the SDK or the API is missing', async () => {
+it('tracing warns if no OpenTelemetry SDK is registered, and fails if the OpenTelemetry API is not installed', async () => {
   const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() }
   const create = (share: number) =>
     createTracing({ tracing: { share } } as NodeConfig, { id: 0, organization: 'nmi' }, logger)

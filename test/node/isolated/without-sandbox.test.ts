@@ -25,7 +25,7 @@ describe.concurrent('the sandbox self-test', () => {
   }
 
   // Each WebAssembly memory reserves 8 to 10 GiB. Newer versions of Node reserve less under a limit, and then both fit.
-  it('fails if there is enough memory for calls but not for queries, and then releases all of it', async () => {
+  it('fails if there is enough memory for calls but not for queries, and then releases the memory it reserved', async () => {
     const body = `console.log(sandboxProblem())
       console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
     const bootBoth = `import { machineOfCalls, machineOfQueries } from './dist/src/contracts/sandbox/sandbox.js'
@@ -48,7 +48,7 @@ describe.concurrent('the sandbox self-test', () => {
   })
 })
 
-it('a replica tells its peers that it cannot run the sandbox', async () => {
+it('a replica that cannot run the sandbox reports this to its peers', async () => {
   const network = new InProcessNetwork(2)
   onTestFinished(() => network.close())
   const [{ replica }] = await Promise.all([network.start(0), network.start(1, { sandboxProblem: CAUSE })])

@@ -118,7 +118,7 @@ it("the block iterator lets the replica continue while a reader waits, and throw
   expectAllOf(fast.slice(0, last), 1, last)
 })
 
-it('the block iterator throws instead of skipping the blocks of a snapshot, and can resume from the oldest block after the gap', async () => {
+it('the block iterator throws at the gap that a snapshot leaves, and can resume from the first block after the gap', async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const reader = blocks(1)

@@ -23,7 +23,7 @@ it.each([
   ['a built-in contract', false],
   ['deployed code', true],
 ])(
-  'an observer saves proof of a wrong result from %s, and stays halted until that file is moved',
+  'an observer saves proof of a wrong result from %s, and stays halted until the proof file is moved away',
   async (_, isDeployed) => {
     const files = await RealNode.create()
     let observer: NodeParts

@@ -35,7 +35,7 @@ describe('in a network of four with an observer', () => {
   })
   afterAll(() => network.stop())
 
-  it('F2: a query with `fresh` or `minHeight` sees a write through another node', async () => {
+  it('F2: a query with `fresh` or `minHeight` sees a write that was made through another node', async () => {
     const readers = [...network.nodes, ...network.observers].map((node) => node.contract(register, { timeoutMs }))
     for (let next = 1; next <= 8; next++) {
       const { height } = await readers[next % 4].swap({ next })

@@ -64,7 +64,7 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it("is added without affecting the replica's other properties and methods", () => {
+  it('leaves the other properties and methods of node.replica working', () => {
     const onHalt = vi.fn()
     voter.replica.onHalt = onHalt
     expect(voter.replica.onHalt).toBe(onHalt)

@@ -56,7 +56,7 @@ it('restarts and failed starts leave nothing behind, and the process ends by its
   expect(second).toEqual(first)
 })
 
-it('stopping a node again does not affect the next node in the same folder', async () => {
+it('stopping a node a second time does not affect a new node in the same folder', async () => {
   const files = await networkFiles()
   const first = await createNode(readConfig(files.path('config.json')), {})
   await Promise.all([first.stop(), first.stop()])

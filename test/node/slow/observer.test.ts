@@ -136,7 +136,7 @@ it('an observer forwards single, batch, channel and embedded submissions, and re
   )
 })
 
-it('an observer makes an idle network prove that a transaction has expired', async () => {
+it('a client can get proof through an observer that a transaction has expired, even if the network is idle', async () => {
   const { context, ledger } = await observer.start(observer.voters)
   const validUntilMs = ledger.tip().header.timeMs + 1
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs }
@@ -216,7 +216,7 @@ it.each([
   expect('forwardingProblem' in health.observer).toBe(warnings > 0)
 })
 
-it('an observer forwards over HTTP if WebSocket fails, and retries the channel later', async () => {
+it('an observer forwards over HTTP if WebSocket fails, and tries WebSocket again later', async () => {
   const { url, paths } = await httpProxy()
   const { forward, clock } = forwarderTo([url])
   expect([await forward(), await forward()]).toEqual([undefined, undefined])
@@ -253,7 +253,7 @@ it('an observer limits its requests to an unresponsive voter', async () => {
   expect(await forward()).toMatchObject({ code: 'replica/busy' })
 })
 
-it("an observer's voter check detects another network, another observer, and a read-only proxy", async () => {
+it('an observer detects a forwarding address that leads to another network, an observer or a read-only proxy', async () => {
   await observer.launch([])
   const { network } = observer.network.get(0).context.genesis
   const problem = async (url, name = network) => (await checkVoter(url, name)).problem

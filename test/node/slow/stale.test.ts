@@ -106,7 +106,7 @@ describe('a replica', () => {
   })
 })
 
-describe('behind an observer that is cut off', () => {
+describe('when an observer is cut off from the voters,', () => {
   const KEY = 'identity/organizations/org0'
   let url = ''
   let voter = ''
@@ -217,7 +217,7 @@ describe('behind an observer that is cut off', () => {
   )
 })
 
-describe('on a voter that runs alone', () => {
+describe('when only one of four voters is running,', () => {
   const ALONE = 'it is cut off from 3 of 4 voters, or they are down'
   let url = ''
   let tip = 0

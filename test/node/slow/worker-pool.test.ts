@@ -56,7 +56,7 @@ describe('signature workers', () => {
     expect(warnings).toEqual([{ problem: expect.stringMatching(problem), workers: 0 }])
   })
 
-  it('finish the jobs that they hold when they are closed', async () => {
+  it('finish their pending jobs when the pool is closed', async () => {
     const pool = new WorkerPool(1)
     const verdicts = [true, false, true, true]
     const verifying = pool.verify(verdicts.map(job))

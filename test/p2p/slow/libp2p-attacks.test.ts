@@ -194,7 +194,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('is banned if it keeps sending frames during a pause (P4)', async () => {
+  it('is banned if it keeps sending frames while the receiver has paused reading (P4)', async () => {
     const [a, b] = await honestPair()
     const host = await hostilePeer(a, b)
     a.stall('transfer')
@@ -223,7 +223,7 @@ describe('a hostile peer', () => {
   })
 
   it.each([DEFAULT_LIMITS.frameBytesMax.consensus + 1, 2 ** 32 - 1])(
-    'that announces a frame of %i bytes is disconnected and banned, and the others continue',
+    'is disconnected and banned if it announces a frame of %i bytes, and honest peers are unaffected',
     async (length) => {
       // Long, so that the ban lasts until a slow machine connects again. Every transport must also end a ban (compliance.ts).
       const [a, b] = await honestPair(createFabric({ barMs: 3_600_000 }))
@@ -279,7 +279,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('that writes to a stream that the victim opened is disconnected', async () => {
+  it('has a violation counted against it if it writes to a stream that the victim opened', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostileHost(await generateTransportKey())
     for (const protocol of Object.values(PROTOCOLS)) {

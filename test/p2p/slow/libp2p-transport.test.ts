@@ -165,7 +165,7 @@ describe('libp2p transport', () => {
       return { a, b }
     }
 
-    it('still applies back-pressure after latency has made the flow-control windows grow', async () => {
+    it('loses no frames and keeps other traffic flowing if a reader stalls after the flow-control windows have grown', async () => {
       const { a, b } = await relayedPair(15, { pingMsMax: 3_600_000 })
       const flood = Array.from({ length: 150 }, () => frameOf(200_000))
       await sendAll(a, b.id, 'transfer', flood)
@@ -181,7 +181,7 @@ describe('libp2p transport', () => {
       expect(a.count('connectionsClosed')).toBe(0)
     })
 
-    it('closes a connection that goes silent without being closed, and reconnects when possible', async () => {
+    it('drops a connection that goes silent, and reconnects once the link recovers', async () => {
       const { a, b } = await relayedPair(0, {
         pingIntervalMs: 100,
         pingMsMax: 1_000,

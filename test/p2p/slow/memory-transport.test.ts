@@ -49,7 +49,7 @@ describe('memory network', () => {
     await fabric.close()
   })
 
-  it('loses frames in flight when it disconnects', async () => {
+  it('drops the frames in flight when two replicas are disconnected', async () => {
     const fabric = new MemoryFabric()
     const [a, b] = [await fabric.open(1), await fabric.open(2)]
     await mesh(a, b)

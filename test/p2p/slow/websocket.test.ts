@@ -154,7 +154,7 @@ describe('P4: when all connections come from one address', () => {
     expect(listener.count('refused.socketRate')).toBe(1)
   })
 
-  it("a member cannot use another member's ticket, or reflect the ticket that it received", async () => {
+  it('a dial ticket identifies its sender, and is invalid if it is reflected or was meant for another peer', async () => {
     const keys = await Promise.all([0, 1, 2].map(() => generateTransportKey()))
     const [ids, [a, b, c]] = [keys.map(peerIdOf), keys.map((key) => new Tickets(key))]
     const owners = [b.forDialling(ids[0]), c.forDialling(ids[0]), b.forDialling(ids[2]), a.forDialling(ids[1]), '']
@@ -170,7 +170,7 @@ describe('P4: when all connections come from one address', () => {
   it.each([
     [['127.0.0.1'], 1],
     [[], 2],
-  ])('X-Forwarded-For counts only from a trusted proxy: %j', async (trusted, refused) => {
+  ])('X-Forwarded-For is honoured only if the proxy is trusted (trusted proxies: %j)', async (trusted, refused) => {
     vi.spyOn(performance, 'now').mockReturnValue(performance.now())
     const proxies = new TrustedProxies(trusted)
     const listener = await open(0, {
@@ -219,7 +219,7 @@ describe('etalon doctor', () => {
     ['certificate: .*certificate', untrusted],
     ['upgrade: .*502', async () => local(await serve(createServer((_, response) => response.writeHead(502).end())))],
     ['peer key: 12D3\\w+ answered instead', async () => local(portOf(await open(1)))],
-  ])('reports the failing step: %s', async (step, addressOf) => {
+  ])('reports the step at which a connection to a peer fails: %s', async (step, addressOf) => {
     vi.spyOn(names, 'find').mockResolvedValue([])
     const { findings, working } = await checkLinks({}, [
       { id: 0, organization: 'nmi', peerId: 'another', addresses: [await addressOf()] },

@@ -85,7 +85,7 @@ afterAll(async () => {
   line.close()
 })
 
-test.each(SPEEDS_MBIT)('T6: catch-up at %i Mbit/s receives little more than it needs', async (mbit) => {
+test.each(SPEEDS_MBIT)('T6: catch-up at %i Mbit/s downloads at most 30 per cent more than the payload', async (mbit) => {
   await expectLittleOverhead('catch-up', mbit, async () => {
     await startEmpty()
     await processes.reaches(SLOW, height)
@@ -108,7 +108,7 @@ describe('after two voters have pruned', () => {
   })
 
   test.each(SPEEDS_MBIT)(
-    'T6: snapshots and backfill at %i Mbit/s also receive little more than they need',
+    'T6: a snapshot and a backfill at %i Mbit/s each download at most 30 per cent more than the payload',
     async (mbit) => {
       await processes.cluster.stopReplica(FULL)
       await expectLittleOverhead('snapshot', mbit, async () => {

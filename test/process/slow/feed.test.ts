@@ -220,7 +220,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('quiet')).toEqual([[1, 12, 12]])
   })
 
-  it("leaves no abandoned backend waiting on an analyst's lock, and reports a failure until its commit succeeds", async () => {
+  it("reports a failure while another session's lock blocks its commit, and leaves no abandoned connection behind", async () => {
     const { tip, log, progress } = await following('locked', 5)
     const analyst = new pg.Client(postgres.url())
     await analyst.connect()
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
       await expect(run('pooled', chainOf(20), { url })).rejects.toMatchObject({ code: 'feed/refused' })
   })
 
-  it('fails with --once if it is stopped before it has caught up', async () => {
+  it('exits with status 1 in --once mode if it is stopped before it has caught up', async () => {
     const [port] = await freePorts(1)
     const source = ['--url', `http://127.0.0.1:${port}`, '--genesis', 'test/fixtures/1e5742b/network/genesis.json']
     const feed = await startFeed([postgres.url(), ...source, '--schema', 'cut', '--once'], openSync(at('cut.log'), 'a'))

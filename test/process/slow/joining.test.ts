@@ -20,7 +20,7 @@ async function serve(answer: string): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-describe('V5: after the founders have left, and a recovery has changed a transport key', () => {
+describe('V5: after the founders have left and a recovery has changed a transport key,', () => {
   let network: ChangingNetwork
   let first: Site
   let moved: Site
@@ -61,7 +61,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
     await network.settle([observer])
   })
 
-  it('replicas report why they cannot join, and reloading `peers` lets one of them join', async () => {
+  it('observers report why they cannot join, and an admitted observer joins once `peers` is corrected and reloaded', async () => {
     const stranger = await network.newObserver()
     await Promise.all([observer.start(), stranger.configure(via(first)).start()])
     await says(observer, 'It reaches no voter of view 0: nmi (replica 0), notified (replica 1).')

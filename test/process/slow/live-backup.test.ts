@@ -8,7 +8,7 @@ import { eventually } from '../../support/processes.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { MAIN } from '../../support/replica-process.js'
 
-it('a backup under load restores to a valid ledger, whose replica abstains, catches up and votes again', async () => {
+it('a replica restored from a backup taken under load has a valid ledger, abstains, catches up and votes again', async () => {
   const network = await RealNetwork.create(4)
   onTestFinished(() => network.close())
   const at = (...names: string[]) => join(network.folder, 'network', 'utility', ...names)

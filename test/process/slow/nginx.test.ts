@@ -58,7 +58,7 @@ function startNginx(): ChildProcess {
   return spawn(NGINX, ['-p', at(''), '-e', 'stderr', '-c', at('nginx.conf')], { stdio: 'inherit' })
 }
 
-describe.skipIf(!isInstalled)('behind nginx with the documented configuration', () => {
+describe.skipIf(!isInstalled)('behind nginx with the documented configuration,', () => {
   beforeAll(async () => {
     const { port: _, ...api } = JSON.parse(shown('json')).api
     processes = await Processes.start(1, {}, { ...api, requestsPerSecond: REQUESTS_PER_SECOND })
@@ -90,7 +90,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     events.destroy()
   })
 
-  it('the channel carries transactions', async () => {
+  it('transactions can be submitted over the WebSocket channel', async () => {
     const client = new EtalonClient({
       genesis: processes.cluster.genesis,
       urls: [`https://127.0.0.1:${port}/etalon`],

@@ -14,7 +14,7 @@ afterEach(async ({ task }) => {
   await processes?.close(task.result?.state === 'fail')
 })
 
-test('a command reports an unknown outcome, and repeating it executes the transaction only once', async () => {
+test('repeating a command that reported an unknown outcome executes its transaction only once', async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-unknown-'))
   processes = await Processes.start(4)
   const { cluster } = processes

@@ -49,7 +49,7 @@ beforeAll(async () => {
 
 afterAll(() => processes.close(false))
 
-describe('a running network with a module', () => {
+describe('`etalon contracts` with a trusted module', () => {
   it('gives the same contract description from the config, the module file and a replica', async () => {
     const sources = [
       ['--config', CONFIG],
@@ -62,7 +62,7 @@ describe('a running network with a module', () => {
     for (const { versions: _, ...other } of others) expect(first).toMatchObject(other)
   })
 
-  it('suggests where else to look for a contract that this release lacks', async () => {
+  it('hints that a module may be missing if it cannot find the requested contract', async () => {
     const { exit, stderr } = await etalon('contracts', 'weights', '--config', configWith('none', { contracts: [] }))
     expect([exit, stderr]).toEqual([2, expect.stringContaining('no contract weights here, or its module is missing')])
   })
@@ -115,8 +115,8 @@ describe('a stopped replica with a module', () => {
   })
 })
 
-describe('a genesis that names the contract', () => {
-  it('makes a replica that lacks the module exit before it creates a ledger', async () => {
+describe('a genesis file that requires a custom contract', () => {
+  it("makes a replica without that contract's module exit before creating a ledger", async () => {
     await createDevelopmentNetwork({ folder: at('named'), replicas: 1, ports: [{ p2p: 0, api: 0 }], createdMs: 1 })
     const genesis = JSON.parse(readFileSync(at('named', 'genesis.json'), 'utf8'))
     writeFileSync(at('named', 'genesis.json'), JSON.stringify({ ...genesis, contracts: { weights: '1.0.0' } }))

@@ -25,7 +25,7 @@ describe('a WASI program', () => {
     expect(run(inputOf('P', JSON.stringify(resultWith(4))))).toMatchObject({ result: resultWith(4) })
   })
 
-  it('rejects its input with a non-zero exit status, and gives a bounded reason', () => {
+  it('rejects its input by exiting with a non-zero status, with a reason of at most 400 characters', () => {
     expect(run(inputOf('!too\n cold\n'))).toMatchObject({ rejected: 'too cold' })
     expect(run(inputOf('!'))).toMatchObject({ rejected: 'the program exited with status 1' })
     expect(run(inputOf(`!${'x'.repeat(MIB)}`))).toEqual({ rejected: 'x'.repeat(400), stderr: 'x'.repeat(4_096) })
@@ -36,7 +36,7 @@ describe('a WASI program', () => {
   })
 
   it.each(['C', 'R'])(
-    'sees the same clock and random bytes in every run, unless a test run varies them: %s',
+    'sees the same clock and random bytes in every run, unless its environment is deliberately varied: %s',
     (text) => {
       expect(run(inputOf(text))).toEqual(run(inputOf(text)))
       expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
@@ -63,7 +63,7 @@ describe('a WASI program', () => {
   })
 })
 
-describe('a JavaScript algorithm as a program', () => {
+describe('a measuring program in JavaScript', () => {
   const run = loadProgram('js', utf8(NET))
 
   it('takes JSON with decimals and a byte order mark', () => {
@@ -79,7 +79,7 @@ describe('a JavaScript algorithm as a program', () => {
     })
   })
 
-  it('gets more fuel than it would in a block', () => {
+  it('gets more fuel than a call in a block does', () => {
     const file = fileOf(`for (let n = 1e6; n > 0; n--); return '["problem","finished"]'`)
     expect(loadProgram('js', utf8(file))(inputOf('{}'))).toEqual({ rejected: 'finished' })
   })
@@ -156,7 +156,7 @@ describe('the scheduler for program runs', () => {
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it("restarts a process before it serves another organization, because the process has seen the previous organization's raw data", async () => {
+  it("stops a process that has seen one organization's raw data before serving another organization", async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
