@@ -27,7 +27,7 @@ describe('speed-1', () => {
   const speed = { ...SPEED_PARAMETERS }
   const passage = (milliseconds: number) => ({ firstNanosecond: 1_000, secondNanosecond: 1_000 + milliseconds * 1e6 })
 
-  it('computes base length over time', () => {
+  it('computes the speed as the base length divided by the time', () => {
     const computed = run('speed-1', { speed: { passages: [passage(36)] } }, { speed })
     expect(quantity(computed, 'speed')).toMatchObject({
       value: '100.00',
@@ -36,7 +36,7 @@ describe('speed-1', () => {
     })
   })
 
-  it('agrees with floating point, and its uncertainty with the law of propagation (GUM, 5.1.2)', () => {
+  it('matches floating-point results for the speed and its propagated uncertainty (GUM, 5.1.2)', () => {
     const times = fc.array(fc.integer({ min: 10_000_000, max: 2_000_000_000 }), { minLength: 1, maxLength: 16 })
     fc.assert(
       fc.property(times, fc.integer({ min: 100_000, max: 10_000_000 }), (ns, length) => {
@@ -67,7 +67,7 @@ describe('speed-1', () => {
     expect(holds(run('speed-1', { speed: inputs }, { speed }), 'reference')).toBe(within)
   })
 
-  it('detects axles that disagree', () => {
+  it('detects axles whose speeds disagree', () => {
     expect(holds(run('speed-1', { speed: { passages: [passage(36), passage(36.5)] } }, { speed }), 'axles-agree')).toBe(
       true,
     )
@@ -149,7 +149,7 @@ describe('brake-2', () => {
     )
   })
 
-  it('differs from brake-1, which follows the publication in inverting the ratio and adding the parking brake', () => {
+  it('differs from brake-1, which uses the published formula: weight divided by force, parking brake included', () => {
     const computed = run('brake-1', { brake: CAR }, parameters)
     expect(number(computed, 'total-efficiency')).toBeCloseTo((100 * 12_995) / (7_350 + 2_550), 2)
   })
@@ -170,7 +170,7 @@ describe('energy-1', () => {
     return !['Sat', 'Sun'].includes(parts.weekday ?? '') && Number(parts.hour) >= 6 && Number(parts.hour) < 22
   }
 
-  it('assigns every interval by Berlin local time, across both daylight saving changes', () => {
+  it('assigns each interval to a tariff by Berlin local time, across both daylight saving changes', () => {
     const start = fc
       .integer({ min: 0, max: 300 * 24 * 4 })
       .map((quarters) => Date.UTC(2025, 11, 1) + quarters * 900_000)

@@ -142,10 +142,10 @@ describe('the event log of a system', () => {
 })
 
 /** docs/explanation/contracts/measuring.md, "Algorithms": the fault of the published prototype and its correction. */
-describe('a faulty version and its successor', () => {
+describe('a measurement result', () => {
   const poor = { ...CAR, axles: CAR.axles.map((axle) => ({ ...axle, leftForceNewton: 900, rightForceNewton: 880 })) }
 
-  it('v1 passes a vehicle that barely brakes, but v2 does not', () => {
+  it('passes a vehicle that barely brakes under the faulty brake-1, but fails it under brake-2', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')
@@ -157,7 +157,7 @@ describe('a faulty version and its successor', () => {
     expect(holds(right, 'parking-efficiency')).toBe(true)
   })
 
-  it('the results of both versions are reproducible bit for bit, even after the versions are superseded or withdrawn', async () => {
+  it('is reproducible bit for bit, even after its software version is superseded or withdrawn', async () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')
@@ -171,7 +171,7 @@ describe('a faulty version and its successor', () => {
     }
   })
 
-  it('reevaluation detects a result that does not match the data', async () => {
+  it('fails reevaluation if its hash does not match the data', async () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')
@@ -183,7 +183,7 @@ describe('a faulty version and its successor', () => {
     expect(answer).toMatchObject({ ok: true, value: { same: false } })
   })
 
-  it('a result identifies the contract code, the algorithm code, the parameters and the data', () => {
+  it('identifies the contract code, the algorithm code, the parameters and the data', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')

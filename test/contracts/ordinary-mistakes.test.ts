@@ -130,12 +130,12 @@ describe('a promise created by a contract', () => {
     expect(warnings).toMatchObject([{ method: 'call', problem: expect.stringContaining('after it had returned') }])
   })
 
-  it('causes a fault that names the mistake if the handler returns it', () => {
+  it('causes an explanatory fault when returned from a handler', () => {
     const { call } = networkOf(probeOf((ctx) => later(ctx) as never))
     expect(call().fault?.message).toContain('the handler returned a promise')
   })
 
-  it('from an async method fails a test immediately, but only causes a warning on a replica', () => {
+  it('is detected at startup if the method is async: a test network throws, and a replica only warns', () => {
     const probe = probeOf(() => null)
     const contract = { ...probe, methods: { call: { ...probe.methods.call, handler: later as never } } }
     expect(() => new TestNetwork([contract])).toThrow('the method call of probe is async')
@@ -147,7 +147,7 @@ describe('a promise created by a contract', () => {
   })
 })
 
-describe('a method that depends on more than the ledger', () => {
+describe('the determinism check', () => {
   const ONE_DAY_MS = 86_400_000
   let counter = 0
   const seen = new Set<number>()
@@ -175,7 +175,7 @@ describe('a method that depends on more than the ledger', () => {
   const startMs = Date.now()
 
   it.each(Object.entries(mistakes))(
-    'fails with an error that names the method and the cause: %s',
+    'fails a nondeterministic call with an error that names the method and the cause: %s',
     (_, [handler, cause]) => {
       const globals = () => [
         Date,
@@ -197,7 +197,7 @@ describe('a method that depends on more than the ledger', () => {
     },
   )
 
-  it('faults when it reads a module variable that another call has set', () => {
+  it('fails a call that reads a module variable set by another call', () => {
     let last = 0
     const handler: Handler = (_, { n }) => {
       if (n === 0) return last
@@ -208,7 +208,7 @@ describe('a method that depends on more than the ledger', () => {
     expect([call(1).code, call(2).code, call(0).code]).toEqual(['', '', 'runtime/contract-fault'])
   })
 
-  it('causes only a warning if the nondeterminism is in a query', async () => {
+  it('only warns about a nondeterministic query', async () => {
     const total = { sum: 0 }
     const { call, ask, warnings } = networkOf(
       probeOf(
@@ -223,7 +223,7 @@ describe('a method that depends on more than the ledger', () => {
     expect(warnings).toMatchObject([{ method: 'ask', problem: expect.stringContaining('outside the ledger') }])
   })
 
-  it('passes if it only logs the time, keeps a cache, or specifies its time zone', () => {
+  it('accepts a method that only logs the time, keeps a cache or uses an explicit time zone', () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
     const squares = new Map<number, number>()
     const handler: Handler = (ctx, { n }) => {
@@ -239,7 +239,7 @@ describe('a method that depends on more than the ledger', () => {
     expect(warnings).toEqual([])
   })
 
-  it('runs only once if checkContracts is off', () => {
+  it('does not rerun a method if checkContracts is off', () => {
     let runs = 0
     expect(
       networkOf(
@@ -277,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it('that is defined without defineContract keeps the size limit and fault code of 0.4.0, and its error suggests a smaller page', async () => {
+  it('defined without defineContract keeps the size limit and fault code of 0.4.0', async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })
@@ -328,7 +328,7 @@ it('two table ids that map to the same state key share one record, and the colli
   expect(warnings).toMatchObject([{ method: 'put', problem: expect.stringContaining('table files has a slash') }])
 })
 
-it('a thrown value that is not an Error is shown by its content', () => {
+it('a fault message shows the content of a thrown value that is not an Error', () => {
   const thrown = (value: unknown) =>
     networkOf(
       probeOf(() => {

@@ -56,7 +56,7 @@ it('pki accepts a record that the instrument signed as proof of possession', asy
   expect(chain.record({ instrument: 'charger', ...recordOf() }).code).toBe('pki/not-endorsed')
 })
 
-it("pki accepts an authority's attestation, with the time from which the key was in use", async () => {
+it("pki accepts an authority's attestation as proof of possession, and can backdate the key's activation", async () => {
   const chain = new FieldChain()
   expect(chain.bring({}).code).toBe('')
   expect(await chain.possession()).toBe('none')

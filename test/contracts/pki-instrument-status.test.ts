@@ -106,7 +106,7 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   [['propose', 'endorse', 'addTlsKey'], 'active'],
   [['propose', 'endorse', 'verifyForAnHour'], 'active'],
 ])(
-  'after the events %j, trusted and deployed contracts both see the instrument as %s, and agree with pki just before and at each event',
+  'after the events %j, trusted and deployed contracts see the status %s, and agree with pki throughout',
   async (events, status) => {
     const instrument = `scale-${seed}`
     const life = lifeOf(instrument)

@@ -16,7 +16,7 @@ const periodic = (seconds: number) => [{ at: seconds, value: seconds, reason: 'C
 const EXPIRED = ['verification-expired']
 
 describe('the verification period', () => {
-  it('causes a finding in the result, the event and the query once it has expired, until it is renewed', async () => {
+  it('causes a verification-expired finding for records made between its expiry and its renewal', async () => {
     const chain = new LifeChain()
     const set = chain.life('setVerification', 'body', { sinceMs: 0, untilMs: at(100) })
     expect(set.events).toMatchObject([{ name: 'pki/verified', data: { instrument: 'station', untilMs: at(100) } }])
@@ -34,7 +34,7 @@ describe('the verification period', () => {
     expect([chain.findings('F3', periodic(199)), chain.findings('F4', periodic(200))]).toEqual([EXPIRED, []])
   })
 
-  it('is checked against block time for a record without a time, and a local time is flagged only if it is too late in every time zone', () => {
+  it('is checked against the block time for undated records, and allows for any time zone in local times', () => {
     const findingsAfter = (untilMs: number, record: (chain: LifeChain) => { value: object }) => {
       const chain = new LifeChain()
       chain.timeMs += 48 * HOUR_MS
@@ -49,7 +49,7 @@ describe('the verification period', () => {
   })
 
   it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
-    'is reserved for authorities, as are corrections: the operator cannot call %s',
+    'can be set, and corrections made, only by authorities: the operator cannot call %s',
     (method) => {
       expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
     },
@@ -85,7 +85,7 @@ describe("a key's expiry", () => {
     },
   )
 
-  it('does not apply to a key with another usage', () => {
+  it('is not inherited by a new key with a different usage', () => {
     const chain = expiring()
     chain.addKey('meter', three, { usages: ['tls'] })
     expect(expiryOf(chain)).toBeNull()
@@ -164,13 +164,13 @@ describe('a meter exchange', () => {
   })
 })
 
-describe('corrections to an instrument', () => {
+describe("an authority's update to an instrument", () => {
   const found = async (chain: LifeChain, serial: string, page = {}) => {
     const answer = await chain.ask('pki.bySerial', { serial, ...page })
     return (answer as never as { value: { instrument: string }[] }).value.map(({ instrument }) => instrument)
   }
 
-  it('change the serial number that is used to check records and to search', async () => {
+  it('can correct the serial number used in record checks and searches', async () => {
     const chain = new LifeChain()
     chain.register('twin', two, { serial: 'M-1' })
     chain.register('longer', three, { serial: 'M-1/2' })
@@ -185,7 +185,7 @@ describe('corrections to an instrument', () => {
     expect(chain.stored().history.at(-1)).toMatchObject({ event: 'corrected', serial: 'M-7', previousSerial: 'M-1' })
   })
 
-  it('include adding it to the serial number index at its next event, if an earlier version registered it', async () => {
+  it('adds the serial number to the index if an earlier pki version registered the instrument', async () => {
     const chain = new LifeChain('2.1.0')
     chain.switchTo('2.2.0')
     expect(await found(chain, 'M-1')).toEqual([])
@@ -194,7 +194,7 @@ describe('corrections to an instrument', () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it("can backdate a key's activation as far as all endorsers agree, without changing its status as of earlier heights", () => {
+  it("can backdate a key's activation as far as all endorsers agree, without affecting earlier heights", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [
@@ -218,7 +218,7 @@ describe('corrections to an instrument', () => {
     expect(chain.findings('F1', periodic(-100))).toEqual([])
   })
 
-  it('can amend an endorsement of a key that is not yet active, but do not activate the key', () => {
+  it('can correct the endorsement of a proposed key without activating the key', () => {
     const chain = new LifeChain()
     chain.register('meter', two)
     chain.endorse('meter', 'body')
@@ -231,7 +231,7 @@ describe('corrections to an instrument', () => {
     expect([4, 5].map((timeMs) => statusAt(chain.stored('meter'), 1, timeMs))).toEqual(['unknown', 'active'])
   })
 
-  it('always leave room in the history for a revocation, even with the longest strings', () => {
+  it('always leaves room in the history for a revocation, even with the longest strings', () => {
     const chain = new LifeChain()
     const long = (i: number) => ({
       serial: `${String.fromCodePoint(0x1f500 + i)}${'\u{1f50f}'.repeat(63)}`,

@@ -79,7 +79,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it("is judged at its signed time: a record made before the key's retirement is accepted even if it arrives later, but one made afterwards is not", () => {
+  it("is judged at its signed time, so it is accepted after the key's retirement only if it was made before", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs
@@ -98,7 +98,7 @@ describe('an etalon-2 record', () => {
     expect(timed(chain, 2, 60_000, 'unknown').code).toBe('pki/suspended')
   })
 
-  it('is refused for a revoked key at any time, since a thief can state any time', () => {
+  it('is refused for a revoked key even if dated before the revocation, since a thief could backdate it', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

@@ -62,7 +62,7 @@ it("an old key's counters are kept when the first batch is signed by a new key",
   expect(await countersOf(chain)).toEqual([5, 3])
 })
 
-it('the counters and the chain continue from the state that 2.0.0 left', async () => {
+it('pki 2.1.0 continues the counters and the record chain that 2.0.0 stored', async () => {
   const chain = chainOf('2.0.0')
   const { entry } = chain.own('meter', one, 5).value
   switchTo(chain, '2.1.0')

@@ -33,8 +33,8 @@ describe('keys and signatures from fabpki clients', () => {
   })
 })
 
-describe("a key's life cycle", () => {
-  it('starts with a proposal, and the key becomes active once it has enough endorsements', async () => {
+describe("an instrument's key", () => {
+  it('starts as proposed, and becomes active once it has enough endorsements', async () => {
     const chain = new Chain()
     const proposed = chain.propose('meter', key)
     expect(proposed.value).toEqual({ instrument: 'meter', key: 1, status: 'proposed', endorsementsNeeded: 2 })
@@ -84,7 +84,7 @@ describe("a key's life cycle", () => {
     expect(chain.anchor('meter', key, 1).code).toBe('')
   })
 
-  it('restricts each step to the legally required roles', () => {
+  it('can be proposed, endorsed and revoked only by the legally required roles', () => {
     const chain = new Chain()
     expect(chain.propose('meter', key, {}, 'grid').code).toBe('identity/not-authorized')
     chain.propose('meter', key)
@@ -98,7 +98,7 @@ describe("a key's life cycle", () => {
     expect(chain.revoke('meter', 0, 'maker').code).toBe('')
   })
 
-  it('needs a proof of possession for this organization, instrument and key', () => {
+  it('needs a proof of possession that names the organization, the instrument and the key', () => {
     const chain = new Chain()
     const ofAnother = key.sign(`etalon pki possession 2\ngrid\nmeter-2\n${key.uncompressed}`)
     expect(chain.propose('meter-2', key, { possession: ofAnother }).code).toBe('pki/bad-possession')
@@ -109,7 +109,7 @@ describe("a key's life cycle", () => {
     expect(chain.propose('meter-3', stranger, { possession: 'not base64' }).code).toBe('pki/bad-possession')
   })
 
-  it('cannot be restarted by overwriting the key, not even by the proposer or after a revocation', async () => {
+  it('cannot be overwritten, not even by the proposer or after a revocation', async () => {
     const chain = new Chain()
     chain.activate('meter', key)
     const before = await chain.ask('pki.instrument', { instrument: 'meter' })
@@ -120,7 +120,7 @@ describe("a key's life cycle", () => {
     expect(chain.propose('meter', stranger).code).toBe('pki/already-registered')
   })
 
-  it('is visible in a paged list of instruments', async () => {
+  it('has its status shown in the paged list of instruments', async () => {
     const chain = new Chain()
     for (const [i, id] of ['c', 'a', 'b'].entries()) chain.propose(id, p256Key(10 + i))
     const page = await chain.ask('pki.instruments', { limit: 2, after: 'a' })
@@ -145,7 +145,7 @@ describe('revocation', () => {
     expect(chain.revoke('meter', 4_000).code).toBe('pki/already-revoked')
   })
 
-  it('affects a status query only if the query is as of the height that recorded the revocation, or later', async () => {
+  it('does not affect status queries as of a height before it was recorded', async () => {
     const chain = new Chain()
     chain.activate('meter', key) // Proposed at height 1 (2 s), active at height 3 (4 s).
     chain.block()

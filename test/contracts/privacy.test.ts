@@ -70,7 +70,7 @@ describe('a sum', () => {
     expect(it.close('grid', 'street-8').code).toBe('privacy/cohort-too-small')
   })
 
-  it('can be queried for whether a meter has contributed to it', async () => {
+  it('records which meters have contributed', async () => {
     const it = new Privacy(new Chain()).filled()
     const ask = (meter: string) => it.chain.ask('privacy.contribution', { cohort: 'street-7', meter })
     expect(await ask('meter-1')).toMatchObject({ value: { ciphertextHash: expect.any(String) } })
@@ -88,7 +88,7 @@ describe('a sum', () => {
 describe('a confidential document', () => {
   const to = (organization: string) => ({ organization, member: 'admin', version: 1 })
 
-  it('is stored as a commitment, with its ciphertext if that is short', () => {
+  it('is stored as a commitment, optionally together with its ciphertext', () => {
     const bytes = utf8('ciphertext')
     const args = { ciphertextHash: toHex(nativeSuite.sha256(bytes)), ciphertext: toBase64(bytes) }
     expect(new Privacy(new Chain()).publish(args).value).toMatchObject({ onLedger: true })

@@ -52,7 +52,7 @@ function filesOf(folder: string): string[] {
   })
 }
 
-describe('the purity check of src/contracts and src/metrology/formats', () => {
+describe('the purity check', () => {
   /** These run only inside the sandbox, where they remove its random numbers and replace its built-ins. */
   const inSandbox = [
     'src/contracts/sandbox/prelude.ts',

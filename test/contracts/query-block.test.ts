@@ -20,8 +20,8 @@ const deployed = await built(`export default defineContract({
   },
 })`)
 
-describe("a query's height and time", () => {
-  it('are those of the genesis before the first block', async () => {
+describe('a query', () => {
+  it('sees the genesis height and time before the first block', async () => {
     const network = new TestNetwork([trusted], { timeMs: 5_000 })
     expect(await network.query('probe', 'ask')).toEqual({ height: 0, timeMs: 5_000 })
   })
@@ -29,7 +29,7 @@ describe("a query's height and time", () => {
   it.each<[string, Contract | string]>([
     ['a trusted module', trusted],
     ['deployed code', deployed],
-  ])('come from the block at which the query began, and do not advance without blocks, in %s', async (_, contract) => {
+  ])('sees the height and time of the latest block when it started, in %s', async (_, contract) => {
     const network = new TestNetwork([contract])
     network.advance(1_000)
     const { height, timeMs } = network.submit('maker', 'probe', 'call', {})
@@ -40,12 +40,12 @@ describe("a query's height and time", () => {
     expect(await network.query('probe', 'ask')).toEqual({ height: height + 1, timeMs: timeMs + 1_000 })
   })
 
-  it('do not give the query access to a caller', async () => {
+  it('has no caller', async () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
   it.each(['height', 'timeMs'])(
-    'are not exposed to a code file that requests %s through the host call that 0.6.0 used',
+    'cannot read %s through the host call that 0.6.0 used',
     async (fact) => {
       const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
       expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
@@ -53,7 +53,7 @@ describe("a query's height and time", () => {
     },
   )
 
-  it('cause a fault instead of using a made-up value if no block time is available', async () => {
+  it('faults if it reads the time and no block time is available', async () => {
     const genesis = genesisOf()
     const { runtime } = new Chain([...BUILT_IN_CONTRACTS, trusted], {
       ...genesis,

@@ -125,7 +125,7 @@ describe('a method call', () => {
     }
   })
 
-  it('truncates long details, and replaces a split surrogate pair with U+FFFD', () => {
+  it('truncates a long refusal detail, and replaces a split surrogate pair with U+FFFD', () => {
     const chain = trial((ctx) => ctx.refuse('trial/no', `${'x'.repeat(511)}😀`))
     const { detail } = run(chain).receipt
     expect(detail).toBe(`${'x'.repeat(511)}\ufffd`)
@@ -187,7 +187,7 @@ describe('a method call', () => {
     expect(chain.faults[0]).toMatchObject({ contract: 'trial', method: 'run' })
   })
 
-  it('accepts a key of 512 bytes', () => {
+  it('can write a state key of 512 bytes', () => {
     const chain = trial((ctx) => {
       ctx.state.set('é'.repeat(253), 1)
       return null
@@ -195,7 +195,7 @@ describe('a method call', () => {
     expect(run(chain).receipt.status).toBe('done')
   })
 
-  it('stops the replica when its state cannot be read, even if the handler catches the error', () => {
+  it('stops the replica if the state cannot be read, even if the handler catches the error', () => {
     for (const swallow of [false, true]) {
       const chain = trial((ctx) => {
         try {
@@ -273,7 +273,7 @@ describe('a block', () => {
     expect(chain.state.entries.has('trial/a')).toBe(false)
   })
 
-  it('sees enrolled and retired members immediately', () => {
+  it("applies a member's enrolment or retirement from the very next transaction", () => {
     const key = p256Key(77)
     const robot = { mode: 'signed', keyType: 'p256', publicKey: key.compressed } as const
     const entry = { from: 'maker', authentication: robot, args: { category: 'a', subject: 'b', payload: '' } }
@@ -295,7 +295,7 @@ describe('a block', () => {
   })
 })
 
-describe('determinism', () => {
+describe('execution', () => {
   const key = p256Key(5)
   const step = fc.oneof(
     fc.record({
@@ -318,7 +318,7 @@ describe('determinism', () => {
   )
   const sent = fc.tuple(step, fc.constantFrom('inmetro', 'ptb', 'body', 'maker', 'rival'), fc.boolean())
 
-  it('the same transactions give the same receipts and changes with another runtime, another crypto suite, or no admission', () => {
+  it('gives the same receipts and changes across runtimes and crypto suites, with or without admission', () => {
     fc.assert(
       fc.property(fc.array(sent, { maxLength: 20 }), (steps) => {
         const chain = new Chain()
@@ -339,7 +339,7 @@ describe('determinism', () => {
     )
   })
 
-  it('execution gives the same refusal as admission, and admission rejects all malformed calls', () => {
+  it('gives the same refusal as admission, and never refuses an admitted call as malformed', () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()
@@ -380,7 +380,7 @@ describe('admission', () => {
     expect(chain.runtime.admit(entry, chain.state, 1)).toBeUndefined()
   })
 
-  it('requires the key type to match the enrolled key', () => {
+  it('refuses a key that is not enrolled', () => {
     const chain = new Chain()
     const publicKey = p256Key(1).compressed
     const refusal = chain.runtime.admit(
@@ -408,7 +408,7 @@ describe('queries', () => {
       queries: { ask: defineQuery({ summary: 'Asks.', args: NOTHING, refusals: ['trial/no'], handler }) },
     })
 
-  it('read their own and declared state, and list in pages', async () => {
+  it('read the state of their own and declared contracts, and list entries in pages', async () => {
     const chain = asking(async (ctx) => {
       const first = await ctx.list<number>('n/', 2)
       const rest = await ctx.list<number>('n/', 2, first.at(-1)?.key)
@@ -439,7 +439,7 @@ describe('queries', () => {
     expect(chain.faults).toHaveLength(1)
   })
 
-  it('report a refusal, an unknown contract or invalid arguments by its code', async () => {
+  it('return the matching error code for a refusal, an unknown contract or invalid arguments', async () => {
     const chain = asking((ctx) => ctx.refuse('trial/no', 'no'))
     expect(await chain.ask('trial.ask')).toEqual({ ok: false, code: 'trial/no', detail: 'no' })
     expect(await chain.ask('nothing.ask')).toMatchObject({ code: 'runtime/unknown-contract' })
@@ -498,7 +498,7 @@ describe('the contract set', () => {
     ['an undocumented event', { events: {} }],
     ['a read of an unknown contract', { reads: ['weather'] }],
     ['a duplicate name', { name: 'identity' }],
-  ])('is rejected at startup because of %s', (_, change) => {
+  ])('is rejected at startup if a contract has %s', (_, change) => {
     expect(() => set([identity, { ...logbook, ...change }])).toThrow(AssertionFailed)
   })
 })

@@ -46,7 +46,7 @@ describe('sandboxed code', () => {
     expect(returning(`return ${'[0].map(() => { return '.repeat(20)}1${'})[0]'.repeat(20)}`)().result).toBe(1)
   })
 
-  it('gets 10,000 fuel for each unit of its cost', () => {
+  it("gets 10,000 fuel per unit of the method's declared cost", () => {
     expect(callOf(handWritten('for (;;);', {}, 3))().fuel).toBe(30_000)
   })
 })
@@ -139,7 +139,7 @@ describe('the host', () => {
     expect(verdict).toBe('true')
   })
 
-  it('rejects an engine whose bytes differ', () => {
+  it('rejects an engine file with the wrong hash', () => {
     const bytes = Uint8Array.from(readEngineFile())
     bytes[bytes.length - 1] ^= 1
     expect(() => provideEngine(bytes)).toThrow('the engine has the hash')

@@ -28,7 +28,7 @@ function verified(root: string): Record<string, boolean> {
 
 type Checked = { algorithm: string; intact: boolean }
 
-describe('the released code identities', () => {
+describe('the code hashes', () => {
   it('of contracts match those in release 0.1.0', () => {
     expect(CODE_HASHES).toMatchObject({
       'fuel@1.0.0': '50dcd62b736a19a3b6bd0c643b44a782a630c26c83014f151e342bf598cdeb36',

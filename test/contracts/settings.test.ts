@@ -71,7 +71,7 @@ const set = (chain: Chain, values: Json) =>
   ])
 
 describe("a contract's settings", () => {
-  it('are the defaults until organizations vote for others, for methods and queries alike', async () => {
+  it('keep their defaults until a vote changes them, and are the same in methods and queries', async () => {
     const chain = chainOf()
     const { value } = chain.send('dial.say', { from: 'grid', client: 'c' })
     expect(value).toMatchObject({ limit: 3 })
@@ -106,8 +106,8 @@ describe("a contract's settings", () => {
   })
 })
 
-describe('the code of a contract', () => {
-  it('has a distinct hash for every version of every built-in contract', () => {
+describe("a contract's code hash", () => {
+  it('is distinct for every version of every built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
     const later = [
       'pki@2.1.0',
@@ -126,7 +126,7 @@ describe('the code of a contract', () => {
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)
   })
 
-  it('is identified by version and declaration if the contract is not built in', () => {
+  it('depends on the version, but not on the summary, if the contract is not built in', () => {
     const code = (contract: Contract) => chainOf(contract).send('dial.say', { from: 'grid', client: 'c' }).value.code
     expect(code({ ...dial, version: '1.0.1' })).not.toBe(code(dial))
     expect(code({ ...dial, summary: 'Other words.' })).toBe(code(dial))

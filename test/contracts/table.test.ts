@@ -160,7 +160,7 @@ describe('page', () => {
     await expect(rows.page(ctx, { within: 'a' })).rejects.toThrow('join the parts in order')
   })
 
-  it('pages through the documented index example as deployed code, continues past a deleted record, and refuses foreign cursors', async () => {
+  it('continues past a deleted record and refuses invalid cursors in the documented index example', async () => {
     const [, source = ''] = /```js\n(.*?)```/s.exec(readFileSync('docs/reference/contracts.md', 'utf8')) ?? []
     const network = new TestNetwork([await builtAlone(source)])
     const assign = (id: number, owner: string) => network.submit('maker', 'assets', 'assign', { id: pad(id), owner })
@@ -186,7 +186,7 @@ it('a table applies its key format to `within` and `after` in deployed code too'
   expect(await new TestNetwork([code]).query('stock', 'rest')).toEqual([10])
 })
 
-it('a table accepts an interface as its value type, and names the field and the remedy if a stored field is undefined', () => {
+it('a table accepts an interface as its value type, and storing an undefined field causes an explanatory fault', () => {
   interface Parcel {
     readonly id: string
     readonly note?: string

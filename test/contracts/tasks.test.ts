@@ -45,7 +45,7 @@ const fail = (): never => {
 describe('a task', () => {
   const sum: Task<{ list: number[] }, number> = ({ list }, input) => ({ sum: list.reduce((a, b) => a + b, input) })
 
-  it('gives the same receipt with and without the first execution stage, and is not run again after that stage', () =>
+  it('that has run ahead of time gives the same receipt, and does not run again', () =>
     expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
 
   it.each<[string, Partial<Ahead>]>([
@@ -53,11 +53,11 @@ describe('a task', () => {
     ['names no input', { input: () => undefined }],
     ['names another task', { task: () => ({ sum: 0 }) }],
     ['throws', { input: fail, keys: fail }],
-  ])('gives the same receipt with and without the first stage if the hint %s', (_, hints) =>
+  ])('runs during execution, with the same receipt, if its `ahead` hint %s', (_, hints) =>
     expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }),
   )
 
-  it('gives the same receipt with and without the first stage if its output is not JSON', () => {
+  it('whose output is not valid JSON gives the same receipt whether or not it runs ahead of time', () => {
     const outcome = { list: [null], nan: null, zero: 0 }
     expect(bothWays(() => ({ absent: undefined, list: [undefined], nan: Number.NaN, zero: -0 }))).toEqual({
       outcome,
@@ -68,7 +68,7 @@ describe('a task', () => {
   it.each<[string, Task<{ list: number[] }, number>]>([
     ['throws', fail],
     ['changes its arguments', ({ list }) => list.sort()],
-  ])('faults both with and without the first stage if it %s', (_, task) =>
+  ])('that %s causes a fault whether or not it runs ahead of time', (_, task) =>
     expect(bothWays(task)?.outcome).toBe('runtime/contract-fault'),
   )
 })

@@ -69,7 +69,7 @@ describe('a test network', () => {
     for (const ms of [-1, 0.5]) expect(() => network.advance(ms)).toThrow('expected a whole number')
   })
 
-  it('rejects a call that fits into no block', () => {
+  it('rejects a call that costs more than a block allows', () => {
     const look = defineMethod({ ...plain, cost: 1_000_000, args: object({}), handler: () => null })
     const network = new TestNetwork([{ ...probe, methods: { look } }])
     expect(() => network.submit('nmi', 'probe', 'look', {})).toThrow('probe/look costs more than a block')

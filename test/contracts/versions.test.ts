@@ -88,7 +88,7 @@ describe('the next version of a contract', () => {
     expect(costs(next.runtime.inForce(1, next.state).costOf)).toEqual([2, 3, 1])
   })
 
-  it("charges its own costs in blocks, while proposals are bounded by the initial version's costs", () => {
+  it("uses its own method costs for execution, while block proposals still use the initial version's costs", () => {
     const chain = start([FIRST, SECOND])
     switchTo(chain, SECOND)
     expect(costs(chain.runtime.inForce(SWITCH - 1, chain.state).costOf)).toEqual([2, 3, 1])
@@ -97,7 +97,7 @@ describe('the next version of a contract', () => {
     expect(costs((it) => chain.runtime.highestCostOf(it))).toEqual([2, 4, 7])
   })
 
-  it("charges the initial version's costs if it is a standalone definition, as in 0.1.0", () => {
+  it("uses the initial version's costs if it is defined without `nextVersion`, as in 0.1.0", () => {
     const { follows: _, ...whole } = SECOND
     const chain = start([FIRST, whole])
     switchTo(chain, whole)
@@ -127,7 +127,7 @@ describe('the next version of a contract', () => {
       expect(() => nextVersion(FIRST, { version })).toThrow('above 1.9.0')
   })
 
-  it('appears in the description once it is active', () => {
+  it("appears in the runtime's description of active contracts only after the switch", () => {
     const chain = start([FIRST, SECOND])
     const { runtime, state } = chain
     const described = (...at: Parameters<typeof runtime.describe>) => runtime.describe(...at).contracts.at(-1)?.version
@@ -152,7 +152,7 @@ describe('call arguments', () => {
 })
 
 describe('a contract added by vote', () => {
-  it('is not active at a lower height that is re-executed after a rollback', () => {
+  it('is inactive again when a block below its activation height is re-executed', () => {
     const late = { ...FIRST, byVotes: true } as const
     const chain = start([late])
     switchTo(chain, late)
@@ -200,13 +200,13 @@ describe('the versions in a genesis', () => {
     expect(() => start([FIRST], named)).toThrow(expect.objectContaining(error))
   })
 
-  it('let a program leave out a built-in contract', () => {
+  it('may include a built-in contract that the embedding program leaves out', () => {
     const contracts = BUILT_IN_CONTRACTS.filter(({ name }) => name !== 'fuel')
     const { runtime } = new Chain(contracts, genesisOf({ contracts: foundingVersions() }))
     expect(runtime.versions.map(({ name }) => name)).not.toContain('fuel')
   })
 
-  describe('when a program supplies its own contract list,', () => {
+  describe('with a custom contract list', () => {
     const NAMES = ['governance', 'identity', 'pki']
     const named = (name: string) => BUILT_IN_CONTRACTS.filter((it) => it.name === name)
     const [first, newest] = [named('pki')[0], named('pki').at(-1)] as [Contract, Contract]
@@ -221,7 +221,7 @@ describe('the versions in a genesis', () => {
     }
 
     it.each([first, newest])(
-      "select a built-in contract's version by name, even if the program passes pki $version",
+      'decide which built-in version runs, even if the list contains only pki $version',
       (found) => {
         expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
         expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
@@ -233,7 +233,7 @@ describe('the versions in a genesis', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
     })
 
-    it("select the program's custom version, even if a later release uses the same version number", () => {
+    it('select a custom version over a built-in one with the same number', () => {
       const own = nextVersion(first, { version: newest.version })
       expect(pkiOf([...named('pki'), own], foundingVersions())?.code).toBe(codeHashOf(own, nativeSuite))
     })

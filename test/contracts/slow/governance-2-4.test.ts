@@ -159,7 +159,7 @@ describe('deployed code', () => {
     expect(network.submit('maker', 'probe-7', 'call', {}).result).toEqual([1, '1.0.1'])
   })
 
-  it('counts earlier changes in the same proposal toward the contract limit', () => {
+  it('is refused if earlier deployments in the same proposal reach the contract limit', () => {
     const { upload, propose } = start(...Array.from({ length: 31 }, (_, n) => handWritten('', { name: `probe-${n}` })))
     const [first, second] = [counter(), counter({ name: 'other' })]
     for (const file of [first, second]) upload(file)
@@ -214,7 +214,7 @@ describe('an upload', () => {
     expect(await has(file)).toBe(true)
   })
 
-  it('leaves no part of an abandoned upload in the state', () => {
+  it('removes the leftover parts of an earlier, abandoned upload', () => {
     const chain = newChain()
     const [abandoned, next] = [counter({}, 50_000), counter({}, 30_000)]
     const parts = [...uploadCalls(abandoned, hashOf(abandoned)).slice(0, 2), ...uploadCalls(next, hashOf(next))]
@@ -222,13 +222,13 @@ describe('an upload', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('governance/upload'))).toEqual([])
   })
 
-  it('never removes an approved file, even if it is uploaded again', async () => {
+  it('never evicts an approved file, even one that was uploaded a second time', async () => {
     const { upload, has } = start(counter())
     for (const file of [counter(), ...[1, 2, 3, 4].map((padding) => counter({}, padding))]) upload(file)
     expect(await has(counter())).toBe(true)
   })
 
-  it("evicts the organization's oldest file once the organization has five, unless that file is approved or another organization has uploaded it too", async () => {
+  it("of an organization's fifth file evicts its oldest, unless that file is approved or has another uploader", async () => {
     const { upload, propose, vote, has } = start()
     const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
     const [approved = '', shared = '', dropped = '', ...later] = files

@@ -116,7 +116,7 @@ describe('organizations', () => {
     expect(() => decide(chain, { kind: 'expel', organization: 'grid' })).toThrow('governance/unknown-organization')
   })
 
-  it('with a replica are expelled together with it, or not at all', async () => {
+  it('can be expelled only if their replica is removed too', async () => {
     const chain = start()
     const expel = { kind: 'expel', organization: 'body' }
     expect(() => decide(chain, expel)).toThrow('governance/runs-a-replica')
@@ -124,7 +124,7 @@ describe('organizations', () => {
     expect(await chain.ask('governance.view')).toMatchObject({ value: { replicas: [{ id: 0 }, { id: 1 }] } })
   })
 
-  it('have the roles that organizations voted for', () => {
+  it('can be given new roles by a vote', () => {
     const chain = start()
     expect(decide(chain, { kind: 'roles', organization: 'grid', roles: ['nmi'] }).code).toBe('')
     expect(chain.send('pki.endorse', { from: 'grid', args: { instrument: 'meter' } }).code).toBe(
@@ -132,7 +132,7 @@ describe('organizations', () => {
     )
   })
 
-  it('are changed atomically with the rest of a proposal: one impossible change voids the whole proposal', async () => {
+  it('cannot be admitted twice: the second proposal becomes void, including its other changes', async () => {
     const chain = start(OLD)
     const both = [{ kind: 'parameters', contract: 'dial', values: '{"limit":5}' }, admission]
     const args = { title: 'two', changes: both, expiresMs: chain.timeMs + 1_000_000 }
@@ -145,7 +145,7 @@ describe('organizations', () => {
   })
 })
 
-describe('parameters', () => {
+describe('new contract settings', () => {
   it('apply from the next transaction on', async () => {
     const chain = start(OLD)
     const before = say(chain).value
@@ -171,7 +171,7 @@ describe('parameters', () => {
   })
 })
 
-describe('the bounds on a block proposal', () => {
+describe('the block size limits', () => {
   const FOUNDING = { transactionsMax: 2_048, bytesMax: 2 * 1024 * 1024, costMax: 4_096 }
   const bounds = (changes: object) => ({ kind: 'bounds', ...changes })
   const newest = async (chain: Chain) => (await chain.ask('governance.view')) as unknown as { value: object }
@@ -186,7 +186,7 @@ describe('the bounds on a block proposal', () => {
     })
   })
 
-  it('stay the same if a change does not name them, and when replicas change', async () => {
+  it('are kept when another limit or the set of replicas changes', async () => {
     const chain = start()
     decide(chain, bounds({ costMax: 50 }))
     decide(chain, bounds({ transactionsMax: 600 }))
@@ -196,7 +196,7 @@ describe('the bounds on a block proposal', () => {
     })
   })
 
-  it('change together with the replicas in one view, and the last change to a bound wins', async () => {
+  it('can change in the same view as the replicas, and take the last value that the proposal gives', async () => {
     const chain = start()
     decide(chain, bounds({ costMax: 50, bytesMax: 600_000 }), { kind: 'remove', replica: 2 }, bounds({ costMax: 60 }))
     expect(await newest(chain)).toMatchObject({
@@ -214,7 +214,7 @@ describe('the bounds on a block proposal', () => {
     ['transactionsMax', 512, 32_768],
     ['bytesMax', 524_288, 8_388_608],
     ['costMax', 1, 1_000_000],
-  ])('have the same limits as in the genesis: %s', (name, minimum, maximum) => {
+  ])('have the same allowed range as in the genesis: %s', (name, minimum, maximum) => {
     for (const value of [minimum, maximum]) {
       expect(decide(start(), bounds({ [name]: value })).value).toMatchObject({ status: 'approved' })
     }
@@ -234,7 +234,7 @@ describe('contract versions', () => {
     from,
   })
 
-  it('change at the approved height on every replica, at least a window after the vote', async () => {
+  it('change exactly at the activation height, at least one window after the vote', async () => {
     const chain = start(OLD, NEW)
     const set = () => chain.runtime.execute({ height: chain.height + 1, timeMs: 1 }, [], chain.state).contractSet
     const founding = set()
@@ -261,7 +261,7 @@ describe('contract versions', () => {
     })
   })
 
-  it('cause transactions admitted under the previous version to be checked again', () => {
+  it('also apply to transactions that were admitted under the previous version', () => {
     const chain = start(OLD, NEW)
     const kept = transaction('dial.say', { from: 'grid', client: 'c' })
     expect(chain.runtime.admit(kept, chain.state, 1)).toBeUndefined()
@@ -291,7 +291,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it("contribute to the genesis state only if they are the contract's first version", () => {
+  it('after the first do not contribute to the genesis state', () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))
@@ -375,12 +375,12 @@ describe('the audit log', () => {
   })
 })
 
-describe('a rotated key', () => {
+describe('key rotation', () => {
   const signed = (seed: number) =>
     ({ from: 'maker', authentication: { mode: 'signed', keyType: 'ed25519', publicKey: ed25519Key(seed) } }) as const
   const entry = { category: 'a', subject: 'b', payload: 'c' }
 
-  it('can act immediately, and the old key can never act again', () => {
+  it('enables the new key and disables the old key immediately', () => {
     const chain = start()
     const member = { name: 'robot', keyType: 'ed25519', publicKey: ed25519Key(82), kind: 'operator' }
     chain.send('identity.enroll', { from: 'maker', args: member })
@@ -393,7 +393,7 @@ describe('a rotated key', () => {
   })
 })
 
-it("a contract faults if it writes to another contract's state without declaring it", () => {
+it('a contract faults if it writes to another contract that is not listed in its `writes`', () => {
   const thief: Contract = {
     ...OLD,
     methods: {

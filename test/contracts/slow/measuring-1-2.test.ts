@@ -71,13 +71,13 @@ describe('an attested result', () => {
     ['changed raw data', (it) => it.attested([0, 1], { inputHash: OTHER }), 'did not sign'],
     ['a changed result', (it) => ({ ...it.attested(), result: resultWith(8) }), 'did not sign'],
     ['signatures of another view', (it) => ({ ...it.attested([0, 1], { view: 1 }), view: 0 }), 'did not sign'],
-  ])('is refused with %s', (_, attested, detail) => {
+  ])('is refused if it has %s', (_, attested, detail) => {
     const bench = new ProgramBench().withProgram()
     const { code, receipt } = bench.record({ attested: attested(bench) })
     expect([code, receipt.detail]).toEqual(['measuring/not-attested', expect.stringContaining(detail)])
   })
 
-  it('counts only voters in the view that orders its block, not candidates, future voters or former voters', () => {
+  it('must be signed by voters of the current view, not by candidates, future voters or former voters', () => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance(governanceKeys.candidates, [{ proposal: 0, replica: voter(4) }])
     const outcome = (replicas: readonly number[], view: number) => {
@@ -97,7 +97,7 @@ describe('an attested result', () => {
     [1, 2],
     [3, 3],
     [100, 4],
-  ])('with attestersMin set to %i needs %i of four voters', (attestersMin, needed) => {
+  ])('needs, when attestersMin is %i, signatures from %i of four voters', (attestersMin, needed) => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance('governance/parameters/measuring', { values: { attestersMin } })
     const codeWith = (count: number) => bench.record({ attested: bench.attested([0, 1, 2, 3].slice(0, count)) }).code
@@ -136,7 +136,7 @@ describe('an attested result', () => {
 })
 
 describe('the files of a program', () => {
-  it('may be up to 4 MiB and arrive in any order, and removing such a file fits into one transaction', () => {
+  it('can be up to 4 MiB each, can be uploaded in parts in any order, and leave no state when evicted', () => {
     const bench = new ProgramBench()
     const large = wasiProgram({ padding: 4 * MIB - PROGRAM.length - 3 })
     expect(large.length).toBe(4 * MIB)

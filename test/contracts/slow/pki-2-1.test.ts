@@ -138,7 +138,7 @@ describe('the comparison of consecutive records', () => {
     expect(chain.findings('T6', session(300, '101', '102'))).toEqual([])
   })
 
-  it('is skipped when an already anchored record is verified again, so later records cause no findings', async () => {
+  it('is skipped when an already anchored record is verified again', async () => {
     const chain = new StationChain('2.1.0')
     chain.findings('T1', [BEGIN])
     chain.findings('T2', [END])
@@ -148,7 +148,7 @@ describe('the comparison of consecutive records', () => {
   })
 })
 
-describe('pki 2.1.0 with meters in the field', () => {
+describe('pki 2.1.0', () => {
   const HOUR_MS = 3_600_000
   const [weak, strong] = [testKey('secp192r1', 1), testKey('p256', 2)]
   const FORMATS = [
@@ -180,7 +180,7 @@ describe('pki 2.1.0 with meters in the field', () => {
   const findings = (result: Result) => (result.value.quality as { findings: string[] }).findings
 
   it.each(FORMATS)(
-    'registers a meter from a record in the format %s, and anchors it once',
+    'registers a meter from a record in the format %s, and anchors that record only once',
     async (format, key, message, counter, value, expected) => {
       const chain = chainWith(key, { possession: undefined, record: { format, message } })
       const verdicts = {
@@ -199,7 +199,7 @@ describe('pki 2.1.0 with meters in the field', () => {
   )
 
   it.each(FORMATS)(
-    'refuses a record in the format %s if another key signed it, or if pki 2.0.0 is active',
+    'refuses a record in the format %s signed by another key, while 2.0.0 refuses the format itself',
     (format, key, message) => {
       expect(anchor(chainWith(testKey(key.curve, 9)), format, message).code).toBe('pki/bad-signature')
       expect(anchor(chainWith(key, {}, '2.0.0'), format, message).code).toBe('runtime/invalid-arguments')
@@ -211,7 +211,7 @@ describe('pki 2.1.0 with meters in the field', () => {
     expect([code, receipt.detail]).toEqual(['pki/bad-record', 'the SML file contains no signature'])
   })
 
-  it('accepts a PCDF end record after its unfinished record, but no other record with that counter', () => {
+  it('lets a final PCDF record reuse the counter of the unfinished one, but refuses replays of either', () => {
     const chain = chainWith(strong)
     const unfinished = pcdfRecord(strong, { SP: '0', CT: '260301101500', RV: '0004.000*kWh' })
     expect(findings(anchor(chain, 'pcdf', unfinished))).toEqual(['end-missing'])
@@ -246,7 +246,7 @@ describe('pki 2.1.0 with meters in the field', () => {
     [5, 'undecided', ''],
     [13, 'entitled', ''],
   ])(
-    'bases the verdict on all possible time zones if a record has no signed zone and its key is suspended %i hours after its local time',
+    "allows for every time zone if a key is suspended %i hours after a record's local time",
     (hours, verdict, code) => {
       const chain = chainWith(weak)
       chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + hours * HOUR_MS })

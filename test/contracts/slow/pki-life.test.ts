@@ -36,7 +36,7 @@ async function shown(chain: MeterChain, instrument = 'meter'): Promise<Shown> {
 
 const statuses = async (chain: MeterChain) => (await shown(chain)).keys.map(({ status }) => status)
 
-describe('keys on every curve', () => {
+describe('instrument keys', () => {
   it.each(KEY_CURVES)('can be registered, endorsed, and used to sign: %s', async (curve) => {
     const chain = new MeterChain()
     const key = testKey(curve, 310)
@@ -87,7 +87,7 @@ describe('type approval', () => {
     })
   })
 
-  it('cannot be used to register an instrument after it has expired', () => {
+  it('cannot be used for new registrations once expired', () => {
     const chain = new MeterChain()
     chain.approveType('A', { validUntilMs: chain.timeMs + 1_500 })
     chain.block()
@@ -236,7 +236,7 @@ describe('key usages', () => {
 })
 
 describe('seals', () => {
-  it('that are broken for a repair invalidate new measurements until an authority renews them', async () => {
+  it('invalidate new measurements while broken, until an authority renews the seals', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { seals: ['S-1'], operator: 'grid' })
     chain.addKey('meter', two, { usages: ['config'] })
@@ -256,7 +256,7 @@ describe('seals', () => {
   })
 })
 
-describe("an instrument's full history", () => {
+describe("an instrument's history", () => {
   it('reserves room for revocations', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)

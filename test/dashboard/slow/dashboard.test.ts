@@ -177,7 +177,7 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was modified in tr
 })
 
 test.skipIf(!isInstalled)(
-  'the declared refuels page initially selects the cheating dispenser, and reruns the analysis in the browser',
+  'the declared refuels page ranks the cheating dispenser first, and reruns the analysis in the browser',
   async () => {
     const page = await open('fuel')
     const refuels = page.getByRole('link', { name: 'Declared refuels' })
@@ -776,7 +776,7 @@ async function show(page: Page, address: string): Promise<void> {
 }
 
 test.skipIf(!isInstalled)(
-  'calibrations are shown, and a result is recomputed with the values that applied then',
+  'the measuring page shows calibrations, and recomputes a result with its original device values',
   async () => {
     const folder = await (await programs()).withDeviceValues()
     const page = await open('measuring?system=shop&program=scale+1.0.0')

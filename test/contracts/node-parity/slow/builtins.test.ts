@@ -61,7 +61,7 @@ describe('the sandbox', () => {
     )
   })
 
-  it('agrees with Node on generated calls to its globals and their methods, or throws, apart from documented differences', () => {
+  it('either matches Node or throws on generated calls to built-ins, apart from documented differences', () => {
     const members = membersToCompare(sandbox)
     const { undocumented, agreed } = compare(sandbox, callsOf(members, CALLS_PER_MEMBER))
     expect(undocumented).toEqual([])
@@ -70,7 +70,7 @@ describe('the sandbox', () => {
     expect(members.length).toBeGreaterThan(700)
   })
 
-  it('agrees with Node on operators, dates, streams, collation, ties and clones, or else throws, but only in a limited share of cases', () => {
+  it('either matches Node or throws on operators, dates, streams, collation, sort ties and clones', () => {
     const count = (name: string): number => CALLS_PER_MEMBER * (OPERATORS.includes(name) ? 6 : 20)
     const named = Object.entries(FOCUSED).flatMap(([name, generate]) =>
       Array.from({ length: count(name) }, () => [name, generate(pick)] as const),
@@ -82,7 +82,7 @@ describe('the sandbox', () => {
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 
-  it('does not silently differ from Node if a computed name accesses a built-in whose replacement was not bundled', async () => {
+  it('does not silently differ from Node when a built-in is called without its replacement in the bundle', async () => {
     const bare = sandboxWith(await built(contract))
     const isReplaced = /Date|Locale|locale|[sS]ort|"escape"|WeakRef|Text|Clone|"grow"/
     const members = membersToCompare(sandbox).filter((it) => it.isFunction && isReplaced.test(nameOf(it)))
