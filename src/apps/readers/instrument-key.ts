@@ -65,7 +65,8 @@ export function readInstrumentPublicKey(
   }
   const key = read(certified ?? text)
   if (!isProblem(key)) return key
-  // The raw bytes of a bare point can be mistaken for text in a single-byte encoding.
+  // Try the file as binary too, because the raw bytes of a bare point may have been decoded as text in a single-byte
+  // encoding.
   const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
   if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
   return binary

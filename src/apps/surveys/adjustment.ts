@@ -111,7 +111,10 @@ function meanOf(vectors: readonly Vector[]): Vector {
 
 const minus = (a: Vector, b: Vector): Vector => a.map((it, i) => it - (b[i] as number))
 
-/** Centres a vehicle's refuels within each station. The vehicle must use at least two stations. */
+/**
+ * Builds one vehicle's regression sample, by subtracting from each refuel the vehicle's mean at that station. The
+ * vehicle must use at least two stations.
+ */
 function sampleOf({ vehicle, observations }: Series) {
   const features = featuresOf(observations)
   const padded = featuresOf(observations, Math.exp(PROBE))
@@ -153,8 +156,8 @@ const unseenOf = (meanSquare: number): number =>
   Math.min(UNSEEN_MAX ** 2, MODEL_ERROR ** 2 * Math.max(0, meanSquare - CORRECTION_NOISE ** 2))
 
 /**
- * There is no way to observe how much of a refuel went into the sensor's dead zone. So if a station's `exposure`
- * exceeds `chance`, the fraction `share` of the excess is treated as uncertainty.
+ * Parameters for the uncertainty caused by the sensor's dead zone, since the fuel that goes into it cannot be observed.
+ * An `exposure` of up to `chance` is put down to chance. The fraction `share` of any excess is treated as uncertainty.
  */
 const EXPOSURE = { chance: 0.01, share: 0.7 } as const
 

@@ -52,7 +52,7 @@ const NEIGHBOURS = 4
  */
 const DRIFT_ERRORS = 2
 
-/** Means over one vehicle's refuels at one station. */
+/** Averages over one vehicle's refuels at one station. `credit` is a median, and the others are based on means. */
 interface Means {
   readonly credit: number
   readonly fuller: number

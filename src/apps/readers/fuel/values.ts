@@ -27,8 +27,8 @@ export function cachedByText<T>(compute: (text: string) => T): (text: string) =>
 const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc}%]{1,8}$/gu
 
 /**
- * Returns the numbers of a column, with NaN for other cells.
- * @param ambiguousAs how to read `1.234` if no cell proves the decimal mark
+ * Parses a column of numbers. A cell that is not a number becomes NaN.
+ * @param ambiguousAs how to read the separator in `1.234` if no cell shows which decimal mark the column uses
  */
 export function numbersOf(cells: readonly string[], ambiguousAs: 'decimal' | 'thousands'): Float64Array {
   const bare = (cell: string): string => cell.replace(AROUND_NUMBER, '')
@@ -73,7 +73,8 @@ export class DateColumn {
    * Returns the times in ms, with NaN for cells without a date.
    * @param order the date order that the user specified
    * @param usual the usual date order for this layout, used if the dates fit both orders
-   * @param months enables month names in all languages. Statements omit it, because their reports must be reproducible.
+   * @param months translates month names from other languages. It is not passed for fuel card statements, whose reports
+   * must be reproducible on any machine.
    * @throws EtalonError `cli/bad-table`
    */
   read(order: DateOrder | undefined, usual: DateOrder | undefined, months?: MonthNames): Float64Array {

@@ -99,7 +99,10 @@ interface Candidate {
   readonly isNumeric: boolean
 }
 
-/** Returns the columns whose titles suggest an energy, or else all that have numbers. */
+/**
+ * Returns the columns whose title or unit suggests energy or power. If there are none, falls back to the numeric
+ * columns that are not times or labels.
+ */
 function candidatesOf({ header, rows }: Layout, times: readonly number[]): readonly Candidate[] {
   const columns = header.flatMap((title, index) => {
     const sample = sampleOf(rows, index)

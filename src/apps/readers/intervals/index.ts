@@ -6,8 +6,8 @@ import type { IntervalOptions } from './options.js'
 export const isSeries = (text: string): boolean => /^\s*\{/.test(text) && /"format"\s*:\s*"etalon-series-/.test(text)
 
 /**
- * Reads interval data, as `etalon measure read` does. Throws if the file is ambiguous or contradicts itself. The
- * error's remedy names the option that resolves it.
+ * Reads interval data, as `etalon measure read` does. Throws if the file is ambiguous or contradicts itself. If an
+ * option can resolve the problem, the error's remedy names it.
  * @param text a table exported by a utility, or a series of signed readings
  * @param genesis the network's genesis, used to verify a series
  * @throws EtalonError `cli/bad-table`, `cli/usage`, or a `proof/` code for a series

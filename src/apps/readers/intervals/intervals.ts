@@ -43,7 +43,10 @@ export interface Intervals {
   readonly notes: readonly string[]
 }
 
-/** Reads a table as a utility exports it. @throws EtalonError `cli/bad-table`, `cli/usage` */
+/**
+ * Reads interval data from a table exported by a utility company.
+ * @throws EtalonError `cli/bad-table`, `cli/usage`
+ */
 export function intervalsOf(text: string, rawOptions: IntervalOptions): Intervals {
   const given = parseOptions(rawOptions)
   const notes: string[] = []
@@ -89,8 +92,8 @@ export function intervalsOf(text: string, rawOptions: IntervalOptions): Interval
     }
     refuseRegister(read, unit, minutes, description)
   }
-  // The next two errors ask the user to pass an option. They are checked last, so that the user is not asked for an
-  // option if the file fails one of the checks above anyway.
+  // The next two errors ask the user to pass an option. They come after the checks above, so that the user is not asked
+  // for an option only to have the file rejected anyway.
   if (rows[0]?.end !== undefined && edge !== 'start') {
     const why = isRegister ? 'a register reading has one time, not two' : 'the table has starts and ends'
     throw badTable(why, 'Choose the time with --time-column.', headerLine || undefined)

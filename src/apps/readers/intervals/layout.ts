@@ -10,8 +10,8 @@ import { unlabelledTotals } from './unlabelled-totals.js'
 import { directionsIn, ENERGY, LABELS, says, TIME } from './words.js'
 
 /**
- * Finds the header and the rows of interval data by their times. The other lines are kept as remarks, because they may
- * state the unit, the direction or the time zone.
+ * Finds the header and the data rows in interval data, by looking for cells that hold times. The surrounding text is
+ * kept as remarks, because it may state the unit, the direction or the time zone.
  */
 
 export interface Layout extends Table {

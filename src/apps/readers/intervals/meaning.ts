@@ -22,7 +22,10 @@ export interface ValueDescription {
 const labelled = (all: readonly Annotation[], ...roles: readonly RegExp[]): Annotation[] =>
   all.filter(({ label }) => roles.some((role) => says(role, label)))
 
-/** Returns the unit that an annotation states for the values. The unit in `Limit: 30 kW` belongs to another number. */
+/**
+ * Returns the unit that an annotation states for the values. A unit that belongs to a number in the annotation itself,
+ * as in `Limit: 30 kW`, is ignored.
+ */
 function unitStated({ label, text }: Annotation): string | undefined {
   if (says(LABELS.unit, label)) return unitIn(text) ?? (/\d/.test(text) ? undefined : text)
   if (
@@ -100,10 +103,13 @@ export function refuseOtherQuantity({ titles, rows, remarks }: ValueDescription,
   throw badTable(`the values may or may not include the factor ${quoted(stated.text)}`, remedy, stated.line)
 }
 
-/** Without a label, these words mostly describe the file and not the direction of the energy, as in "Exported on". */
+/**
+ * Direction words that are ignored in unlabelled text, where they usually describe the file and not the energy, as in
+ * "Exported on".
+ */
 const WORDS_ABOUT_FILE = /\w{0,30}(?:[eë]xport|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
 
-/** Within a phrase, these words are often part of a name, as in "Solar Plus" or "CSV export". */
+/** Direction words that are ignored in a phrase that may be a name, such as "Solar Plus" or "CSV export". */
 const WORDS_IN_NAMES = /\b(?:solar|pv|lieferung|out|output|sent|(?<=(?:usage|consumption|data|csv) )export)\b/gi
 
 /**

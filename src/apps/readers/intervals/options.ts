@@ -30,7 +30,7 @@ export interface IntervalOptions {
   readonly factor?: string | undefined
   /** Whether a timestamp marks the `start` or the `end` of its interval. */
   readonly times?: string | undefined
-  /** `intervals`, or `register` for cumulative readings. */
+  /** The kind of values: `intervals` if each covers its own interval, or `register` for cumulative readings. */
   readonly values?: string | undefined
   /** The length of an interval: the number of minutes from one row to the next. */
   readonly minutes?: string | undefined

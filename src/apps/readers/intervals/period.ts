@@ -5,8 +5,8 @@ import type { ParsedOptions } from './options.js'
 import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type TimedRow } from './timeline.js'
 
 /**
- * Selects the rows between `--from` and `--until`, and checks that they form consecutive intervals that one result can
- * cover.
+ * Selects the rows between `--from` and `--until`, and checks that their intervals are consecutive and do not exceed
+ * the number allowed in one measurement result.
  */
 
 /**
@@ -67,7 +67,8 @@ export function refusePartialInterval(startMs: number, steps: number, minutes: n
 }
 
 /**
- * Rejects a table that repeats its times for several meters or kinds, and reports the column that distinguishes them.
+ * Rejects a table that repeats each time for several meters or kinds of value. The error names the column that
+ * distinguishes the rows.
  */
 export function refuseMixedRows(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))

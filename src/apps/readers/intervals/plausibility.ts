@@ -21,7 +21,7 @@ export const firstFall = (values: readonly Value[]): Value | undefined =>
 
 /** Returns whether the values look like a register, allowing for plateaus, dips, meter exchanges and daily resets. */
 export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes: number): boolean {
-  // Loggers write 0 when they miss a reading.
+  // Skip zeros, which loggers write when they miss a reading.
   const levels = inKiloUnits(values, unit).filter((it) => it > 0)
   const steps = stepsOf(levels)
   const rises = steps.filter((it) => it > 0).length

@@ -80,8 +80,8 @@ function columnsOf(table: Table): Column[] {
   const sample = rows.slice(0, SAMPLE_ROWS)
   const found = header.flatMap((title, index) => {
     const written = sample.map((row) => row.cells[index] ?? '')
-    // A meter number or a reading can look like a numeric timestamp. So decode a column only if its title suggests a
-    // time or it is a varying first column, and the title has no unit.
+    // A meter number or a reading can look like a numeric timestamp. So a column is decoded only if its title suggests
+    // a time, or if it is the first column and its values vary. A column with a unit in its title is never decoded.
     const isCoded =
       written.some(isCodedTime) &&
       (says(TIME, title) || (index === 0 && new Set(written).size > 2)) &&
@@ -166,7 +166,11 @@ export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): 
   return items.some(isBetter) ? items.filter(isBetter) : items
 }
 
-/** Returns the indexes of all columns that have dates or times. @throws EtalonError `cli/bad-table` */
+/**
+ * Returns the indexes of all columns that have dates or times, followed by the index of the column of interval numbers,
+ * which is -1 if there is none.
+ * @throws EtalonError `cli/bad-table`
+ */
 export function timeColumnsOf(table: Table): number[] {
   const all = columnsOf(table)
   const numbered = numberedColumn(table)

@@ -11,7 +11,10 @@ export interface WrittenTime {
   readonly text: string
   /** The local wall-clock time, in ms (see table/zones.ts). */
   readonly local: number
-  /** Offset from UTC in ms, if the cell or its title states one. */
+  /**
+   * Offset from UTC in ms, if it is known: stated in the cell or its title, or taken from the time zone for a time that
+   * already identifies an instant, such as a Unix time.
+   */
   readonly offset: number | undefined
 }
 

@@ -74,7 +74,10 @@ export const isPowerText = (text: string): boolean =>
 const NOT_ACTIVE = anyOf(
   'rea[ckt]?ti[vfe] blind(?!e) scheinl scheina ap?parent indu[ck]ti [ck]apa[cz]iti <[km]?va(?:r|rh|h)>',
 )
-/** Returns whether a text names a quantity other than active energy or power. */
+/**
+ * Returns whether a text names an electrical quantity other than active energy or power, such as reactive or apparent
+ * energy.
+ */
 export const isNotActive = (text: string): boolean =>
   says(NOT_ACTIVE, text) || ((obisIn(text)[0] ?? 0) > 2 && (obisIn(text)[0] ?? 0) < 15)
 

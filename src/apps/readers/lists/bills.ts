@@ -154,12 +154,16 @@ function billOf(
     serial: cell('serial') || undefined,
     user: cell('user') || CARD_ID.exec(cell('tag'))?.[0],
     outlet: cell('outlet') || meter.outlet,
-    // A time may also be written as 10.45, 202603011045 or milliseconds.
+    // Besides 10:45, recognize a time of day written as 10.45, as part of 202603011045, or as part of a Unix time in
+    // milliseconds.
     isOfDays: ![cell('from'), cell('end')].some((it) => /\d:\d|\d{8}\D?\d{4}|\d\d \d\d?\.\d\d/.test(it)),
   }
 }
 
-/** Returns the billed energy, or else the difference between the stop and start values, which OCPP gives in Wh. */
+/**
+ * Returns the energy in the `billed` column. Without that column, returns the stop value minus the start value. Those
+ * default to Wh, as in OCPP.
+ */
 function energyOf(list: ListFile, row: Row, mark: DecimalMark | undefined): Amount | Problem {
   const read = (field: Field, what: string, usualUnit: string): Amount | Problem => {
     const amount = amountOf(

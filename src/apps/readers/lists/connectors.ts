@@ -7,7 +7,7 @@ import { openList } from './list-file.js'
 
 export interface ConnectedMeter {
   readonly instrument: string
-  /** Set if the meter's key signs for several connectors. */
+  /** The connector number, set only if the meter's key signs for several connectors. */
   readonly outlet?: string | undefined
 }
 

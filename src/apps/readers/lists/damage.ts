@@ -53,7 +53,7 @@ export const hasAllDigits = (cell: string): boolean => /^[1-9]\d{14}0*[1-9]\d*$/
 
 /**
  * Returns why an id or serial number appears to have been auto-converted by a spreadsheet, or `undefined` if it does
- * not. A few genuine values look as if they had been converted.
+ * not. This is a heuristic, so it also flags a few genuine values.
  * @param keepsDigits whether another cell shows that the column preserves long numbers
  */
 export function conversionOf(cell: string, keepsDigits: boolean): string | undefined {

@@ -19,7 +19,10 @@ export interface MeterListOptions {
   readonly verbatim?: readonly string[]
   /** The workbook sheet or ZIP entry to read, if there are several. */
   readonly part?: string
-  /** Called for each line that is not a data row, such as a heading or a comment. */
+  /**
+   * Called for each line that is skipped because it is not data, such as a heading or a comment. Empty lines and the
+   * header row are not reported.
+   */
   readonly onDropped?: (line: number, reason: string) => void
 }
 

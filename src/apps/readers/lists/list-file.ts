@@ -13,8 +13,8 @@ import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
  */
 export const LIST_ROWS_MAX = 1_048_576
 /**
- * Number of state keys that a list's dry run remembers.
- * @limit keys: It forgets the older half, including those rows' changes.
+ * Number of state keys that the dry run of a list keeps in memory.
+ * @limit keys: The older half is dropped, with any changes that earlier rows made to them.
  */
 export const DRY_RUN_KEYS_MAX = 65_536
 
@@ -113,7 +113,7 @@ export type Defaults = Readonly<Partial<Record<Field, string | undefined>>>
 export interface Fields {
   /** Fields that are detected by their column titles. */
   readonly found: readonly Field[]
-  /** Fields that are read only if `--column` maps them. */
+  /** Fields that are read only if `--column` maps them or a `lastResort` pattern matches. */
   readonly named?: readonly Field[]
   /** The header row must contain at least one of these fields. Defaults to `instrument`. */
   readonly keys?: readonly Field[]

@@ -27,8 +27,8 @@ const MONTHS =
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
 /**
- * Denmark and Finland write times as `13.45` after a date. Without a date, `13.45` is a number, so `readClock` rejects
- * it.
+ * Matches a time of day written as `13.45` after a date, as in Denmark and Finland. On its own, `13.45` is a number, so
+ * the pattern excludes the dummy date 1970-01-01 that `readClock` prepends.
  */
 const DOTTED_CLOCK = /(?<=\d\d )(?<!^1970-01-01 )\d\d?\.\d\d(?:\.\d\d)?$/
 const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d)(?::?(\d\d))?|Z|GMT|UTC)/

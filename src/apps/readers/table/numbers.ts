@@ -12,7 +12,10 @@ export const VALUE_LENGTH_MAX = 64
 
 const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i
 
-/** Returns whether a cell is empty, has a placeholder such as `-` or `N/A`, or is covered by a merged number. */
+/**
+ * Returns whether a cell is empty, has a placeholder such as `-` or `N/A`, or is the continuation of a merged cell that
+ * holds a number.
+ */
 export const isBlank = (cell: string): boolean => NO_VALUE.test(cell) || cell === MERGED_NUMBER
 
 const SPREADSHEET_ERROR =

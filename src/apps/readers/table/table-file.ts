@@ -23,8 +23,8 @@ import {
 } from './records.js'
 
 /**
- * Streams a table of any size from its file in chunks, in as many passes as needed. It yields the same rows as
- * `rowsOf`.
+ * Streams a text table of any size from its file in chunks, in as many passes as needed. A table inside a workbook or
+ * archive is limited in size, and is held in memory. The rows are the same as those of `rowsOf`.
  */
 
 /** Chunk size for reading. The separator is detected from the first chunk. */

@@ -102,8 +102,8 @@ const isValue = (cell: string): boolean =>
   possibleNumbers(cell.replace(/%$/, '').trim()).length > 0 || readDateInAnyOrder(cell) !== undefined
 
 /**
- * Returns the likely header: the first row that has no numbers or dates and is as wide as the data rows. Rows with an
- * expected title are preferred.
+ * Returns the likely header: of the rows without numbers or dates, the first that is as wide as the data rows, or else
+ * the widest. In a tie, a row with an expected title is preferred, and then one that is not a comment.
  */
 function headerOf(head: readonly Row[], isExpected: (title: string) => boolean): Row | undefined {
   const data = head.filter(({ cells }) => cells.some(isValue))

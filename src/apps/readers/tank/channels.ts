@@ -148,7 +148,10 @@ export function levelChannel<T extends Quantity>(channels: readonly T[], option 
   return best[0]
 }
 
-/** Returns the last column, unless its title names another quantity. */
+/**
+ * Returns the last column, or `undefined` if its title names a quantity other than the level or the log has the long
+ * layout.
+ */
 export function lastChannel(channels: readonly Channel[]): Channel | undefined {
   const last = channels.at(-1)
   const isWide = last?.index === channels.length - 1 && last.rows === channels[0]?.rows
@@ -193,7 +196,10 @@ function usualName(rows: readonly Row[], index: number): string | undefined {
   return isUsual && isName ? usual : undefined
 }
 
-/** Returns a message if a column's usual value changes across a rise, which suggests a change of vehicle. */
+/**
+ * Returns a warning if a column's usual value differs before and after a rise in the fuel level, which suggests a
+ * change of vehicle.
+ */
 export function otherVehicleIn(
   { header }: Table,
   level: string,

@@ -22,8 +22,8 @@ const SHOWN_ROWS = 'Use rows that `etalon fuel read` shows.'
 const ROWS = /^(\d{1,9})-(\d{1,9}),(\d{1,9})-(\d{1,9})$/
 
 /**
- * Measures the refuel between two ranges of rows, such as `1-60,300-360`. Row 1 is the line after the first line that
- * is not empty, whether that is the header or a title.
+ * Measures the refuel between two ranges of rows, such as `1-60,300-360`. The first non-empty line of the file is row
+ * 0, whether it is the header or a title.
  */
 export function refuelInRows(text: string, rows: string, options: TankLogOptions): RefuelLevels {
   const bad = (why: string, remedy = 'Write two ranges of rows, such as 1-60,300-360.') =>
@@ -90,8 +90,8 @@ export function refuelInRows(text: string, rows: string, options: TankLogOptions
 }
 
 /**
- * Returns `undefined` if `read` throws an `EtalonError`. With `--rows`, the table may be irregular and its times may be
- * out of order.
+ * Runs `read`, and returns `undefined` if it throws an `EtalonError`. Such errors are tolerated because `--rows` must
+ * also work on an irregular table, or one whose times are out of order.
  */
 function unlessRefused<Result>(read: () => Result): Result | undefined {
   try {

@@ -11,10 +11,7 @@ import { type LogContext, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } f
 const EMPTYING_MS = 2 * 3_600_000
 /** Two levels count as the same if they differ by at most this fraction of the tank. */
 const SAME_SHARE = 0.02
-/**
- * Two levels still agree if they differ by at most this fraction of the tank, because sloshing can explain the
- * difference.
- */
+/** Largest difference between two levels that sloshing can explain, as a fraction of the tank. */
 const AGREEING_SHARE = 0.05
 
 const PARKED = 'fixed value while the ignition is off'

@@ -108,8 +108,9 @@ function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -
 }
 
 /**
- * Chooses the index at which a rise begins or ends. Noise can make a rise seem longer than it is, so this returns
- * `jump` if the level is flat between the two candidate indexes, and `settled` otherwise.
+ * Chooses the index at which a rise begins or ends, from two candidates: `jump`, where the rise was detected, and
+ * `settled`, where the level stops changing. Noise can make a rise seem longer than it is, so `jump` is chosen if the
+ * level is flat between the two.
  */
 function edgeOfRise(levels: readonly number[], settled: number, jump: number): number {
   const between = levels.slice(Math.min(settled, jump), Math.max(settled, jump) + 1)

@@ -24,8 +24,8 @@ export interface TankRefuel {
   /** Refuelled volume. If the levels are fractions of the tank, this requires the capacity. */
   readonly volumeMicrolitre: number | null
   /**
-   * Set if the samples show that the vehicle was moving: a falling level, a running odometer or driving speed. The
-   * refuel then does not count as `stationary`.
+   * Set if the samples show that the vehicle was moving: a falling or sloshing level, a running odometer, or driving
+   * speed. The refuel then does not count as `stationary`.
    */
   readonly moving?: true
 }
@@ -40,7 +40,10 @@ export interface TankLog {
   readonly samples: number
   /** Refuels with a known volume, oldest first. */
   readonly refuels: readonly TankRefuel[]
-  /** The lines without a level, and the rises whose volume could not be determined. */
+  /**
+   * The lines without a usable level, including those whose level is implausible, and the rises whose volume could not
+   * be determined.
+   */
   readonly dropped: readonly DroppedLines[]
   /** Assumptions and corrections. Show them to the user. */
   readonly notes: readonly string[]

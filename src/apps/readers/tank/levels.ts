@@ -48,8 +48,8 @@ export function toPpmOfTank(path: string, levels: RefuelLevels, tankMicrolitre: 
 const HEAD_LENGTH = 2_048
 
 /**
- * Returns the possible values of the first date in a log, in ms since 1970. Apps that log elapsed seconds put the start
- * of the trip above the header.
+ * Returns the possible values of the first date near the top of a log, in ms since 1970. This gives a date to logs that
+ * count only elapsed seconds, because such apps write the start of the trip above the header.
  */
 function firstDateIn(text: string): number[] {
   const [date = ''] =

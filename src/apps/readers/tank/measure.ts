@@ -17,8 +17,8 @@ import { type SideMotion, sideLevel } from './side-level.js'
  */
 export const UNSEEN_SHARE_MAX = 0.01
 /**
- * Length of a gap in a log during a refuel. It does not apply if the distance shows that the vehicle was stationary, or
- * if all of the log's steps are that long.
+ * Length of a gap in a log during a refuel. It does not apply if the log shows the distance driven in the gap, or if
+ * the nearby samples are about as far apart.
  * @limit ms: The refuel is dropped.
  */
 export const PAUSE_MS_MAX = 900_000

@@ -16,7 +16,7 @@ import type { Timeline } from './timeline.js'
  */
 export const RISE_SHARE_MIN = 0.1
 /**
- * Minimum number of samples on each side of a refuel in a log.
+ * Minimum number of steady samples on each side of a refuel in a log.
  * @limit samples: The refuel is not detected.
  */
 export const SIDE_SAMPLES_MIN = 3

@@ -23,7 +23,7 @@ export interface Timeline {
   momentsOf(sample: Sample): number[]
   /**
    * Returns the longest gap between consecutive samples in a range, or `undefined` if fewer than two of them have a
-   * time or the clock restarts.
+   * time or the time goes backwards. If the log has only times of day, a step back counts as passing midnight instead.
    */
   longestStepMs(earlier: Sample, later: Sample): number | undefined
 }

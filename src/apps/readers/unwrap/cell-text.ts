@@ -3,7 +3,7 @@ import { DAY_MS } from '../../../base/units.js'
 
 /**
  * Formats a workbook's numbers as locale-independent text. A cell's format determines whether its number is a date, an
- * id or a quantity. The format's decimal places are ignored, so that no digit is lost.
+ * id or a quantity. A quantity keeps up to `PLACES` decimal places, even if its format shows fewer.
  */
 
 export type NumberText = (value: number) => string

@@ -29,7 +29,7 @@ const isTitle = (cell: string | undefined): boolean => /^"?[\p{L}([%]/u.test(cel
 
 /**
  * Copies the value of merged cells down into each non-empty row that they cover. Only the title of a column group is
- * also copied to the right.
+ * also copied to the right. A number is not repeated: the cells below it get `MERGED_NUMBER` instead.
  * @param rows the rows of a sheet, as a sparse array without the empty ones
  * @param spend called with the length of each string that is added
  */

@@ -23,7 +23,7 @@ export interface Part {
   readonly name: string
   /** Other spellings of the name, by which the part can be chosen. */
   readonly aliases?: readonly string[]
-  /** @throws Refusal, or any error of a library if the part is damaged */
+  /** @throws Refusal, or whatever error the underlying library throws for a damaged part */
   read(): Promise<Uint8Array>
 }
 

@@ -6,9 +6,10 @@ import { type Estimate, sumOf } from '../statistics.js'
 import type { Loop } from './loops.js'
 
 /**
- * Estimates a station's deviation from conservation of fuel. Over a loop,
+ * Estimates a station's deviation from a fuel balance: a vehicle burns exactly the fuel that it receives. A loop runs
+ * from one refuel at the station to the vehicle's next refuel there (see loops.ts). Over a loop,
  *
- *     burnt = vehicle's gain × (all litres billed + error × litres billed at the station)
+ * `burnt = vehicle's gain × (all litres billed + error × litres billed at the station)`
  *
  * so a shortage stands out in short loops, and is diluted in long ones. The station's litres also depend on how full
  * the tank got, which would bias least squares. The fit therefore uses 1 / refuels as an instrumental variable.
@@ -22,7 +23,10 @@ export interface Balance extends Estimate {
   readonly vehicles: number
 }
 
-/** A loop, centred within its vehicle. Volumes are in units of the vehicle's mean refuel. */
+/**
+ * A loop as a data point for the fit, centred on the mean of its vehicle's loops. Volumes are in units of the vehicle's
+ * mean refuel.
+ */
 interface Point {
   readonly loop: Loop
   readonly volume: number
@@ -46,7 +50,8 @@ const FREEDOM_MIN = 4
 const RATIO_MIN = 0.25
 
 /**
- * Returns the balance of one station and product, or `undefined` if too few vehicles have loops of different lengths.
+ * Returns the balance of one station and product. Returns `undefined` if too few vehicles have loops of different
+ * lengths, or if their loops are too few or too uninformative for a fit.
  * @param loops in chronological order for each vehicle
  */
 export function balanceOf(loops: readonly Loop[], method: ConsumptionMethod): Balance | undefined {

@@ -84,8 +84,9 @@ const resultFrom = ({ place, product }: StationResult, balance: Balance): Statio
   resultOf({ ...balance, place, product }, balance.method)
 
 /**
- * Returns the comparison or its balance, whichever gives lower odds of a shortage. Any contrast is dropped, because a
- * balance cannot confirm it.
+ * Handles a result that needs a balance: returns the comparison or the balance, whichever gives lower odds of a
+ * shortage. If there is no balance, the comparison's uncertainty is raised instead. The result's `contrast` is dropped,
+ * because a balance cannot confirm it.
  */
 function requireBalance(compared: StationResult, balances: readonly Balance[]): Candidate {
   const { method, deviationPpm, uncertaintyPpm } = compared
