@@ -78,7 +78,7 @@ if (isCampaign)
     expect(printed.setup).toBe('')
   })
 
-describe.each(WAYS)('the package %s', (way) => {
+describe.each(WAYS)('the package installed %s', (way) => {
   let here: Installation
   let up: Running
   let url: string
@@ -95,7 +95,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await up?.stop()).toBe(0)
   })
 
-  it("is installed as a separate copy, with the checkout's version", async () => {
+  it("is a copy rather than a symlink, and has the checkout's version", async () => {
     expect(lstatSync(here.home).isDirectory()).toBe(true)
     expect(await etalon('--version')).toContain(version)
   })
@@ -165,10 +165,10 @@ describe.each(WAYS)('the package %s', (way) => {
   // Programs cannot import a global package.
   if (way === 'from git with -g') return
 
-  describe("with the README's counter", () => {
+  describe("supports the README's counter example:", () => {
     const counter = programIn('README.md', 'mjs')
 
-    it('runs the counter, whose source has at most 15 lines', async () => {
+    it('the example runs, and has at most 15 lines', async () => {
       expect(counter.trimEnd().split('\n').length).toBeLessThanOrEqual(15)
       writeFileSync(join(here.app, 'counter.mjs'), counter)
       expect(await run(here.app, node, 'counter.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
@@ -176,7 +176,7 @@ describe.each(WAYS)('the package %s', (way) => {
 
     // One run of the compiler checks both files, because each run takes seconds.
     it.each(['false', 'true'])(
-      'compiles the counter, and rejects a wrong argument at compile time (noUncheckedIndexedAccess: %s)',
+      'the example compiles, and a wrong argument is a type error (noUncheckedIndexedAccess: %s)',
       async (isChecked) => {
         writeFileSync(join(here.app, 'counter.ts'), counter)
         writeFileSync(join(here.app, 'wrong.ts'), counter.replace('{ by: 2 }', "{ by: '2' }"))
@@ -217,7 +217,7 @@ describe.each(WAYS)('the package %s', (way) => {
     },
   )
 
-  describe.each(testedSince('26fc2e1'))('with the programs of %s', (release) => {
+  describe.each(testedSince('26fc2e1'))('supports the programs of release %s:', (release) => {
     const home = (path = ''): string => join(here.app, `programs-${release}`, path)
     // Since 0.5.0, the README starts a network of its own, and the how-to has the program that embeds a replica.
     const hasCounter = release !== '26fc2e1'
@@ -237,7 +237,7 @@ describe.each(WAYS)('the package %s', (way) => {
           ['how-to.mjs', 'nmi', 'SIGTERM'],
         ]
     it.each([...embedding, ['embedded-node.mjs', '', 'SIGTERM'] as const])(
-      'embeds a replica with %s',
+      '%s runs an embedded replica',
       async (program, cwd, signal) => {
         const embedded = await start(home(cwd), /./, node, home(program), '.')
         onTestFinished(async () => void (await embedded.stop()))
@@ -255,11 +255,11 @@ describe.each(WAYS)('the package %s', (way) => {
     )
 
     if (hasCounter) {
-      it("runs the counter from that release's README", async () => {
+      it("the README's counter example runs", async () => {
         expect(await run(home(), node, 'readme.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
       })
 
-      it.each(['own-contract/upgrade.ts', 'taximeter/algorithm.ts'])('builds the source %s', async (path) => {
+      it.each(['own-contract/upgrade.ts', 'taximeter/algorithm.ts'])('%s builds', async (path) => {
         // The taximeter imports decimal.js, which its author installs.
         cpSync('node_modules/decimal.js', home('node_modules/decimal.js'), { recursive: true })
         const built = await run(home(), here.bin, 'code', 'build', path, '--out', 'built.js')
@@ -267,7 +267,7 @@ describe.each(WAYS)('the package %s', (way) => {
       })
     }
 
-    it('compiles the custom contract as released, passes its tests, and runs it as a module', async () => {
+    it('the custom contract compiles unchanged, passes its tests, and runs as a module', async () => {
       const project = home('own-contract')
       const types = ['--typeRoots', resolve('node_modules/@types')]
       await run(project, node, resolve('node_modules/typescript/bin/tsc'), ...types)
@@ -290,12 +290,12 @@ describe.each(WAYS)('the package %s', (way) => {
   if (!isCampaign) return
 
   // The releases from 1e5742b to 26fc2e1 have the same code for these.
-  describe('with the remaining example programs from earlier releases', () => {
+  describe('supports the older example programs:', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 
     beforeAll(() => cpSync(join(at('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))
 
-    it('registers a refuel', async () => {
+    it('fuel-app.mjs registers a refuel', async () => {
       const submit = (organization: string, method: string, args: object) =>
         etalon(
           'tx',
@@ -313,7 +313,7 @@ describe.each(WAYS)('the package %s', (way) => {
       expect(await example('fuel-app.mjs')).toContain('measured 29.75 L at market-1: counted')
     })
 
-    it('compiles all of them, and runs their custom contract in an embedded node', async () => {
+    it('they all compile, and their custom contract runs in an embedded node', async () => {
       const compile = [
         '-p',
         'examples',

@@ -72,7 +72,7 @@ describe("a replica's admission queue", () => {
     expect(admission.refusal('new', 1_023)).toBeUndefined()
   })
 
-  it('releases the capacity reserved for retries once the refused clients have gone elsewhere', () => {
+  it('releases the capacity reserved for retries if the refused clients do not come back', () => {
     admission.refusal('first', 1_024)
     work(10, 1)
     expect(admission.refusal('new', 1_023)).toBeUndefined()

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Ages } from '../../src/replica/status/ages.js'
 
-it('the ages of the view and the key appear once backfill brings their headers', () => {
+it('the ages of the current view and consensus key are unknown until backfill has fetched the relevant headers', () => {
   const headers = new Map()
   const context = { self: 0, views: { current: { from: 21 }, keySince: () => 11 } }
   const ages = new Ages(context, { ledger: { header: (height) => headers.get(height) } })

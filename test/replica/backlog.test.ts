@@ -86,7 +86,7 @@ describe('the backlog', () => {
     expect([seen.denied, seen.warnings]).toEqual([[1], [{ queued: 2 }]])
   })
 
-  it('refuses even an empty transaction once the share of its connection is full', () => {
+  it('refuses even an empty transaction once its connection has used up its share of the backlog', () => {
     const { backlog, seen, add } = backlogOf(0)
     const fitting = Math.floor(BACKLOG_BYTES_MAX / 3 / 1_024)
     add([...Array(fitting + 1).keys()], undefined, new Uint8Array(0))
@@ -108,7 +108,7 @@ describe('an overloaded replica', () => {
   }
   const placeOf = ({ block, index }) => block.sealed.header.height * 10_000 + index
 
-  it('keeps a burst in order, and lets other clients overtake it', async () => {
+  it("keeps one client's burst in order, and lets other clients overtake the burst", async () => {
     const { replica, encode, submit, outcomes } = await overloaded(1_100)
     expect(replica.status()).toMatchObject({ waiting: 1_024, queued: 76 })
     const queued = submit(await encode('other'), { client: 'other', address: 'a' })

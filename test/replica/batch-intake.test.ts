@@ -98,8 +98,8 @@ it('P3: a peer is charged less for forwarding a batch than for authoring it', ()
   expect(paid.get(VICTIM)).toBeLessThan(paid.get(FLOOD) ?? 0)
 })
 
-describe('P2: batches from peers', () => {
-  it('that a proposal references are queued up to 8 MiB per forwarding peer', () => {
+describe('P2: the batch intake', () => {
+  it('queues up to 8 MiB per forwarding peer for batches that a proposal references', () => {
     const { one, give, named } = intake()
     const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
     for (const { digest } of batches) named.add(digest)
@@ -109,7 +109,7 @@ describe('P2: batches from peers', () => {
     expect(batches.filter(({ digest }) => one.isUnderWay(digest))).toHaveLength(64)
   })
 
-  it("are verified lane by lane, so however much one author sends, another author's next batch starts immediately", async () => {
+  it("starts verifying an author's batch immediately, even while another author floods it", async () => {
     const { begun, give } = intake()
     for (let number = 1; number <= 12; number++) void give(full(FLOOD, number))
     expect(begun.map(({ lane }) => lane)).toEqual([FLOOD, FLOOD])
@@ -117,7 +117,7 @@ describe('P2: batches from peers', () => {
     expect(begun.at(-1)).toMatchObject({ lane: VICTIM, number: 1 })
   })
 
-  it.each([0, 3, 6])('in lane %i wait for at most two batches from each flooded lane', async (lane) => {
+  it.each([0, 3, 6])('starts verifying a batch in lane %i after at most as many further batches as there are flooded lanes', async (lane) => {
     const { begun, give, end } = intake()
     const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
     for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
@@ -128,7 +128,7 @@ describe('P2: batches from peers', () => {
     expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
   })
 
-  it('pause reads from their author if it is too far ahead, but not reads from other peers', async () => {
+  it('pauses reads from an author who is too far ahead, but not from other peers', async () => {
     const { begun, give, end } = intake()
     const held: (void | Promise<void>)[] = []
     for (let number = 1; held.at(-1) === undefined; number++) {
@@ -146,7 +146,7 @@ describe('P2: batches from peers', () => {
     expect(goesOn).toBe(true)
   })
 
-  it('are dropped if they are relayed for a lane that is too far ahead, unless a proposal names them', () => {
+  it('drops a forwarded batch whose lane is too far ahead, unless a proposal references that batch', () => {
     const { one, give, named } = intake()
     for (let number = 1; number <= 18; number++) void give(full(FLOOD, number))
     const [left, wanted] = [full(FLOOD, 50), full(FLOOD, 51)]
@@ -156,14 +156,14 @@ describe('P2: batches from peers', () => {
     expect([left, wanted].map(({ digest }) => one.isUnderWay(digest))).toEqual([false, true])
   })
 
-  it('are verified in lane order', async () => {
+  it('verifies batches in lane order', async () => {
     const { begun, give, end } = intake()
     for (const number of [1, 2, 9, 4, 7, 3]) void give(full(FLOOD, number))
     for (let i = 0; i < 6; i++) await end(begun[i] ?? expect.fail('nothing under way'))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3, 4, 7, 9])
   })
 
-  it('are verified only once, however often they arrive and from whichever peer', async () => {
+  it('verifies a batch only once, however often it arrives and from whichever peer', async () => {
     const { begun, give, end, taken } = intake()
     const batch = full(FLOOD, 1)
     void give(batch)
@@ -175,7 +175,7 @@ describe('P2: batches from peers', () => {
     expect(taken).toEqual([batch.digest, batch.digest])
   })
 
-  it("are remembered if they are invalid, and their author's other queued batches are dropped", async () => {
+  it("remembers an invalid batch, and drops its author's other queued batches", async () => {
     const { begun, accused, give, end, one, opened } = intake()
     const batches = [1, 2, 3, 4].map((number) => full(FLOOD, number))
     for (const batch of batches) void give(batch)
@@ -189,7 +189,7 @@ describe('P2: batches from peers', () => {
     expect(opened()).toBe(before)
   })
 
-  it('are rejected if their view has ended', async () => {
+  it('discards a batch if the view ends during its verification', async () => {
     const { give, end, taken, view } = intake()
     const batch = full(FLOOD, 1)
     void give(batch)
@@ -221,7 +221,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
   })
 
-  it('are no longer skipped once the core has caught up to the first skipped batch, even though that batch is still missing', () => {
+  it('are no longer skipped once the core has all batches before the first skipped one', () => {
     const { begun, give, held } = intake()
     for (const number of [5, 6]) void give(signed(number))
     Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })

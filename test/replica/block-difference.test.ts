@@ -24,8 +24,8 @@ const compare = (own: ExecutedBlock, peer: ExecutedBlock) =>
 
 const ROOT = 'ab'.repeat(32)
 
-describe('the report on the first difference between two blocks', () => {
-  it('names the header field, the transaction and the lowest state key, regardless of the order of the changes', () => {
+describe('the block difference report', () => {
+  it('names the first header field, transaction and state key that differ, regardless of the order of the changes', () => {
     const own = block({}, [change('c', '1'), change('b', '1'), change('a', '1')])
     const peer = block(
       { receiptRoot: ROOT, stateRoot: ROOT },

@@ -116,7 +116,7 @@ describe('T6: downloading blocks', () => {
     [100, 3],
     [1_000, 8],
     [100_000, 64],
-  ])('converges, on a link of %i bytes per ms, to %i blocks per request', (bytesPerMs, count) => {
+  ])('adapts to a link of %i bytes per ms by requesting %i blocks at a time', (bytesPerMs, count) => {
     const test = new Downloading([{ bytesPerMs }], 200)
     test.run()
     const { from, to } = test.asked.at(-1) ?? expect.fail()
@@ -167,7 +167,7 @@ describe('T6: downloading blocks', () => {
     expect(test.run()).toBeLessThan(10_000)
   })
 
-  it('discards later blocks that it did not request from that peer', () => {
+  it('discards blocks that a peer sends ahead without being asked for them', () => {
     const test = new Downloading([GOOD], 8)
     test.step()
     for (const peer of [0, 3]) test.download.onReply(peer, recordsOf(5, 8), 1_000)

@@ -180,7 +180,7 @@ describe('speculative blocks', () => {
     expect(tip()).toBe(0)
   })
 
-  it('are never executed without a batch or above a gap', async () => {
+  it('are not executed if one of their batches or the previous block is missing', async () => {
     const batch = { digest: 'ab'.repeat(32), transactions: [], bytes: new Uint8Array(1) } as unknown as Batch
     const value = makeValue(sha256, 1, [batch.digest])
     chain.execute({ kind: 'execute', token: ++token, height: 1, value })
@@ -194,7 +194,7 @@ describe('speculative blocks', () => {
 })
 
 describe('a certificate', () => {
-  it('finalizes all lower blocks in order, and they are written together', async () => {
+  it('finalizes all blocks up to its height in order, and causes them to be written together', async () => {
     const values = [valueAt(1), valueAt(2), valueAt(3), valueAt(4)]
     const blocks = await peerBlocks(values)
     await run(1, values)
@@ -240,7 +240,7 @@ describe('a certificate', () => {
   })
 })
 
-describe('blocks that become final right after a write', () => {
+describe('final blocks whose write is deferred', () => {
   const values = [1, 2, 3, 4, 5, 6].map(valueAt)
   const writes = () => told.filter((line) => line.startsWith('written'))
   let blocks: CarriedBlock[]
@@ -293,8 +293,8 @@ describe('blocks that become final right after a write', () => {
   })
 })
 
-describe("a peer's blocks", () => {
-  it('replace speculative blocks that have different values, and keep identical ones', async () => {
+describe('the chain', () => {
+  it("replaces speculative blocks with a peer's final blocks if their values differ, and keeps them otherwise", async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks([a, b, c])
     await run(1, [a, valueAt(9), c])
@@ -308,7 +308,7 @@ describe("a peer's blocks", () => {
     expect(failure).toBeUndefined()
   })
 
-  it('stop the replica if the same value on the same chain produced a different header locally', async () => {
+  it("stops the replica if a peer's final block has the same value as the local block but a different header", async () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values, 'two')
     await run(1, values.slice(0, 1))
@@ -319,7 +319,7 @@ describe("a peer's blocks", () => {
     expect([chain.final, tip()]).toEqual([0, 0])
   })
 
-  it('are ignored if they have an invalid certificate, or belong to another chain or view', async () => {
+  it("ignores a peer's blocks if they have an invalid certificate, belong to another view, or follow a gap", async () => {
     const blocks = await peerBlocks([valueAt(1), valueAt(2)])
     const certificate = certify(blocks[1])
     chain.adopt({ segments: [{ blocks, certificate: { ...certificate, signatures: [] } }] })
@@ -332,7 +332,7 @@ describe("a peer's blocks", () => {
     await until(() => tip() === 2, 'the true ones')
   })
 
-  it('that this replica has executed only speculatively are rolled back at the end of a view', async () => {
+  it('rolls back its speculative blocks at the end of a view, and keeps the final ones', async () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values)
     await run(1, values)

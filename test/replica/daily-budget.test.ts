@@ -28,7 +28,7 @@ function budgetOf(used, { dailyBytesMax = 1_000, count = new DayCount() } = {}) 
   return { budget, warn, add, accepts: (it, nowMs = NOON) => budget.refusal(it, nowMs) === undefined }
 }
 
-it('the daily budget warns once at 80 % and once at 100 %, and then refuses only that organization until midnight UTC', () => {
+it('the daily budget warns once each at 80 % and 100 %, then refuses the over-budget organization until midnight UTC', () => {
   const { budget, warn, add, accepts } = budgetOf(799)
   expect(warn).not.toHaveBeenCalled()
   add(2, 1)
@@ -44,7 +44,7 @@ it('the daily budget warns once at 80 % and once at 100 %, and then refuses only
   expect(budget.status(MIDNIGHT)?.bytes).toEqual({ a: 7 })
 })
 
-it('the daily budget has no limit by default', () => {
+it('the daily budget imposes no limit if dailyBytesMax is 0', () => {
   const { budget, warn, accepts } = budgetOf(1e12, { dailyBytesMax: 0 })
   expect([accepts(call('logbook.append')), budget.status(NOON), warn.mock.calls]).toEqual([true, undefined, []])
 })

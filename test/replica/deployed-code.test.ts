@@ -37,7 +37,7 @@ it('N1: no call is skipped even if the pending calls to deployed code cost four 
   expect(outcomes.map((outcome) => ('code' in outcome ? outcome.code : outcome.kind))).toEqual(Array(20).fill('final'))
 })
 
-it("a replica admits each organization's deployed-code calls up to a quarter of the block cost limit, and admits more once those are final", async () => {
+it("a replica limits each organization's pending calls to deployed code to a quarter of the block cost limit", async () => {
   await start()
   for (const other of [1, 2, 3]) network.network.disconnect(0, other)
   const [first, ofOther] = [burn(0, 1), burn(0, 2)]

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { DiskWatchdog } from '../../src/replica/maintenance/disk-watchdog.js'
 
-it('the disk watchdog logs a hung operation once even if later operations finish, and logs a recovery even if the hung operation ends in an error', async () => {
+it('the disk watchdog logs a hung operation once, and logs a recovery when that operation ends, even with an error', async () => {
   const lines: unknown[] = []
   const log = (...line: unknown[]) => void lines.push(line)
   const watchdog = new DiskWatchdog({ logger: { debug: log, info: log, warn: log, error: log } })

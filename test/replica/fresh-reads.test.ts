@@ -120,7 +120,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it("does not count or report this replica's read index while its own votes are unknown", async () => {
+  it('does not count this replica towards the quorum while the replica does not know its own earlier votes', async () => {
     const { reads, begin, wait, answer, cores } = reader()
     cores.readIndex = () => undefined
     const read = begin()
@@ -178,7 +178,7 @@ describe('F2: with real replicas, a fresh read', () => {
     return read
   }
 
-  it('waits on a replica that is cut off, and then sees what it missed', async () => {
+  it('waits while its replica is cut off, and then sees the block that the replica missed', async () => {
     const network = await InProcessNetwork.start(4)
     onTestFinished(() => network.close())
     await network.append(0, 'before')

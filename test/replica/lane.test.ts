@@ -58,7 +58,7 @@ it("an author continues above its lane's head if the start counter was lost", ()
   expect(second.incarnation).toBeGreaterThan(first.incarnation)
 })
 
-it('an author abandons its incarnation if it learns during catch-up that an earlier process used it', () => {
+it('an author starts a new incarnation if it learns during catch-up that an earlier process used the current one', () => {
   const NOTHING = { incarnation: 0, number: 0 }
   // Both lives are the first start by their own count: the second one has only the key file.
   const earlier = live(1, NOTHING)
@@ -68,7 +68,7 @@ it('an author abandons its incarnation if it learns during catch-up that an earl
   expect(pack().incarnation).toBeGreaterThan(head.incarnation)
 })
 
-it('L9: an author withdraws only transactions that are about to expire and that no incarnation has sent', () => {
+it('L9: an author withdraws only transactions that are about to expire and have never been sent in a batch', () => {
   let room = Infinity
   const { lane, pack } = live(1, { incarnation: 0, number: 0 }, () => room)
   pack()

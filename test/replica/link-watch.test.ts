@@ -28,7 +28,7 @@ it('the link monitor distinguishes a voter that is down from one that only this 
   expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
 })
 
-it('the link monitor uses the round-trip times that a 0.7.0 peer reports', () => {
+it("the link monitor infers a 0.7.0 peer's missing links from the round-trip times that the peer reports", () => {
   const roundTrips = [0, 3].map((replica) => ({ replica, ms: 1 }))
   expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
 })

@@ -9,10 +9,10 @@ const args = { category: 'c', subject: 's', payload: 'long' }
 const CALL: Call = { organization: 0, who: 'vouched', contract: 'logbook', method: 'append', args }
 const ROUNDS = 5
 
-describe('N4a: transactions', () => {
+describe('N4a: slow transactions', () => {
   // Two calls of the costliest methods fill a block. The longest one takes less than 1 s, and more on a slow machine.
   it.each([1_000, 3_000])(
-    'that block every thread for %i ms each are final within 1 s of their run time, without a leader change',
+    'become final with at most 1 s of overhead and no leader change, even if each one runs for %i ms',
     async (transactionMs) => {
       const random = new Random(1)
       const world = new World({ n: 4, random, link: GOOD_LINK, transactionMs })

@@ -38,8 +38,8 @@ async function stalled() {
 
 const ascending = (positions: number[]) => positions.toSorted((a, b) => a - b)
 
-describe("L8: one caller's calls", () => {
-  it('execute in order under overload, while other callers take turns with them', async () => {
+describe('L8: the call queue', () => {
+  it("keeps one caller's calls in order under overload, and lets other callers take turns", async () => {
     const { network, replica, send, finish, fillUp } = await stalled()
     const burst = await fillUp()
     for (let i = 0; i < 100; i++) burst.push(await send())
@@ -53,7 +53,7 @@ describe("L8: one caller's calls", () => {
     expect([(await direct).kind, network.get(0).counters.get('refused.replica/busy')]).toEqual(['final', 0])
   })
 
-  it('keep their queue order when their signatures complete out of order, and report a rejected call', async () => {
+  it('keeps calls in order even if they are signed out of order, and rejects a call with a forged signature', async () => {
     const { network, encode, enqueue, finish } = await stalled()
     const key = network.identity(0)
     const forger = { ...key, signer: { ...key.signer, sign: () => new Uint8Array(64) } }
@@ -67,7 +67,7 @@ describe("L8: one caller's calls", () => {
     expect([first < second, forged, second < last]).toEqual([true, 'transaction/bad-signature', true])
   })
 
-  it('can be withdrawn until they are admitted, and then never execute', async () => {
+  it('lets a call be withdrawn until it is admitted, and never executes a withdrawn call', async () => {
     const { network, send, finish, fillUp } = await stalled()
     const calls = await fillUp()
     const withdrawn = calls.pop()
@@ -77,13 +77,13 @@ describe("L8: one caller's calls", () => {
     expect([withdrawn.outcomes, network.get(0).counters.get('transactions')]).toEqual([[], calls.length])
   })
 
-  it('are not held back forever by a call that is never signed', async () => {
+  it('is not blocked forever by a call that is never signed', async () => {
     const { encode, enqueue, send, finish } = await stalled()
     const unsigned = enqueue(await encode(VOUCHED, -1))
     expect(await finish([unsigned, await send()])).toEqual(['replica/busy', expect.any(Number)])
   })
 
-  it('are refused as busy if they expire in the queue', async () => {
+  it('refuses a call as busy if the call expires while waiting', async () => {
     const { network, fillUp } = await stalled()
     const queued = (await fillUp()).at(-1)
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 400_000, shouldAdvanceTime: true })
@@ -93,7 +93,7 @@ describe("L8: one caller's calls", () => {
     expect([queued.place.withdraw(), network.get(0).replica.status().queued]).toEqual([true, undefined])
   })
 
-  it('all get a response when the replica stops, and only the admitted ones may still execute', async () => {
+  it('responds to every call when the replica stops, and lets only calls that were not admitted be withdrawn', async () => {
     const { network, encode, enqueue, fillUp } = await stalled()
     const calls = await fillUp()
     const transaction = await encode()

@@ -13,7 +13,7 @@ it("P3: a batch's tasks run early only while its author has budget left, and the
   expect([pay(2), pay(3)]).toEqual([true, false])
 })
 
-it('P3: the first fetch of each height is free, but only in ascending order', () => {
+it('P3: fetching a height is free of charge only if it is above all heights fetched before', () => {
   const mark = new HighWaterMark()
   expect([1, 1, 5, 2, 3].map((height) => mark.advance(height))).toEqual([true, false, true, false, false])
   expect([mark.advance(6, 9), mark.advance(9, 12), mark.advance(12), mark.advance(13)]).toEqual([

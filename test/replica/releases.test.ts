@@ -46,7 +46,7 @@ describe('missing contract versions', () => {
     expect(seenBy(proposed(), statusWith(READY), statusWith(READY)).missingVersions).toEqual([])
   })
 
-  it('are reported for a member on the first release, and for one without a status', () => {
+  it('are reported for a member that runs 0.1.0, and for a member that has sent no status', () => {
     const lacking = [
       { replica: 1, organization: 'ptb', release: '0.1.0' },
       { replica: 2, organization: 'body' },
@@ -69,7 +69,7 @@ describe('missing contract versions', () => {
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('include an approved version, but after its activation list only the members that report not having it', () => {
+  it('are reported for a silent member only until the approved version takes effect', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]
@@ -93,11 +93,11 @@ describe('missing contract versions', () => {
   })
 })
 
-describe('the members that cannot run the sandbox', () => {
+describe('the list of members without a sandbox', () => {
   const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
   const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
 
-  it('include only members that report the problem, never silent members or those on an older release', () => {
+  it('includes only members that report the problem, never silent members or those on an older release', () => {
     const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,

@@ -28,7 +28,7 @@ describe('a network of replicas', () => {
     expect(await network.submit(2, foreign, 'meter-reader')).toMatchObject({ code: 'transaction/foreign-vouching' })
   })
 
-  it('refuses clients while its disk is nearly full', async () => {
+  it('refuses clients at a replica whose disk is nearly full', async () => {
     network = new InProcessNetwork(1)
     network.freeBytes = 255 * 1024 * 1024
     await network.start(0)
@@ -43,7 +43,7 @@ describe('a network of replicas', () => {
     expect(await network.append(0, 'taken')).toMatchObject({ kind: 'final' })
   })
 
-  it('accepts a call from a replica itself while that replica refuses clients as busy', async () => {
+  it("accepts a replica's own call even while that replica refuses clients as busy", async () => {
     network = await InProcessNetwork.start(1)
     const encode = (client: string, payload: string) =>
       network.encode({ organization: 'org0', client }, 'logbook', 'append', { category: 'test', subject: 's', payload })
@@ -68,7 +68,7 @@ describe('a network of replicas', () => {
     expect(heights[0]).toBeGreaterThan(0)
   })
 
-  it('continues after the leader stops, and lets it rejoin after a restart', async () => {
+  it('continues after the leader stops, and lets the old leader rejoin after a restart', async () => {
     network = await InProcessNetwork.start(4)
     expect(await network.append(0, 'before')).toMatchObject({ kind: 'final' })
     await network.stop(1)

@@ -50,8 +50,8 @@ function voter(bytesPerMs: number) {
   return { clock, flood, link, pacer }
 }
 
-describe('O3: replies to greedy peers', () => {
-  it.each([[[1]], [OBSERVERS]])('keep the uplink queue short when the peers %j flood it with requests', (peers) => {
+describe('O3: the reply pacer', () => {
+  it.each([[[1]], [OBSERVERS]])('keeps the uplink queue short during a flood of requests from peers %j', (peers) => {
     const { flood } = voter(1_250)
     flood(peers, 1_000)
     const { queueMs, share } = flood(peers, 1_000)
@@ -59,16 +59,16 @@ describe('O3: replies to greedy peers', () => {
     expect(share).toBeGreaterThan(0.3)
   })
 
-  it.each([[[1]], [OBSERVERS]])('leave the uplink free between large blocks for the peers %j', (peers) => {
+  it.each([[[1]], [OBSERVERS]])('uses less than 60 per cent of the uplink while peers %j keep requesting large blocks', (peers) => {
     expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
   })
 
-  it('use the whole uplink if the network is idle or the uplink is fast', () => {
+  it('uses the whole uplink if the network is idle or the uplink is fast', () => {
     expect(voter(1_250).flood([1], MIB, false).share).toBeGreaterThan(0.95)
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
   })
 
-  it("wait for the matching pong, resume after a lost probe, and serve only each peer's newest request", () => {
+  it("waits for the matching pong, resumes after a lost probe, and serves only each peer's newest request", () => {
     const { clock, link, pacer } = voter(1_250)
     const serves = [0, 1, 2, 3].map(() => vi.fn(() => MIB))
     const calls = (): number[] => serves.map(({ mock }) => mock.calls.length)

@@ -48,7 +48,7 @@ it.each([
   [3, 50, 0.05, 'thorough'],
   [40, 2, 0.05, 'quick'],
 ])(
-  'after %i days, with steps of %i ms, the scrub uses %f of a core and runs in %s mode',
+  'a scrub pass that is %i days old and takes %i ms per step uses %f of a core in %s mode',
   async (days, stepMs, expected, mode) => {
     const { share, modes } = await scrubbing({ days, stepMs })
     expect(share).toBeCloseTo(expected, 3)

@@ -22,7 +22,7 @@ afterEach(async ({ task }) => {
   processes = undefined
 })
 
-describe('a replica on a machine with a nonstandard crypto library', () => {
+describe('a replica with a nonstandard runtime or OpenSSL', () => {
   it.each([
     ['no-small-curves', 'secp192r1', 'secp192r1, secp192k1'],
     ['forbids-brainpool', 'brainpoolP256r1', 'brainpoolP256r1, brainpoolP384r1, brainpoolP512r1'],
@@ -58,7 +58,7 @@ describe('a replica on a machine with a nonstandard crypto library', () => {
     ['rejects-all-on-p521', 'a good signature on p521'],
     ['node-22.7', 'texts in UTF-8, which Node 22.8 corrects'],
     ['other-big-integers', 'a result of the measuring algorithm speed-1'],
-  ])('does not start, and writes nothing: %s', async (behaviour, what) => {
+  ])('refuses to start, and creates no data folder, if its self-test computes a wrong result: %s', async (behaviour, what) => {
     const ports = [{ p2p: 0, api: 0 }]
     await createDevelopmentNetwork({ folder: at(behaviour), replicas: 1, ports, createdMs: Date.now() })
     onMachine(behaviour)

@@ -17,7 +17,7 @@ afterEach(async ({ task }) => {
   await processes?.close(task.result?.state === 'fail')
 })
 
-test('every transaction that clients saw as final survives, identical on all replicas, after repeated kill -9 of all four', async () => {
+test('every transaction that clients saw as final survives on all four replicas after they are repeatedly killed together', async () => {
   const random = new Random(20)
   processes = await Processes.start(4, { config: { logLevel: 'warn' } })
   const { cluster } = processes

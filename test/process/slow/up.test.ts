@@ -87,7 +87,7 @@ async function upUntilFinal(...flags: string[]): Promise<UpResult> {
   return ended
 }
 
-test('Ctrl-C to the whole process group stops `etalon up` gracefully, and it resumes from its folder', async () => {
+test('`etalon up` stops gracefully on a Ctrl-C to its process group, and resumes from its folder on the next start', async () => {
   const first = await upUntilFinal('--observers', '1')
   expect(first).toMatchObject({ code: 0, result: { replicas: 4, restarted: 0, divergent: 0 } })
   expect(first.result.observers).toEqual([
@@ -123,7 +123,7 @@ test("the README's example runs as written against `etalon up`", async () => {
   expect(example).toMatchObject({ status: 0, stdout: expect.stringMatching(/^final at height \d+: done\n$/) })
 })
 
-test("`etalon up` runs a gateway, and saves a week of a household's readings that is complete even after a restart", async () => {
+test("`etalon up` runs a gateway, and saves a complete series of a household's readings, even after a restart", async () => {
   const path = join(folder, 'series.json')
   for (let run = 1; run <= 2; run++) {
     let isSent = false

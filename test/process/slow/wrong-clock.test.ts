@@ -33,7 +33,7 @@ describe('a replica with a wrong clock', () => {
     }, 'a right clock')
   })
 
-  it("uses the network's time for its clients", async () => {
+  it("still accepts its clients' transactions, by using the network's time", async () => {
     expect((await processes.client(WRONG).submit('logbook', 'append', entry)).status).toBe('done')
   })
 

@@ -52,12 +52,12 @@ describe('the body of a block', () => {
     ],
     ['a missing batch', encodeBlockBody(value.bytes, []), 'lacks batches'],
     ['a malformed batch', encodeBlockBody(value.bytes, [BATCH.subarray(1)]), 'batch 0'],
-  ])('is rejected with %s', (_, body, words) => {
+  ])('is rejected if it has %s', (_, body, words) => {
     expect(openBody(CONTEXT, { sealed, body })).toMatchObject({ problem: expect.stringContaining(words) })
   })
 })
 
-describe('a body that omits the batches its receiver already has', () => {
+describe('a partial block body', () => {
   const record = { sealed, body: encodeBlockBody(value.bytes, [BATCH]) }
   const opened = openBody(CONTEXT, record)
   const [batch] = 'problem' in opened ? [] : opened.batches.map((one) => one.batch)
@@ -71,7 +71,7 @@ describe('a body that omits the batches its receiver already has', () => {
     expect(openBody(CONTEXT, partial)).toHaveProperty('problem')
   })
 
-  it('is unchanged if the receiver has none of the batches', () => {
+  it('equals the full body if the receiver has none of the batches', () => {
     expect(omitBatches(sha256, record, new Set([value.digest]))).toEqual(record)
   })
 
@@ -86,7 +86,7 @@ describe('a certificate', () => {
   const certificate = { kind: 'accept', view: 0, cid: 1, regency: 1, signatures: [] } as const
   const own = { ...certificate, digest: header.value, header: sealed.hash }
 
-  it('belongs to the header whose height, value and hash it names', () => {
+  it('matches a header only if the height, value and header hash all agree', () => {
     expect(isCertificateOf(own, sealed)).toBe(true)
     for (const change of [{ cid: 2 }, { digest: digestOf('other') }, { header: digestOf('other') }]) {
       expect(isCertificateOf({ ...own, ...change }, sealed)).toBe(false)
@@ -94,12 +94,12 @@ describe('a certificate', () => {
   })
 })
 
-describe('the signatures to verify in a batch', () => {
+describe('batch verification', () => {
   const members = membersOf({ id: 0, replicas: testGenesis(4).replicas })
   const statement = batchStatement(NETWORK_ID, 0, BATCH_DIGEST)
   const signature = createSigner(testSeed('replica 1')).sign(statement)
 
-  it("include the signature of the batch's author, who must be a member of the view", () => {
+  it("accepts only the signature of the batch's author, who must be a member of the view", () => {
     expect(isSignedBy(nativeSuite, members, 1, statement, signature)).toBe(true)
     expect(isSignedBy(nativeSuite, members, 2, statement, signature)).toBe(false)
     expect(isSignedBy(nativeSuite, members, 9, statement, signature)).toBe(false)
@@ -112,14 +112,14 @@ describe('the signatures to verify in a batch', () => {
     return transaction
   }
 
-  it.each(['ed25519', 'p256'] as const)('include the signatures of clients with %s keys', (kind) => {
+  it.each(['ed25519', 'p256'] as const)('checks the signatures of clients with %s keys', (kind) => {
     const job = clientSignature(transactionOf(kind))
     if (job === undefined) throw new Error('expected a signature to verify')
     expect(isValidSignature(nativeSuite, job)).toBe(true)
     expect(isValidSignature(nativeSuite, { ...job, message: new Uint8Array(job.message.length) })).toBe(false)
   })
 
-  it("include none for a vouched transaction, which only its own organization's replica may vouch for", () => {
+  it("needs no signature for a vouched transaction, but detects one that another organization's replica vouches for", () => {
     const vouched = transactionOf('vouched')
     const batch = { digest: BATCH_DIGEST, lane: 0, incarnation: 1, number: 1, transactions: [vouched], bytes: BATCH }
     expect(clientSignature(vouched)).toBeUndefined()

@@ -28,8 +28,8 @@ function select(candidates: readonly Transaction[], costMax = 10, costs: Readonl
   return [transactions.map(({ id }) => id), skipped.map(({ id, reason }) => `${id}: ${reason}`)]
 }
 
-describe('N1: the executed transactions in a block', () => {
-  it("are valid at the block's time, including at both ends of their validity period", () => {
+describe('N1: transaction selection for a block', () => {
+  it("includes only transactions that are valid at the block's time, with both bounds inclusive", () => {
     const latest = TIME_MS + WINDOW_MS
     const all = [
       transaction('a', TIME_MS - 1),
@@ -43,14 +43,14 @@ describe('N1: the executed transactions in a block', () => {
     ])
   })
 
-  it('exclude duplicates within the block and from earlier blocks', () => {
+  it('skips duplicates within the block and from earlier blocks', () => {
     expect(select([transaction('a'), transaction('old'), transaction('a')])).toEqual([
       ['a'],
       ['old: duplicate', 'a: duplicate'],
     ])
   })
 
-  it("stop at the first transaction that would exceed the block's cost limit", () => {
+  it("stops at the first transaction that would exceed the block's cost limit", () => {
     const all = ['a', 'b', 'c', 'd'].map((id) => transaction(id))
     expect(select(all, 5, { b: 4, c: 2 })).toEqual([
       ['a', 'b'],

@@ -23,7 +23,7 @@ function expectSame(text: Uint8Array, missing = 0): void {
 }
 
 describe("ExactReader's string decoding", () => {
-  it('agrees with the plain reader on new, repeated and truncated strings', () => {
+  it('agrees with the protobuf library on new, repeated and truncated strings', () => {
     const texts = fc
       .oneof(fc.string({ maxLength: 140, size: 'max' }), fc.string({ unit: 'binary' }), fc.constant('\ufeffname'))
       .map(utf8)

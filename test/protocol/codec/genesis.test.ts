@@ -38,7 +38,7 @@ const textOf = (changedMember: object = {}, changedReplica: object = {}): string
   })
 
 describe('parseGenesis', () => {
-  it('accepts keys of both types', () => {
+  it('accepts Ed25519 and P-256 member keys', () => {
     expect(parseGenesis(textOf()).replicas).toHaveLength(1)
     expect(parseGenesis(textOf({ keyType: 'p256', publicKey: P256 })).replicas).toHaveLength(1)
   })

@@ -66,20 +66,20 @@ function outcome(changes: Partial<TransactionFields>, signature: Uint8Array = NO
   return 'refused' in decoded ? decoded.refused : 'taken'
 }
 
-describe('the limits of a transaction', () => {
-  it('apply to its arguments', () => {
+describe('the transaction decoder', () => {
+  it('limits the size of the arguments', () => {
     expect(outcome({ args: new Uint8Array(LIMITS.argsBytesMax) })).toBe('taken')
     expect(outcome({ args: new Uint8Array(LIMITS.argsBytesMax + 1) })).toBe('transaction/malformed')
   })
 
-  it('apply to its total size', () => {
+  it('limits the total size', () => {
     expect(outcome({ args: new Uint8Array(LIMITS.transactionBytesMax) })).toBe('transaction/too-large')
     expect(decodeTransaction(CONTEXT, new Uint8Array(LIMITS.transactionBytesMax + 1))).toMatchObject({
       refused: 'transaction/too-large',
     })
   })
 
-  it('apply to the nonce', () => {
+  it('refuses a nonce that is too short or too long', () => {
     for (const length of [LIMITS.nonceBytesMin, LIMITS.nonceBytesMax]) {
       expect(outcome({ nonce: new Uint8Array(length) })).toBe('taken')
     }
@@ -88,7 +88,7 @@ describe('the limits of a transaction', () => {
     }
   })
 
-  it.each(['organization', 'contract', 'client'] as const)('apply to the name of the %s', (field) => {
+  it.each(['organization', 'contract', 'client'] as const)('restricts the length and characters of the %s name', (field) => {
     const named = (name: string) =>
       outcome(field === 'client' ? { authentication: { mode: 'vouched', client: name } } : { [field]: name })
     for (const name of ['a', '0', 'a'.repeat(LIMITS.nameLengthMax), 'a.b_c-d']) expect(named(name)).toBe('taken')
@@ -97,13 +97,13 @@ describe('the limits of a transaction', () => {
     }
   })
 
-  it('apply to the name of the method', () => {
+  it('refuses an empty or overlong method name', () => {
     expect(outcome({ method: 'm'.repeat(LIMITS.nameLengthMax) })).toBe('taken')
     expect(outcome({ method: '' })).toBe('transaction/malformed')
     expect(outcome({ method: 'm'.repeat(LIMITS.nameLengthMax + 1) })).toBe('transaction/malformed')
   })
 
-  it('require keys and signatures to have the exact length, and to be absent from vouched transactions', () => {
+  it('refuses a key or signature of the wrong length, and a signature on a vouched transaction', () => {
     const { authentication } = TRANSACTION_FIELDS.ed25519
     expect(outcome({ authentication }, new Uint8Array(64))).toBe('taken')
     for (const length of [0, 63, 65]) {
@@ -118,24 +118,24 @@ describe('the limits of a transaction', () => {
     expect(outcome({}, new Uint8Array(64))).toBe('transaction/malformed')
   })
 
-  it('require times that are safe integers', () => {
+  it('requires the expiry time to be a safe integer', () => {
     expect(outcome({ validUntilMs: Number.MAX_SAFE_INTEGER })).toBe('taken')
     expect(outcome({ validUntilMs: Number.MAX_SAFE_INTEGER + 1 })).toBe('transaction/malformed')
   })
 })
 
-describe('the limits of a batch', () => {
+describe('the batch decoder', () => {
   const batch = (transactions: readonly Uint8Array[], place = { incarnation: 1, number: 1 }) =>
     decodeBatch(CONTEXT, encodeBatch(encodeBatchBody(0, place, transactions), 0, new Uint8Array(64)))
   const small = encodedTransaction('vouched')
 
-  it('allow 1 to 512 transactions', () => {
+  it('allows 1 to 512 transactions', () => {
     expect(batch(many(LIMITS.batchTransactionsMax, () => small))).toHaveProperty('batch')
     expect(batch(many(LIMITS.batchTransactionsMax + 1, () => small))).toMatchObject({ refused: 'batch/malformed' })
     expect(batch([])).toMatchObject({ refused: 'batch/malformed' })
   })
 
-  it('apply to its size in bytes', () => {
+  it('limits the size of a batch in bytes', () => {
     expect(decodeBatch(CONTEXT, new Uint8Array(LIMITS.batchBytesMax + 1))).toMatchObject({ refused: 'batch/too-large' })
     const args = new Uint8Array(LIMITS.argsBytesMax)
     const large = encodeTransaction(
@@ -146,7 +146,7 @@ describe('the limits of a batch', () => {
     expect(batch(many(11, () => large))).toMatchObject({ refused: 'batch/too-large' })
   })
 
-  it('reject a batch that contains a transaction that would be refused on its own', () => {
+  it('rejects a batch that contains an invalid transaction', () => {
     const foreign = encodeTransaction(
       encodeTransactionBody(sha256(NETWORK_ID), TRANSACTION_FIELDS.vouched),
       NO_SIGNATURE,
@@ -155,7 +155,7 @@ describe('the limits of a batch', () => {
     expect(batch([small, Uint8Array.of(1)])).toMatchObject({ refused: 'transaction/malformed' })
   })
 
-  it('apply to its sequence number in the lane, which starts at 1', () => {
+  it('requires the incarnation and the batch number to be safe integers, and the batch number to be at least 1', () => {
     const place = (incarnation: number, number: number) => batch([small], { incarnation, number })
     expect(place(0, 1)).toHaveProperty('batch')
     expect(place(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)).toHaveProperty('batch')
@@ -169,15 +169,15 @@ describe('the limits of a batch', () => {
   })
 })
 
-describe('the number of fields in a message', () => {
-  it('is bounded while a message is decoded, nested fields included', () => {
+describe('the limit on fields per message', () => {
+  it('is enforced during decoding, and counts nested fields', () => {
     const frame = (fields: number) =>
       encodeWire(wire.Frame, { reply: { batches: many(fields - 1, () => new Uint8Array()) } })
     expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain)) !== undefined).toBe(true)
     expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain + 1)) !== undefined).toBe(false)
   })
 
-  it('is within the limit for the largest response in the largest view', () => {
+  it('allows the largest fetch response at the maximum view size', () => {
     const signatures = many(LIMITS.replicasMax, (i) => ({ replica: i + 1, signature: new Uint8Array(64) }))
     const certificate = { ...(RECORD.certificate ?? expect.fail()), signatures }
     const reply = { batches: [], values: [], blocks: many(LIMITS.fetchBlocksMax, () => ({ ...RECORD, certificate })) }
@@ -219,15 +219,15 @@ describe('padding with unknown or repeated fields', () => {
     for (const bytes of kept) expect(bytes?.buffer.byteLength).toBeLessThan(1_000)
   })
 
-  it("N1: is refused around a batch, because all voters must agree on the batch's size", () => {
+  it("N1: is refused in a batch's outer message, because all voters must agree on the batch's size", () => {
     const body = encodeWire(wire.BatchBody, { number: 1, transactions: [encodedTransaction('vouched')] })
     const bytes = encodeWire(wire.Batch, { body, signature: new Uint8Array(64) })
     expect([bytes, ...padded(bytes)].filter((one) => 'batch' in decodeBatch(CONTEXT, one))).toEqual([bytes])
   })
 })
 
-describe('the limits of consensus messages', () => {
-  it('apply to an envelope', () => {
+describe('the consensus message decoder', () => {
+  it('rejects an envelope that is too large or has a signature of the wrong length', () => {
     const body = new Uint8Array(LIMITS.envelopeBytesMax)
     expect(decodeEnvelope(CONTEXT, encodeEnvelope('stop', 0, 0, body, new Uint8Array(64)))).toBeUndefined()
     const { bytes } = signed(0, MESSAGES.stop ?? expect.fail())
@@ -238,7 +238,7 @@ describe('the limits of consensus messages', () => {
     expect(decodeEnvelope(CONTEXT, bytes)).toBeDefined()
   })
 
-  it('apply to the batches of a value, which must be distinct', () => {
+  it('rejects a value with too many batches or a duplicate batch', () => {
     const digests = (length: number) => many(length, (i) => digestOf(`${i}`))
     const decode = (names: readonly string[]) => decodeValue(sha256, makeValue(sha256, 1, names).bytes)
     expect(decode(digests(LIMITS.valueBatchesMax))).toBeDefined()
@@ -246,7 +246,7 @@ describe('the limits of consensus messages', () => {
     expect(decode([digestOf('a'), digestOf('a')])).toBeUndefined()
   })
 
-  it('apply to the reason and the counters of a STOP', () => {
+  it('rejects a STOP with an unknown reason or a counter that is not a safe integer', () => {
     const stop = (fields: { regency?: number; reason?: number; start?: number; number?: number }) => {
       const body = encodeWire(wire.Stop, { regency: 2, reason: 0, start: 1, number: 1, ...fields })
       return decodeEnvelope(CONTEXT, encodeEnvelope('stop', 0, 0, body, new Uint8Array(64)))?.signed.message
@@ -261,7 +261,7 @@ describe('the limits of consensus messages', () => {
     }
   })
 
-  it('apply to the locks of a STOPDATA and its certificates', () => {
+  it('limits the number of locks and proofs in a STOPDATA', () => {
     const locks = (length: number) => many(length, (i) => ({ height: i + 1, regency: 1, digest: digestOf(`${i}`) }))
     const stopData = (length: number) =>
       decodeEnvelope(CONTEXT, signed(0, { ...STOP_DATA, locks: locks(length) }).bytes)
@@ -284,7 +284,7 @@ describe('the limits of consensus messages', () => {
     }
   })
 
-  it('apply to the signers of a certificate', () => {
+  it('limits the number of signers in a certificate', () => {
     const one = finality(1, 1, digestOf('value'), digestOf('header'))
     const signatures = (length: number) => many(length, (replica) => ({ replica, signature: new Uint8Array(64) }))
     const decode = (length: number) => decodeFinality(encodeCertificate({ ...one, signatures: signatures(length) }))
@@ -292,7 +292,7 @@ describe('the limits of consensus messages', () => {
     expect(decode(LIMITS.replicasMax + 1)).toBeUndefined()
   })
 
-  it('require a header in an ACCEPT certificate, forbid one in a WRITE certificate, and reject other kinds', () => {
+  it('requires a header in an ACCEPT certificate, forbids one in a WRITE certificate, and rejects other kinds', () => {
     const decode = (fields: { kind: number; header?: Uint8Array }) =>
       certificateFromWire(
         decodeWire(
@@ -312,7 +312,7 @@ describe('the limits of consensus messages', () => {
     }
   })
 
-  it('apply to the STOPDATA and the proofs of a SYNC', () => {
+  it('limits the number of STOPDATA messages and proofs in a SYNC', () => {
     const stopData = signed(0, STOP_DATA_AT_GENESIS)
     const sync = (nested: number, proofs: number) => {
       const message = {
@@ -328,7 +328,7 @@ describe('the limits of consensus messages', () => {
     expect(sync(1, LIMITS.windowMax + 2)).toBeUndefined()
   })
 
-  it('R6: allow the largest possible SYNC at the maximum view size and window', () => {
+  it('R6: accepts the largest possible SYNC at the maximum view size and window', () => {
     const { replicasMax, windowMax } = LIMITS
     const large = Number.MAX_SAFE_INTEGER - windowMax - 1
     const digest = digestOf('value')
@@ -353,7 +353,7 @@ describe('the limits of consensus messages', () => {
     expect(encodeFrame({ kind: 'envelope', bytes }).length).toBeLessThan(DEFAULT_LIMITS.frameBytesMax.consensus)
   })
 
-  it('allow only STOPDATA without proofs inside a SYNC', () => {
+  it('rejects any message nested in a SYNC except a STOPDATA without proofs', () => {
     const sync = signed(2, { kind: 'sync', regency: 2, stopData: [], proofs: [] })
     const write = signed(2, { kind: 'write', height: 1, regency: 2, digest: digestOf('value') })
     // Bytes that the encoder would omit.
@@ -364,7 +364,7 @@ describe('the limits of consensus messages', () => {
     }
   })
 
-  it('require a regency in every vote, and a header only in an ACCEPT', () => {
+  it('requires a regency in every vote, requires a header in an ACCEPT, and forbids a header in a WRITE', () => {
     const digest = digestOf('value')
     const header = digestOf('header')
     const accept = signed(0, { kind: 'accept', height: 1, regency: 1, digest, header })
@@ -384,8 +384,8 @@ describe('the limits of consensus messages', () => {
   })
 })
 
-describe('the limits of frames and of the channel', () => {
-  it('apply to the number of digests in a fetch request', () => {
+describe('the frame and channel decoders', () => {
+  it('limit the number of digests in a fetch request', () => {
     const fetch = (request: Partial<FetchRequest>) =>
       decodeFrame(
         sha256,
@@ -405,7 +405,7 @@ describe('the limits of frames and of the channel', () => {
     }
   })
 
-  it('apply to the response to a fetch request', () => {
+  it('limit the number of batches, values and blocks in a fetch response', () => {
     const reply = (part: Partial<FetchReply>) =>
       decodeFrame(sha256, encodeFrame({ kind: 'reply', reply: { batches: [], values: [], blocks: [], ...part } }))
     for (const field of ['batches', 'values'] as const) {
@@ -416,7 +416,7 @@ describe('the limits of frames and of the channel', () => {
     expect(reply({ blocks: many(LIMITS.fetchBlocksMax + 1, () => RECORD) })).toBeUndefined()
   })
 
-  it('apply to the lists in `installation`, `status` and `told` frames', () => {
+  it('limit the length of the lists in `installation`, `status` and `told` frames', () => {
     const installation = (length: number) =>
       decodeFrame(sha256, encodeFrame({ kind: 'installation', stops: many(length, () => Uint8Array.of(1)) }))
     expect(installation(LIMITS.replicasMax)).toBeDefined()
@@ -462,7 +462,7 @@ describe('the limits of frames and of the channel', () => {
     expect(told(3)).toBeUndefined()
   })
 
-  it('apply to the parts of a snapshot', () => {
+  it('limit the number of items in snapshot requests, responses and manifests', () => {
     const request = (part: Partial<SnapshotRequest>) => {
       const whole = { height: 1, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...part }
       return decodeFrame(sha256, encodeFrame({ kind: 'snapshot-request', request: whole }))
@@ -492,7 +492,7 @@ describe('the limits of frames and of the channel', () => {
     expect(decodeManifest(sha256, encodeManifest({ ...manifest, chunks }))).toBeUndefined()
   })
 
-  it('apply to the transactions of one channel message', () => {
+  it('limit the number of transactions in one channel message', () => {
     const request = (length: number) =>
       decodeChannelRequest(encodeChannelRequest(many(length, (ref) => ({ ref, transaction: Uint8Array.of(1) }))))
     expect(request(CHANNEL_SUBMISSIONS_MAX)).toHaveLength(CHANNEL_SUBMISSIONS_MAX)

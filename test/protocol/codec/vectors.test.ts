@@ -232,7 +232,7 @@ const ANSWER = {
 }
 
 describe('the wire format is pinned byte for byte for', () => {
-  it('transactions, batches and values', () => {
+  it('transactions and batches', () => {
     const bodies = Object.entries(TRANSACTION_FIELDS).map(
       ([kind, fields]) => [`body of a transaction, ${kind}`, encodeTransactionBody(NETWORK_ID, fields)] as const,
     )

@@ -26,7 +26,7 @@ it('the view link reader rejects an overlong list without reading any link', () 
   expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })
 })
 
-it('gaps between view links are accepted only in the list of recoveries that a ledger stores', () => {
+it("a list of view links may skip views only if it is a ledger's stored list of recoveries", () => {
   const bytes = utf8(JSON.stringify([to(2), to(5)]))
   expect(decodeStoredLinks(sha256, bytes)).toHaveLength(2)
   expect(decodeViewLinks(sha256, bytes)).toBeUndefined()

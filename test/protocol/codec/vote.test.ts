@@ -41,7 +41,7 @@ it.each([
   [{ ...WRITE, height: 0, regency: 0 }, 1],
   [{ ...ACCEPT, height: 0 }, 200],
   [{ ...ACCEPT, height: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }, 2 ** 32 - 1],
-])('the vote decoder accepts exactly the mutations of sample %# that survive a round trip', (message, number) => {
+])('the vote decoder accepts a mutated vote if and only if it re-encodes to the same bytes (sample %#)', (message, number) => {
   const wrap = (body, signature = SIGNATURE) => encodeEnvelope(message.kind, number, number, body, signature)
   const body = encodeMessageBody(message)
   const bodies = [...changed(body), encodeMessageBody(WRITE), encodeMessageBody(ACCEPT)]

@@ -45,7 +45,7 @@ describe.each([
   })
 
   it.each(MIXES)(
-    'is at most 5 % slower when only the replicas $old run 0.7.0 than when all of them do',
+    'is at most 5 % slower with 0.7.0 on replicas $old than with 0.7.0 on all replicas',
     async ({ old }) => {
       const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
       expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
@@ -64,7 +64,7 @@ describe('replicas with saturated uplinks', () => {
   })
 
   it.each(MIXES)(
-    'finalize at least as many transactions when only the replicas $old run 0.7.0 as when all of them do',
+    'reach at least the throughput of a pure 0.7.0 network if only replicas $old run 0.7.0',
     async ({ old }) => {
       expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
     },

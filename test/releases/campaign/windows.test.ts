@@ -58,13 +58,13 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect(await etalon('restore stored\\backup --config stored\\network\\notified\\config.json')).toContain('restored')
   })
 
-  it('rejects a key outside the user profile, because Wine has no ACLs, and gives the Windows remedy', async () => {
+  it('rejects a key file outside the user profile as too open, and suggests an icacls command', async () => {
     cpSync(at('stored/network/nmi/admin.key.json'), at('../../../open.key.json'))
     const { exit, printed } = await attempt('keys show C:\\open.key.json')
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
   })
 
-  it('runs the demo, in which the gateway gives a driver a file that verifies', async () => {
+  it("runs the demo, and verifies the charging session file that the demo's gateway writes", async () => {
     const up = await startUp('--replicas 1 --data demo')
     await up.until(() => existsSync(at('demo/session.json')))
     const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')

@@ -83,7 +83,7 @@ function expectFullWithShortQueue(line) {
   expect(queueMs).toBeLessThan(line.oneWayMs * 2 + 200)
 }
 
-describe('L9: the send window fills the link and keeps its queue short', () => {
+describe('L9: the send window', () => {
   it.each([
     ['at 2 Mbit/s', { bytesPerMs: 250 }],
     ['at 10 Mbit/s', {}],
@@ -97,19 +97,19 @@ describe('L9: the send window fills the link and keeps its queue short', () => {
     ],
     ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
     ['if one peer runs 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
-  ])('%s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
+  ])('fills the link and keeps the queue short %s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
 
   it.each([
     ['slows down', { bytesPerMs: 250 }],
     ['speeds up', { bytesPerMs: 5_000 }],
     ['takes a longer route', { oneWayMs: 120 }],
-  ])('after the link %s', (_, changes) => {
+  ])('fills the link and keeps the queue short after the link %s', (_, changes) => {
     const line = new Line()
     line.saturate(2_000)
     expectFullWithShortQueue(Object.assign(line, changes))
   })
 
-  it('unless another flow builds up a queue, in which case it still uses over 60 % of the link', () => {
+  it('keeps the link more than 60 % busy even if another flow builds up a queue', () => {
     const line = new Line()
     line.saturate(1_000)
     line.crossMs = 200
@@ -140,7 +140,7 @@ describe('L9: a burst of transactions', () => {
     expect(line.uplink.room(bytes)).toBeLessThan(bytes / 2)
   })
 
-  it('starts with a small batch if a probe is due', () => {
+  it('starts with a small batch if the link is due to be probed', () => {
     const line = idleLine()
     line.nowMs += 10_000
     expect(line.uplink.room(Math.floor(line.uplink.windowBytes))).toBe(WINDOW_BYTES_MIN / PEERS.length)
@@ -148,7 +148,7 @@ describe('L9: a burst of transactions', () => {
 })
 
 describe('L9: acknowledgements', () => {
-  it('are not requested while only a single client is sending', () => {
+  it('are not requested while each small batch is final before the next one is sent', () => {
     const line = new Line()
     for (let i = 0; i < 50; i++) line.uplink.finalized(line.publish(600).number)
     expect(line.frames.map(({ sequence }) => sequence)).toEqual(Array(150).fill(undefined))
@@ -174,7 +174,7 @@ describe('L9: acknowledgements', () => {
     expect(line.uplink.room(1)).toBeGreaterThan(0)
   })
 
-  it('are not needed for a final batch, or if a quorum runs 0.7.0', () => {
+  it('are not needed for a final batch, or if two of the three peers run 0.7.0', () => {
     const line = new Line()
     line.uplink.finalized(line.publish(100_000).number)
     expect(line.uplink.room(1)).toBeGreaterThan(0)
@@ -234,7 +234,7 @@ describe('the uplink', () => {
     expect([line.uplink.isLimited, line.warnings]).toEqual([false, []])
   })
 
-  it('forgets a window that it has not used for minutes', () => {
+  it('resets its send window after two idle minutes', () => {
     const line = new Line({ bytesPerMs: 12_500 })
     const initial = line.uplink.windowBytes
     line.saturate(1_000)

@@ -76,7 +76,7 @@ describe('rule H3: pruning', () => {
     expect([errors, counters.get('history.pruned-in-spite')]).toEqual([[], 0])
   })
 
-  it('waits for a full replica only on account of blocks that the pruning replica still has', async () => {
+  it('does not wait for a full replica that lacks only blocks that have already been pruned', async () => {
     await ledger.prune(31)
     expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
   })
@@ -105,7 +105,7 @@ describe('rule H3: pruning', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('keeps waiting for a full replica across a restart, which does not extend the wait', async () => {
+  it('keeps waiting for a full replica after a restart, with the original deadline', async () => {
     const before = started({ written: 20 })
     limit(before)
     await before.save(true)
@@ -119,8 +119,8 @@ describe('rule H3: pruning', () => {
   })
 })
 
-describe('rule H3: pruning stops waiting for a full replica, and raises an alert,', () => {
-  it('after pruneWaitMs, but blocks younger than pruneWaitMs are still kept', () => {
+describe('rule H3: pruning stops waiting for a full replica', () => {
+  it('after pruneWaitMs and raises an alert, but still keeps blocks younger than pruneWaitMs', () => {
     nowMs = ledger.header(30)?.header.timeMs ?? 0
     const wait = started({ written: 20 })
     limit(wait)
@@ -130,7 +130,7 @@ describe('rule H3: pruning stops waiting for a full replica, and raises an alert
     expect(errors).toEqual([{ replica: 3, organization: 'org3', needs: 21, reason: 'pruneWaitMs has passed' }])
   })
 
-  it('even if the peer claims from time to time that it has caught up', () => {
+  it('after pruneWaitMs, even if that replica intermittently claims to have caught up', () => {
     const wait = started({ written: 0 })
     for (let passedMs = 0; passedMs < WAIT_MS; passedMs += 100) {
       claim(3, { written: 0 })

@@ -91,7 +91,7 @@ describe('N1: the proposal bounds', () => {
     expect(Math.max(...sizes(large))).toBeGreaterThan(3)
   })
 
-  it("match the current view's bounds after a restart, and on a replica that was offline", async () => {
+  it('take their newly voted values on a replica that restarts, and on one that was offline during the vote', async () => {
     network = await InProcessNetwork.start(4)
     await network.stop(3)
     await setBounds({ costMax: 2 }, [0, 1, 2])
@@ -104,7 +104,7 @@ describe('N1: the proposal bounds', () => {
     await burst(5)
   })
 
-  it('are enforced after a change: a leader that exceeds them gets no votes and is replaced', async () => {
+  it('are enforced after a change: a leader that exceeds them is replaced, and no oversized block becomes final', async () => {
     // Only a rejected proposal replaces the leader.
     const never = 600_000
     const timings = { turnMs: never, finishMs: never, paceTurnMs: never, paceFinishMs: never, timeoutMsMax: never }

@@ -48,7 +48,7 @@ async function halted() {
   return status().problem
 }
 
-describe('O4: a quorum that certifies a wrong state root', () => {
+describe('O4: if a quorum certifies a wrong state root,', () => {
   let height = 0
   beforeAll(async () => {
     network = observableNetwork()
@@ -73,7 +73,7 @@ describe('O4: a quorum that certifies a wrong state root', () => {
   })
   afterAll(() => network.close())
 
-  it('halts the observer, whose evidence proves the fault across a view change', async () => {
+  it('the observer halts, and its evidence proves the fault across a view change', async () => {
     expect(status().problem).toMatch(/replica\/diverged.*divergence\.json/)
     expect(status().finalized).toBeLessThan(height)
     expect(saved.views).toHaveLength(1)
@@ -90,7 +90,7 @@ describe('O4: a quorum that certifies a wrong state root', () => {
     expect(QUORUM).toEqual(expect.arrayContaining(verdict.signers))
   })
 
-  it('is not blamed for the correct blocks before it', async () => {
+  it('the verifier does not blame the quorum for the correct blocks before the faulty one', async () => {
     const verdict = await verify({ ...saved, bodies: saved.bodies.slice(0, -1) })
     expect(verdict).toMatchObject({ valid: true, finding: 'quorum-right', height: height - 1 })
   })
@@ -111,7 +111,7 @@ describe('an observer with faulty software', () => {
   })
   afterAll(() => network.close())
 
-  it('learns that the quorum was right', async () => {
+  it('saves evidence that shows that the quorum was right', async () => {
     expect(await verify(saved)).toMatchObject({ valid: true, finding: 'quorum-right' })
   })
 

@@ -3,7 +3,7 @@ import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/submissions.js'
 import { testReplica, until } from '../../support/in-process.js'
 import { addObserver, isLevel, observableNetwork, VOTERS } from '../../support/observed-network.js'
 
-it('a replica forwards only while it is an observer, and buffers a limited number of bytes', async () => {
+it('a replica forwards transactions only while it is an observer, and limits the bytes that it has in flight', async () => {
   const network = observableNetwork()
   onTestFinished(() => network.close())
   const forwarded = []

@@ -36,7 +36,7 @@ const loud = {
   queries: {},
 }
 
-describe('T6: a block that is larger than a frame', () => {
+describe('T6: a block larger than one frame', () => {
   const network = new InProcessNetwork(2, {}, { window: 2 }, 4)
   const context = contextOf(network.genesis, { id: 0, ...testReplica(0) }, nativeSuite)
   const modules = { counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }

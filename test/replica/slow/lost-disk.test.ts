@@ -43,8 +43,8 @@ async function level(): Promise<number> {
 /** Waits until a replica votes again, without any submission. */
 const votesAgain = (id = 3) => until(() => status(id).silent === undefined, `replica ${id} votes again`)
 
-describe('a lost disk', () => {
-  it('makes its replica abstain until no earlier vote can matter, after which the replica votes again, even in an idle network', async () => {
+describe('a replica that lost its disk', () => {
+  it('abstains until none of its earlier votes can matter, and then votes again, even in an idle network', async () => {
     await append(6)
     await network.stop(3)
     network.loseDisk(3)
@@ -64,7 +64,7 @@ describe('a lost disk', () => {
     expect(signers(top, top)).toEqual(new Set([0, 1, 3]))
   })
 
-  it("makes an idle network's leader hand over, so that it can vote again", async () => {
+  it('is replaced as the leader of an idle network, and later votes again', async () => {
     await append(1)
     await network.written([0, 1, 2, 3])
     const { leader, regency } = status(0)
@@ -78,7 +78,7 @@ describe('a lost disk', () => {
     expect(status(other).regency).toBeGreaterThan(regency)
   })
 
-  it('keeps the replica abstaining in a new view until a quorum of that view has reported its bounds', async () => {
+  it('keeps abstaining in a new view until a quorum of that view has responded', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id)))
@@ -105,7 +105,7 @@ describe('a lost disk', () => {
     await append(1)
   })
 
-  it('makes a replica that joined in a later view abstain, even though it restarts in the genesis view', async () => {
+  it('abstains even if it joined in a later view and restarts in the genesis view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
@@ -125,7 +125,7 @@ describe('a lost disk', () => {
     expect(signers(at + 1, at + 2 * WINDOW)).toEqual(new Set([0, 1, 2, 3]))
   })
 
-  it('keeps the replica abstaining across restarts, and until a quorum has responded', async () => {
+  it('keeps abstaining across restarts until a quorum has responded', async () => {
     await append(2)
     await network.stop(3)
     network.loseDisk(3)
@@ -146,8 +146,8 @@ describe('a lost disk', () => {
   })
 })
 
-describe('T2a: a restore that keeps the ledger and deletes the log', () => {
-  it('makes the replica abstain until no earlier vote can matter', async () => {
+describe('T2a: a replica restored without its write-ahead log', () => {
+  it('abstains as if it had lost its disk, and later votes again', async () => {
     await append(3)
     await network.stop(3)
     rmSync(join(network.folder, 'wal-3'))

@@ -55,7 +55,7 @@ async function withGap() {
   return tip
 }
 
-describe('rules H1 and H2: a full replica whose peers pruned past its tip', () => {
+describe('rules H1 and H2: a full replica with a gap', () => {
   it('keeps its blocks, reports the gap, and fills it once a full voter is back', async () => {
     const tip = await withGap()
     const gap = { from: tip + 1, to: ledger(3).oldest() - 1 }

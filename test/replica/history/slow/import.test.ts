@@ -168,7 +168,7 @@ describe('rule H4: an import above the tip', () => {
     expect(ledger.tip().hash).toBe(link.sealed.hash)
   })
 
-  it('fails with `replica/left-behind` if the target ledger has abandoned blocks', async () => {
+  it('fails with `replica/left-behind` if the target ledger contains blocks that a recovery abandoned', async () => {
     await copy(1, TARGET)
     const ledger = await network.openLedger(TARGET)
     await expect(importInto(ledger, source)).rejects.toMatchObject({ code: 'replica/left-behind' })
@@ -188,7 +188,7 @@ describe('rule H4: an import above the tip', () => {
   })
 })
 
-it('rule H2: a source cannot skip a height while its block is arriving in parts', () => {
+it('rule H2: a source cannot skip a height by sending a whole block while that block is already arriving in parts', () => {
   const context = contextIn(source)
   const descent = new BlockDescent(context, new Ingress(context, modules()), 3, undefined)
   const { record, receipts } = source.whole(3) ?? expect.fail()
@@ -218,7 +218,7 @@ describe('rule H4: an import below the tip', () => {
     expect([ledger.damaged(), (await verified(network, TARGET)).blocks]).toEqual([[], tip])
   })
 
-  it('fills a gap from several copies, in any order', async () => {
+  it('fills a gap from several copies, even if the oldest blocks come first', async () => {
     const ledger = await fromSnapshot()
     await importInto(ledger, upTo(4))
     expect(ledger.held()[0]).toEqual({ from: 1, to: 4 })
@@ -252,7 +252,7 @@ describe('rule H4: an import below the tip', () => {
     },
   )
 
-  it('skips abandoned blocks', async () => {
+  it('skips the blocks that a recovery abandoned', async () => {
     const ledger = await fromSnapshot()
     await expect(importInto(ledger, abandoned)).rejects.toMatchObject({ code: 'replica/left-behind' })
     expect(ledger.held()[0]).toEqual({ from: 1, to: base })
@@ -271,7 +271,7 @@ describe('rule H4: an import below the tip', () => {
     await verified(network, TARGET)
   })
 
-  it('accepts a source whose certificates are at other heights', async () => {
+  it('accepts sources that store certificates at different heights', async () => {
     const uncertified = ({ record: { sealed, body }, receipts }: WholeBlock) => ({ record: { sealed, body }, receipts })
     const ledger = await fromSnapshot()
     await importInto(ledger, changed({ held: () => heightsFrom(3), whole: withBlock(3, uncertified).whole }))

@@ -38,7 +38,7 @@ function read(id, heights) {
   for (const height of heights) expect(() => network.get(id).ledger.whole(height)).toThrow(`height ${height}`)
 }
 
-it('H5: a pruning replica repairs every block that is intact somewhere, despite a lying peer and a block that nobody has', async () => {
+it('H5: a pruning replica repairs every damaged block that an honest peer still has, even if another peer lies', async () => {
   await start(4, 8, { retainBlocks: 100 })
   const { ledger: liar } = network.get(1)
   const whole = liar.whole.bind(liar)
