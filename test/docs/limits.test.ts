@@ -49,7 +49,7 @@ describe('docs/reference/limits.md', () => {
     expect(codes.filter((code) => !catalogues.some((catalogue) => code in catalogue))).toEqual([])
   })
 
-  it('takes the value from the constant, and the text from its comment', () => {
+  it("takes each limit's value from its constant, and its description from the doc comment", () => {
     const source = 'const KIB = 1_024\n/**\n * Size of a page.\n * @limit bytes: It is cut.\n */\nconst PAGE = 3 * KIB'
     expect(limitsOf('a.ts', source)).toEqual([
       { file: 'a.ts', meaning: 'Size of a page.', limit: '3 KiB', beyond: 'It is cut.' },

@@ -17,7 +17,7 @@ describe("a page's example output", () => {
     [['a', '…'], 'b\n', false],
     [['a'], '  imported block 7\na\n', true],
     [['a'], 'warning: slow\na\n', false],
-  ])('%j, compared with the actual output %j (matches: %s)', (expected, output, ok) => {
+  ])('%j matches the actual output %j: %s', (expected, output, ok) => {
     expect(matches(expected, output)).toBe(ok)
   })
 
@@ -62,7 +62,7 @@ describe("a page's example output", () => {
     expect(matches([line], line.replace(from, to))).toBe(false)
   })
 
-  it("is masked only in the capture groups of the page's own pattern", () => {
+  it('may differ only within the capture groups of a custom pattern', () => {
     const varying = [/(\d+) kWh in \d+ days/]
     expect(matches(['60 kWh in 7 days'], '61 kWh in 7 days', varying)).toBe(true)
     expect(matches(['60 kWh in 7 days'], '60 kWh in 6 days', varying)).toBe(false)

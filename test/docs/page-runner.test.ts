@@ -68,7 +68,7 @@ describe('the example runner', () => {
     expect(await terminal.run("etalon 'no such' >/dev/null")).toContain("unknown command 'no such'")
   })
 
-  it('merges both streams, and keeps variables between commands', async () => {
+  it('merges stdout and stderr, and keeps variables between commands', async () => {
     const shell = new Shell(tmpdir(), {})
     try {
       expect(await shell.run('echo one; echo two >&2')).toBe('one\ntwo\n')

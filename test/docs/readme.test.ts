@@ -16,7 +16,7 @@ function codeIn(language: string, text: string): string {
   return code
 }
 
-it('the program in the client guide is examples/submit.mjs, which a process test runs', () => {
+it('the program in the client guide is identical to examples/submit.mjs', () => {
   const program = readFileSync('examples/submit.mjs', 'utf8')
   expect(readFileSync('docs/how-to/write-a-client.md', 'utf8')).toContain(`\`\`\`js\n${program}\`\`\``)
 })
@@ -25,7 +25,7 @@ it('the README has at most 900 words', () => {
   expect(README.trim().split(/\s+/).length).toBeLessThanOrEqual(900)
 })
 
-it("the README's commands start a replica, which the embedding guide's program can then run", async () => {
+it("the README's commands create and start a replica, and the embedding guide's program restarts it", async () => {
   const [peerPort, apiPort] = await freePorts(2)
   const text = README.replaceAll('4011', String(peerPort)).replaceAll('8011', String(apiPort))
   const [network = ''] = /--url \S+ --genesis [^`]+/.exec(text) ?? []

@@ -50,7 +50,7 @@ describe('the protocol rules', () => {
     expect(missing(tests, defined)).toEqual([])
   })
 
-  it('are reported if they lack code, a test or a definition', () => {
+  it('are reported if no code or no test title cites them', () => {
     expect(missing(['N1', 'N99'], citedIn(['/** Bounds (rules N1 and N2). */']))).toEqual(['N99'])
     expect(missing(['N1', 'D4'], titledIn(["it('N1: a proposal is bounded', () => {})"]))).toEqual(['D4'])
   })

@@ -27,7 +27,7 @@ describe.each([
   ['America/St_Johns', 3, ['2026-03-05', '2026-10-29']],
   ['Australia/Lord_Howe', 3, ['2026-04-02', '2026-10-01']],
   ['Asia/Kolkata', 1, ['2026-03-26']],
-])('local time in %s', (timeZone, periods, weeks) => {
+])('the time-of-use tariff for %s', (timeZone, periods, weeks) => {
   const clock = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'medium' })
   const dayAndHour = new Intl.DateTimeFormat('en-US', { timeZone, weekday: 'short', hour: '2-digit', hourCycle: 'h23' })
   let tariff: Tariff
@@ -36,7 +36,7 @@ describe.each([
     tariff = tariffOf(timeZone, 2026, 2026)
   })
 
-  it('agrees with Intl at both ends of every period, and covers exactly the local year', () => {
+  it('gives the same local time as Intl at both ends of each UTC offset period, and covers the local year', () => {
     const { zone } = tariff
     const times = zone.periods.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs - 1])
     const shown = times.map((timeMs) => wallClock(zone, timeMs).toISOString().slice(0, 19).replace('T', ' '))
@@ -44,7 +44,7 @@ describe.each([
     expect([shown.length, shown[0], shown.at(-1)]).toEqual([2 * periods, '2026-01-01 00:00:00', '2026-12-31 23:59:59'])
   })
 
-  it.each(weeks)('splits the week from %s as Intl does, in the sandbox and in Node', (day) => {
+  it.each(weeks)('splits the week from %s into peak and off-peak hours correctly, in the sandbox and in Node', (day) => {
     const inputs = { startMs: Date.parse(day), wattHours: WEEK }
     const isPeak = (i: number): boolean =>
       /^(Mon|Tue|Wed|Thu|Fri)\D+(0[6-9]|1\d|2[01])$/.test(dayAndHour.format(inputs.startMs + i * INTERVAL_MS))
@@ -73,7 +73,7 @@ describe('a tariff for five years', () => {
     expect(() => wallClock(tariff.zone, untilMs)).toThrow('do not cover')
   })
 
-  it('has fuel to spare for its last week', () => {
+  it('can be applied to its last week with sandbox fuel to spare', () => {
     const last = run(untilMs - WEEK.length * INTERVAL_MS, WEEK)
     expect(last).toHaveProperty('values')
     expect(last.fuel * 1.3).toBeLessThan(9_800_000)

@@ -36,7 +36,7 @@ async function packagesOf(input: string[]): Promise<string[]> {
   return [...found].sort()
 }
 
-describe('packages that contracts, crypto suites and the codec use', async () => {
+describe('consensus-critical packages', async () => {
   const sources = ['src/contracts', 'src/base/crypto', 'src/protocol/codec'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
       .filter((file) => /(?<!\.d)\.ts$/.test(file))
@@ -45,7 +45,7 @@ describe('packages that contracts, crypto suites and the codec use', async () =>
   const packages = await packagesOf(sources)
   const pinned = manifestOf('.').dependencies ?? {}
 
-  it('are found through imports from other folders, and through require', () => {
+  it('are detected even if they are imported indirectly or loaded with `require`', () => {
     expect(packages).toEqual(expect.arrayContaining(['@scure/base', 'protobufjs', 'sodium-native', 'typebox']))
   })
 

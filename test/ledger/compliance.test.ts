@@ -106,7 +106,7 @@ for (const [name, inPlace] of Object.entries(PLACES)) {
   )
 
   test(
-    `${name}: stores the certificates of blocks, and proves blocks without one by a later certificate`,
+    `${name}: stores block certificates, and proves an uncertified block with a later block's certificate`,
     inLedger(async (ledger, { open }) => {
       const run = nextRun(ledger, [{}, { certified: true }, {}, {}, {}])
       await ledger.append(run)

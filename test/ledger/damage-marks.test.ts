@@ -41,7 +41,7 @@ describe('H5: a damage mark', () => {
   )
 
   it.each(['Corruption: bad block type', 'IO error: /denied/000005.ldb: Input/output error'])(
-    'is set after the error "%s", and is cleared once a read verifies',
+    'is set after the error "%s", and is cleared once the block passes a recheck',
     async (message) => {
       const { database, ledger } = await written()
       failOnce(database, message)

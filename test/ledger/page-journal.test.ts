@@ -50,7 +50,7 @@ async function scrubbed(ledger: LevelLedger): Promise<readonly unknown[]> {
 
 describe('the page journal', () => {
   it.each(shortOrLong([1], [1, 2, 3, 4]))(
-    'survives a crash after any run, and produces the same pages: seed %i',
+    'survives crashes between writes, and yields the same tree pages as a ledger without a journal: seed %i',
     async (seed) => {
       const random = new Random(seed)
       const plain = memoryDatabase()
@@ -113,7 +113,7 @@ describe('the page journal', () => {
     expect(await during).toEqual([])
   })
 
-  it('is included in a snapshot, and is cleared when one is adopted', async () => {
+  it('is reflected in a snapshot, and is cleared when the ledger adopts a snapshot', async () => {
     const database = memoryDatabase()
     const [from, to] = [await openWith({ database: memoryDatabase() }, ALWAYS), await openWith({ database }, ALWAYS)]
     await append(to, many(60, 'first'))

@@ -179,7 +179,7 @@ describe('the finality proof for a height', () => {
     expect((await scrubbed(ledger)).map(({ height }) => height)).toEqual([1, 2])
   })
 
-  it("must be the block's own certificate at the tip, or the ledger does not open", async () => {
+  it("at the tip must be that block's own certificate, or the ledger does not open", async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(4)))

@@ -54,7 +54,7 @@ test('the write-ahead log keeps records in order on a real disk, and continues t
     await torn.close()
   }))
 
-test('the write-ahead log opens even if it is torn at any byte after its header, keeps the records before the tear, and accepts new ones', async () => {
+test('the write-ahead log recovers from a torn write at any byte after its header, and keeps the earlier records', async () => {
   const records = ['one', 'the second', '3']
   const whole = (await diskWith(...records)).content(PATH)
   let end = LOG_HEADER_LENGTH
@@ -89,7 +89,7 @@ test('the write-ahead log truncates a tail of zeros or random bytes', () =>
     { numRuns: 50 },
   ))
 
-test('the write-ahead log truncates the last record if any of its bits is flipped, and reports an error if an earlier record is damaged', async () => {
+test('the write-ahead log drops a damaged last record, but reports damage to an earlier record as corruption', async () => {
   const whole = (await diskWith('one', 'two', 'three')).content(PATH)
   const lastStart = whole.length - FRAME_HEADER_LENGTH - 'three'.length
   for (let at = 0; at < whole.length; at++) {
@@ -103,7 +103,7 @@ test('the write-ahead log truncates the last record if any of its bits is flippe
   }
 })
 
-test('the write-ahead log opens with all synced records after a power failure, whichever part of the next group reached the disk', async () => {
+test('the write-ahead log keeps all synced records if a power failure leaves a hole in the last write', async () => {
   const disk = await diskWith('one', 'two')
   const synced = disk.content(PATH).length
   const log = await open(disk)
@@ -169,7 +169,7 @@ test('the write-ahead log combines the syncs of one event loop turn into one wri
   expect(disk.operations.slice(before)).toHaveLength(2)
 })
 
-test('the write-ahead log combines syncs that are requested during a running sync into the next one, and settles them in order', async () => {
+test('the write-ahead log batches syncs that are requested during a running sync, and resolves them in order', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   const before = disk.operations.length
@@ -278,7 +278,7 @@ test('the write-ahead log keeps a rewrite in order with appends and syncs', asyn
   expect(texts((await open(disk)).records())).toEqual(['newer'])
 })
 
-test('the write-ahead log refuses records that are empty or too long, and appends or rewrites after it is closed', async () => {
+test('the write-ahead log rejects empty or oversized records, and rejects all writes once it is closed', async () => {
   const log = await open(new MemoryDisk())
   expect(() => log.append(new Uint8Array())).toThrow(AssertionFailed)
   expect(() => log.append(new Uint8Array(LOG_RECORD_BYTES_MAX + 1))).toThrow(AssertionFailed)

@@ -7,7 +7,7 @@ import { Nodes } from '../../support/processes.js'
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 const DAY_MS = 86_400_000
 
-describe.skipIf(!isInstalled)('the dashboard of a network with pki 2.2.0', () => {
+describe.skipIf(!isInstalled)('with pki 2.2.0, the dashboard', () => {
   let network: Nodes
   let browser: Browser
   let page: Page
@@ -53,7 +53,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with pki 2.2.0', () =>
     await page.getByText('old may not sign readings: retired').waitFor()
   })
 
-  test('searches the directory for an instrument that the index lacks', async () => {
+  test('finds an instrument by serial number even if it is missing from the serial number index', async () => {
     await page.route('**/v1/query/pki/bySerial', (route) => route.fulfill({ json: { height: 1, value: [] } }))
     await page.goto(`${network.url(0)}/#/instrument/42`)
     await page.getByRole('heading', { name: 'Instruments with this serial number' }).waitFor()

@@ -112,7 +112,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     ['an incomplete series', withGap, ''],
     ['a forged record', withForgery, ''],
     ['a forged record, without WebCrypto', withForgery, 'delete Crypto.prototype.subtle'],
-  ])('uses the same wording as the command for %s', async (_, series, script) => {
+  ])('uses the same wording as `etalon verify` for %s', async (_, series, script) => {
     await open(series(), script)
     await says(/^The (signed|file)/)
     const printed = (await verify()).stdout.replaceAll(/\s+/g, ' ')
@@ -121,7 +121,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     for (const text of shown) expect(printed).toContain(text)
   })
 
-  it("uses a newer proof for the series' meter", async () => {
+  it("rejects a series if a newer proof shows that the meter's key was revoked", async () => {
     await open(GOOD)
     const meter = household(0).event('revoked', 0, { key: 1 })
     writeFileSync(at('state.json'), stateFile(`pki/instruments/${meter.id}`, meter.state, 2_000, Date.UTC(2026, 5)))
@@ -139,7 +139,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^large.json is larger than 32 MiB/)
   })
 
-  it('needs only the series file on a published page, supports German, and rejects other genesis files', async () => {
+  it('needs only the series file on a published page, ignores a chosen genesis file, and works in German', async () => {
     await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
     await page?.close()
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
@@ -170,7 +170,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     expect([await isTooWide(), await violations(page)]).toEqual([false, []])
   })
 
-  it("confirms a driver's bill for a single session", async () => {
+  it('confirms the energy of one charging session in a series that hides other records', async () => {
     await open(ofDriver())
     await says(/it hides other records/)
     await page.getByLabel('The bill is for').selectOption({ index: 1 })

@@ -58,7 +58,7 @@ async function expectToRead(page: Page): Promise<void> {
 }
 
 describe.skipIf(!isInstalled)(
-  'in a dashboard served under a path prefix by a replica that lets only members read',
+  'on a members-only dashboard behind a proxy,',
   () => {
     beforeAll(async () => {
       ;[processes, browser] = await Promise.all([Processes.start(1, {}, { reads: 'members' }), launchBrowser()])

@@ -8,7 +8,7 @@ import { ODD_NAME, surveyStations } from '../../support/surveyed-stations.js'
 
 const POLL = { timeout: 120_000 }
 
-describe.skipIf(!isInstalled)('the dashboard of a network with listed stations', () => {
+describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
   let network: Nodes
   let browser: Browser
 

@@ -145,7 +145,7 @@ test.skipIf(!isInstalled)('a standalone page shows whether its receipt is valid'
 })
 
 test.skipIf(!isInstalled)(
-  'the standalone page does not link to the instrument, and its QR code is the proof',
+  'a standalone page shows a QR code of the proof, and no link to the instrument',
   async () => {
     await openAlone(files.reading)
     await says(/^Valid: .* key was entitled/)
@@ -250,7 +250,7 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the verification page warns about the same sole signers as `etalon verify`', async () => {
+test.skipIf(!isInstalled)('the verification page warns, like `etalon verify`, if only one organization certified a block', async () => {
   for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
     const { name, expected, genesis, receipt } = JSON.parse(line)
     writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
@@ -297,7 +297,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the verification page rejects a file if another file contains the recovery that discarded its block',
+  'the verification page rejects a receipt whose block was discarded by a recovery that another file proves',
   async () => {
     const { genesis, kept, lost, inNewView } = await recoveryFiles()
     const chosen = {

@@ -77,7 +77,7 @@ afterAll(() => {
 })
 
 describe('anchor-batch.mjs', () => {
-  it('anchors each record once, even if it is killed', async () => {
+  it('anchors each record exactly once, even if the script is killed and run again', async () => {
     await example('meter.mjs', 'station-1', records, '3')
     const killed = spawn(process.execPath, ['examples/anchor-batch.mjs', 'station-1', records], { env: environment })
     await printed(killed, /anchoring T1 to T3/)
@@ -103,7 +103,7 @@ describe('inspector.mjs', () => {
     expect((await inspect('T2.ocmf')).stdout).toMatch(/^VALID\n.*\ninstrument {2}station-1\n/)
   })
 
-  it('rejects a different record', async () => {
+  it('rejects a record that does not match the proof', async () => {
     await expect(inspect('T3.ocmf')).rejects.toMatchObject({ code: 1, stdout: expect.stringMatching(/^NOT VALID\n/) })
   })
 })

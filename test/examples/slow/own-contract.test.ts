@@ -31,8 +31,8 @@ function clientOf(id: number): EtalonClient {
   })
 }
 
-describe('a contract that is not built in', () => {
-  it('runs in a network whose replicas all have it', async () => {
+describe('a custom contract', () => {
+  it('runs in a network if all replicas have it installed', async () => {
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
     const weight = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
     const result = { id: 'kg-7', errorMicrogram: -2_100, uncertaintyMicrogram: 1_500 }
@@ -81,7 +81,7 @@ describe('a contract that is not built in', () => {
     expect(await inMemory.query('weights', 'weights')).toEqual(await maker.query('weights', 'weights', {}))
   })
 
-  it('halts a replica that lacks the contract, and no other', async () => {
+  it('halts only the replica that does not have it installed', async () => {
     await Promise.all([0, 1, 2].map((id) => network.start(id, {}, { contracts })))
     const { replica } = await network.start(3)
     await clientOf(2).submit('weights', 'register', { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })

@@ -171,11 +171,11 @@ describe('the replay of recorded histories', () => {
     expect(printed).toContain(report)
   })
 
-  it('passes without a change', async () => {
+  it('passes if no change is planted', async () => {
     expect(await replayWith([], CONTROLS)).toBe(UNCHANGED)
   })
 
-  it('passes with the same hashes after adding an unused function to base/bytes and a comment to formats/dlms', async () => {
+  it('passes with the same code hashes after an unused function and a comment are added', async () => {
     const edits: Edit[] = [
       ['export function fromHex(', 'export const unused = (): number => 1\nexport function fromHex('],
       ['export function scaledValue(', '// A comment.\nexport function scaledValue('],

@@ -59,7 +59,7 @@ it('the stored histories are exactly the pinned ones', () => {
   expect(Object.fromEntries(hashes)).toEqual(PINNED)
 })
 
-it('there is a history for every version in the release table, and for no other version', () => {
+it('there is a history for every released contract version, and for no other version', () => {
   const rows = readFileSync('docs/reference/compatibility.md', 'utf8').matchAll(
     /^\| (`.*`) \| \[?([\d.]+)\b.* \| (\S+) \|$/gm,
   )
@@ -81,7 +81,7 @@ describe.each(historyNames())('the history of %s', (name) => {
     if (found !== undefined) expect.fail(found)
   })
 
-  it('reaches every method, query, event and refusal that the release declares', () => {
+  it('reaches every declared method, query, event and refusal, except those known to be unreachable', () => {
     const reached = reachedBy(entriesOf(name))
     expect(declared.length).toBeGreaterThan(10)
     expect(declared.filter((fact) => !reached.has(fact))).toEqual(Object.keys(UNREACHABLE[name] ?? {}))
@@ -123,7 +123,7 @@ describe('the recorded histories', () => {
     expect([...formats]).toEqual(expect.arrayContaining(['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value']))
   })
 
-  it('anchor records after the verification period, which pki 2.2.0 added', () => {
+  it('include the verification-expired finding that pki 2.2.0 added', () => {
     expect(eventsOf('pki@2.2.0', 'pki/anchored').flatMap(({ findings }) => findings)).toContain('verification-expired')
   })
 
@@ -149,7 +149,7 @@ describe('the recorded histories', () => {
     expect(valuesOf('fuel/surveyed', 'standing')).toEqual(new Set(['counts', 'before-inspection', 'station-full']))
   })
 
-  it('report results of every standing that fuel 1.2.0 added', () => {
+  it('cover every `standing` of a survey result that fuel 1.2.0 added', () => {
     const standings = new Set(eventsOf('fuel@1.2.0', 'fuel/surveyed').map(({ standing }) => standing))
     expect([...standings]).toEqual(expect.arrayContaining(['expired', 'before-sale', 'older', 'thinner', 'copy']))
   })
@@ -204,7 +204,7 @@ it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVER
   },
 )
 
-it('a history has the same outcomes on a build that also has a newer version', async () => {
+it('a history has the same outcomes on a build that also has a newer version of the contract', async () => {
   const first = THIS_BUILD.BUILT_IN_CONTRACTS.filter(({ name }) => name === 'identity').slice(0, 1)
   const newer = first.map((it) => ({ ...it, version: '99.0.0', methods: {}, queries: {}, refusals: {} }))
   const build = { ...THIS_BUILD, BUILT_IN_CONTRACTS: [...THIS_BUILD.BUILT_IN_CONTRACTS, ...newer] }

@@ -29,7 +29,7 @@ it('generated contracts never halt a replica, and have the same outcomes on all 
 })
 
 // Only the campaigns have these tests. A skipped test would fail CI.
-if (isLong) describe('the search detects a faulty sandbox that', plantedFaults)
+if (isLong) describe('the contract fuzzer detects a faulty sandbox that', plantedFaults)
 
 function plantedFaults() {
   it.each([

@@ -164,7 +164,7 @@ test('a replaced block is detected at any height by verification, and near the t
   }
 })
 
-test('verification detects a self-consistent state that does not match the state root', async () => {
+test('verification detects a state row that has a valid checksum but does not match the state root', async () => {
   for (const [key, value] of [
     ['height/2', 'other'],
     ['planted', 'new'],
@@ -227,7 +227,7 @@ test('the ledger refuses to open if its tip row has a lower height and a wrong h
   await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
 })
 
-test("the ledger refuses another network's data folder and does not modify it", () =>
+test('the ledger refuses a folder of another network or genesis, and the folder stays usable', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const other = openLedger({ path, networkId: '22'.repeat(32), genesis: genesisOf([]), suite })

@@ -119,7 +119,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect([ledger.oldest(), ledger.executedFrom(), await formatOf(database)]).toEqual([1, 16, 5])
   })
 
-  it('marks a ledger with a gap so that older releases refuse it, because they would delete the old blocks', async () => {
+  it('raises the format version if it leaves a gap, so that older releases cannot delete the blocks below it', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await appendBlocks(ledger, 3, { changes: span(1, 40).map((i) => ({ key: `key/${i}`, value: Uint8Array.of(i) })) })
@@ -146,7 +146,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect([...tips]).toEqual([15, 26])
   })
 
-  it('completes an adoption that release 0.6.0 left unfinished while deleting the old chain', async () => {
+  it('is completed at startup if release 0.6.0 crashed while deleting the old chain', async () => {
     const database = memoryDatabase()
     const manifest = await stageSnapshot(await ledgerOf(5, database), 12, 15)
     let writes = 0
@@ -200,7 +200,7 @@ describe('rule H2: filling a gap', () => {
     expect(ledger.held()).toHaveLength(2)
   })
 
-  it('writes an index in which the scrub detects and repairs damage', async () => {
+  it('writes index rows that the scrub checks and repairs', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await ledger.fill(descending(6, 11))
@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('that was done by an older release is still treated as intentional after a snapshot is adopted', async () => {
+  it('by an older release is not mistaken for a gap to backfill, even after a snapshot is adopted', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)

@@ -64,7 +64,7 @@ function watchSnapshots(): () => number {
 }
 
 describe('a LevelDB snapshot', () => {
-  it('never outlives a second write, because compaction could then bring back old values', () =>
+  it('stays open across at most one write, so that compaction cannot bring back old values', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
       await appendBlocks(source, 40)
@@ -166,8 +166,8 @@ describe('a checkpoint', () => {
     }))
 })
 
-describe('block contents', () => {
-  it('match the chain after a crash between any two writes', async () => {
+describe('the block contents database', () => {
+  it('matches the chain after a crash between any two writes', async () => {
     for (let writes = 0; writes <= 4; writes++) {
       const database = memoryDatabase()
       let left = Number.POSITIVE_INFINITY
@@ -184,7 +184,7 @@ describe('block contents', () => {
     }
   })
 
-  it('are checked by verification and by the scrub, and can be repaired', () =>
+  it('is checked by verification and by the scrub, and can be repaired', () =>
     inFolder(async (path) => {
       const first = await openWith({ path })
       await appendBlocks(first, 40)
@@ -203,7 +203,7 @@ describe('block contents', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('release their disk space after pruning', () =>
+  it('releases disk space after pruning', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       const body = randomBytes(4 * 1024 * 1024)
@@ -215,7 +215,7 @@ describe('block contents', () => {
       expect(await problemsOf(path)).toEqual([])
     }))
 
-  it('do not prevent the ledger from opening if only pruned contents are damaged', () =>
+  it('does not prevent the ledger from opening if only pruned blocks are damaged', () =>
     inFolder(async (path) => {
       const table = await withTable(path)
       const ledger = await openWith({ path })
@@ -226,7 +226,7 @@ describe('block contents', () => {
       await (await openWith({ path })).close()
     }))
 
-  it('are not deleted if LevelDB has lost its list of tables', () =>
+  it('keeps its tables if its CURRENT file is lost', () =>
     inFolder(async (path) => {
       const table = await withTable(path)
       const before = await readFile(table)
@@ -236,7 +236,7 @@ describe('block contents', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('do not get their own folder when an older-format ledger is refused, because that folder would break the older release', () =>
+  it('is not created when a ledger in an older format is refused', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
@@ -245,7 +245,7 @@ describe('block contents', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it('make the ledger fail to open as corrupt if they exist but the main database has lost its list of tables', () =>
+  it("does not hide the loss of the main database's CURRENT file: the ledger is reported as corrupt", () =>
     inFolder(async (path) => {
       await withTable(path)
       await rm(`${path}/CURRENT`)

@@ -103,7 +103,7 @@ it('a write reads the old values only while a pinned state exists', async () => 
   expect(reads).toEqual([256])
 })
 
-it("a pinned state never returns another height's value if old rows cannot be read, and reports a damaged row", async () => {
+it('a pinned state throws instead of returning a newer value if the old row is damaged or unreadable', async () => {
   const { pins, before, write } = withRows(2 ** 30)
   const pin = pins.pin()
   before.getMany = async (keys) => keys.map(() => sealRow(stateKey('other'), utf8('old')))

@@ -159,8 +159,8 @@ describe('forged snapshot data', () => {
   })
 })
 
-describe('an adopted snapshot', () => {
-  it('has the tip of the source ledger, produces the same next block, and passes verification', async () => {
+describe('adopting a snapshot', () => {
+  it("gives a ledger that has the source's tip, produces the same next block and passes verification", async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
@@ -198,7 +198,7 @@ describe('an adopted snapshot', () => {
     expect((await openWith({ database })).executedFrom()).toBeUndefined()
   })
 
-  it('reuses unchanged chunks when a newer snapshot replaces it', async () => {
+  it('reuses unchanged chunks that were already fetched for an older snapshot', async () => {
     const ledger = await source()
     const target = await openWith({ database: memoryDatabase() })
     await fetch(ledger, target, 6)
@@ -208,7 +208,7 @@ describe('an adopted snapshot', () => {
     expect(missing).toHaveLength(1)
   })
 
-  it('is complete or absent after a crash at any moment', async () => {
+  it('is atomic, even if the process crashes at any point', async () => {
     const before = memoryDatabase()
     const prepared = await openWith({ database: before })
     await appendBlocks(prepared, 1, { changes: [{ key: 'other', value: utf8('mine') }] })
@@ -235,7 +235,7 @@ describe('an adopted snapshot', () => {
     expect(crashes).toBeGreaterThan(10)
   })
 
-  it('is refused when fetched data was damaged before the adoption', async () => {
+  it('fails if a fetched chunk was damaged after it was stored', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
@@ -269,7 +269,7 @@ describe('a failed disk write', () => {
     await expect(appendBlocks(ledger, 1)).rejects.toMatchObject(FAILED)
   })
 
-  it('is not reported as damage if it occurs while the ledger is opening (during creation, or while resuming an adoption or pruning)', async () => {
+  it('is not reported as damage if it occurs while the ledger is opening', async () => {
     const database = memoryDatabase()
     const reopen = async (): Promise<LevelLedger> => {
       await expect(openWith({ database: failingOnce(database) })).rejects.toMatchObject(FAILED)

@@ -58,7 +58,7 @@ describe.each([
     expect(await all(one)).toEqual(await all(other))
   })
 
-  it('leaves a ledger that verifies when it is written as a single run', async () => {
+  it('can be written as a single run, and the ledger then passes verification', async () => {
     const database = memoryDatabase()
     const ledger = await open(database)
     await ledger.append(
@@ -139,7 +139,7 @@ describe.each([
   })
 })
 
-describe('any sequence of staging, dropping and writing', () => {
+describe('the staged state root', () => {
   const key = fc.integer({ min: 0, max: 30 }).map((i) => `key/${i}`)
   const value = fc.option(fc.string({ maxLength: 2 }), { nil: undefined, freq: 3 })
   const changes = fc.array(
@@ -152,7 +152,7 @@ describe('any sequence of staging, dropping and writing', () => {
     { weight: 2, arbitrary: fc.record({ kind: fc.constant('write' as const), count: fc.nat(9), wait: fc.boolean() }) },
   )
 
-  it('yields the root of the resulting state', () =>
+  it('is correct after any sequence of staging, discarding and writing blocks', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, cached) => {
         const database = memoryDatabase()
@@ -208,7 +208,7 @@ describe('any sequence of staging, dropping and writing', () => {
 })
 
 describe('the memory of staged states', () => {
-  it('is released below the written height', async () => {
+  it('is released once their blocks are written', async () => {
     const ledger = await openWith({ database: memoryDatabase() })
     const run = nextRun(ledger, [{}, {}, {}])
     const above = nextBlock(ledger, {}, run.at(-1))

@@ -133,7 +133,7 @@ describe('a table in the block contents database', () => {
     expect(await heal(path)).toEqual([10, 149, 150])
   })
 
-  it.each(['a read', 'the scrub'])('is reported by %s while the ledger is open', async (by) => {
+  it.each(['a read', 'the scrub'])('is reported as damaged by %s while the ledger is open', async (by) => {
     const { path, table } = copy()
     const ledger = await openWith({ path })
     // Only the table's own checksum covers the last byte of its meta index.
@@ -156,7 +156,7 @@ describe('a table in the main database', () => {
     expect(await heal(path)).toContain(60)
   })
 
-  it('is left alone if it has lost state', async () => {
+  it('is not repaired if it has lost state rows, and the ledger refuses to open', async () => {
     const { path, table } = copy('')
     zero(pageBefore(Buffer.from('k\x70')), 64)(table)
     const before = readFileSync(table)

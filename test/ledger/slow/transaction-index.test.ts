@@ -54,7 +54,7 @@ describe('a transaction index page', () => {
 })
 
 describe('transaction index runs', () => {
-  it('are merged until only a few of each size remain', () => {
+  it('are merged without gaps or overlaps, so that fewer than 20 cover 1,000 blocks', () => {
     let runs: readonly IndexRun[] = []
     for (let height = 1; height <= 1_000; height++) {
       runs = [...runs, { first: height, last: height, bits: 2 }]
@@ -207,7 +207,7 @@ describe('the transaction index', () => {
     )
   })
 
-  it('abandons a merge whose blocks were all pruned', async () => {
+  it('stays consistent if all blocks of an unfinished merge are pruned', async () => {
     const model = await new Model().open()
     const empty = [0, 0, 0, 0]
     for (const transactions of [empty, empty, empty, [5, 3], [2], [0]]) await model.append(transactions)
@@ -236,7 +236,7 @@ describe('the transaction index', () => {
     )
   })
 
-  it('recovers lost pages of new runs when they are read', async () => {
+  it('rebuilds the lost pages of unmerged runs', async () => {
     const losses = fc.oneof(
       step,
       share.map((part) => (model: Model) => model.lose(part)),
@@ -303,7 +303,7 @@ describe('the transaction index', () => {
     expect((await model.database.keys(spaceRange('index')).all()).length).toBeLessThan(40)
   })
 
-  it('finds the transactions in new runs even if their pages are damaged', async () => {
+  it("finds the transactions of an unmerged run even if the run's pages are damaged", async () => {
     const model = await new Model().open()
     await model.append([3, 0, 4, 1])
     const pages = await model.database.keys(spaceRange('index')).all()
@@ -312,7 +312,7 @@ describe('the transaction index', () => {
     model.check()
   })
 
-  describe('while the receipts of a new block are damaged', () => {
+  describe('with a damaged block', () => {
     const known = digestOf('transaction 4 1')
     const hidden = digestOf('transaction 3 1')
     const unknown = digestOf('unknown')
@@ -330,7 +330,7 @@ describe('the transaction index', () => {
       return { block, database, ledger, pages: async () => (await database.keys(spaceRange('index')).all()).length }
     }
 
-    it("does not report a transaction as absent, and waits for the block's repair", async () => {
+    it('throws instead of reporting a transaction as absent, until the block is repaired', async () => {
       const { block, database, ledger, pages } = await damaged()
       expect(ledger.locate(known)).toEqual({ height: 4, index: 1 })
       for (const id of [hidden, unknown]) expect(() => ledger.locate(id)).toThrow('content row at height 3')
@@ -344,7 +344,7 @@ describe('the transaction index', () => {
       expect(await problemsOf(database)).toEqual([])
     })
 
-    it('stops waiting for the repair eventually, but still indexes the transactions if the repair comes later', async () => {
+    it("eventually writes its pages without that block, and adds the block's transactions after a repair", async () => {
       const { block, database, ledger, pages } = await damaged()
       await appendBlocks(ledger, 60)
       expect(await pages()).toBe(2)

@@ -130,7 +130,7 @@ describe.each(Object.entries(CALLS))('%s gives the correct result even if one vo
   })
 })
 
-describe('a lying voter that poses as the sole founder', () => {
+describe('a voter posing as the sole founder', () => {
   it('does not fool a client that has known the network since its first view', async () => {
     expect(veteran.light.newestView).toBe(0)
     veteranAddresses.splice(0, 4, founder, far(0), far(1), far(2))
@@ -185,7 +185,7 @@ it('a client with one address marks a refusal as unconfirmed, and still reads an
   for (const name of ['state', 'height', 'submit']) await CALLS[name](client)
 })
 
-it('a client gives up after two pages on a voter that sends only one view link per timeout period', async () => {
+it('a client gives up after two pages if a voter sends view links slowly, one at a time', async () => {
   let [skippedMs, pages] = [0, 0]
   const dripping = changed(({ view, links }) => {
     skippedMs += 190_000
@@ -229,13 +229,13 @@ describe('a gateway', () => {
     ['stalls', mute],
     ['sends empty links', () => Response.json({ view: 9, links: Array(shortOrLong(1_000, 1_300_000)).fill({}) })],
   ])('whose first voter %s', (_, faulty) => {
-    it('learns of all views, and therefore of every recovery', async () => {
+    it('still learns of the newest view', async () => {
       const reached = await networkWith(faulty)
       await new Recoveries(reached, 0).learn()
       expect(reached.client.light.newestView).toBe(3)
     })
 
-    it("keeps the network's time", async () => {
+    it('does not set its network clock ahead', async () => {
       expect(await networkClockOf(await networkWith(faulty)).nowMs()).toBeLessThanOrEqual(Date.now())
     })
   })
@@ -257,7 +257,7 @@ describe('a block above the usual size limit', () => {
 
   it("can still be used to prove the chain's height", () => CALLS.height(clientAt(long, long)))
 
-  it('is not read from a lying replica if the others do not have it yet', async () => {
+  it('is not downloaded in full from a lying replica if no other replica has reached that height', async () => {
     const read = { bytes: 0 }
     const block = clientAt(() => endless(read), behind, behind, behind).block(1e6)
     await expect(block).rejects.toMatchObject({ code: 'read/behind' })

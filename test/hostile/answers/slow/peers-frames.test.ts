@@ -69,7 +69,7 @@ function watchParsing(): () => number {
   return () => parse.mock.calls.filter(([text]) => text?.length >= BYTES).length
 }
 
-describe('a voter that is up to date', () => {
+describe('an up-to-date voter', () => {
   it.each<[string, Rewrite]>([
     ["invents the voter's earlier votes", on('told', (it) => ({ ...it, envelopes: [junk(200)] }))],
     ["withholds the voter's earlier votes", withhold('told')],
@@ -97,7 +97,7 @@ describe('a voter that is up to date', () => {
     ['too low', on('read-index', (it) => ({ ...it, height: 0 }))],
     ['too high', on('read-index', (it) => ({ ...it, height: HUGE }))],
     ['withheld', withhold('read-index')],
-  ])('reads the latest write even if one read index is %s', async (name, fault) => {
+  ])("reads the latest write even if one peer's read index is %s", async (name, fault) => {
     const args = { category: 'test', subject: 's', payload: name }
     const { height } = await site.network.call(1, site.network.identity(1), 'logbook', 'append', args)
     site.strike(fault)
@@ -122,7 +122,7 @@ describe('a voter that is up to date', () => {
     ['a block for a repair', { kind: 'snapshot-reply', reply: { ...noParts, height: 0, blocks: [denseBlock] } }],
     ['a snapshot', { kind: 'snapshot-reply', reply: { ...noParts, height: 1, blocks: [denseBlock] } }],
     ['a block for backfilling', { kind: 'snapshot-reply', reply: { ...noParts, height: HUGE, blocks: [denseBlock] } }],
-  ])('P3: charges a peer for junk that it sends as %s, and parses no JSON in it', async (_, frame) => {
+  ])('charges a peer for junk sent as %s, without parsing it as JSON (P3)', async (_, frame) => {
     const { replica, counters } = await site.start()
     const charge = vi.spyOn(replica.peerTime, 'charge')
     const parsed = watchParsing()
@@ -184,7 +184,7 @@ it('N8: a diverged replica asks the next peer for the block if a peer sends an u
   expect([send.mock.calls.map(([to]) => to), comparison.difference?.field]).toEqual([[0, 2, 3], 'height'])
 })
 
-describe("a replica whose ledger is still in the sole founder's view", () => {
+describe('a replica that knows only the founding view', () => {
   beforeEach(() => site.network.loseDisk(VICTIM))
 
   const withBody = (body: Uint8Array) =>
@@ -197,7 +197,7 @@ describe("a replica whose ledger is still in the sole founder's view", () => {
     ['lies about blocks', withBody(junk(100))],
     ['withholds blocks', withhold('reply')],
     ['sends the costliest block', withBody(denseBlock)],
-  ])('V5: catches up even if the founder %s', async (_, fault) => {
+  ])('catches up even if the founder %s (V5)', async (_, fault) => {
     const strikes = site.strike(fault)
     const { replica } = await site.start({ abstains: true })
     await until(() => replica.status().view === 3 || strikes() > 30, 'it catches up, or asks only the founder')
@@ -205,7 +205,7 @@ describe("a replica whose ledger is still in the sole founder's view", () => {
     await expectCaughtUp()
   })
 
-  it("V5: trusts neither the founder's clock nor its report of a second process", async () => {
+  it("trusts neither the founder's clock nor the founder's report of a duplicate process (V5)", async () => {
     let instance = 0
     const inputs: string[] = []
     site.others = () => undefined

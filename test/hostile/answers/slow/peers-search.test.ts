@@ -68,7 +68,7 @@ describe('V5: the search for voters', () => {
     await sim.pass(2 * ANSWER_MS_MAX)
   })
 
-  it('P3: charges a peer for a maximally expensive response, and does not parse it', async () => {
+  it('charges a peer for a maximally expensive response, and does not parse it (P3)', async () => {
     const parse = vi.spyOn(JSON, 'parse')
     sim.connect(0, () => costliest)
     await sim.pass(SECONDS * 1_000)
@@ -77,7 +77,7 @@ describe('V5: the search for voters', () => {
     expect(parse.mock.calls.filter(([text]) => text.length > MIB)).toHaveLength(0)
   })
 
-  it("P3: shares one budget among all unknown hosts that a peer's address hints lead to", async () => {
+  it('shares one budget among all unknown hosts that a peer suggests (P3)', async () => {
     for (const address of many(HINTS_MAX)) sim.owners.set(address, STRANGER)
     sim.answers.set(STRANGER, () => costliest)
     sim.connect(0, hinting(many(HINTS_MAX)))
@@ -86,7 +86,7 @@ describe('V5: the search for voters', () => {
     expect(sim.requestsTo(STRANGER)).toBeLessThanOrEqual(affordable)
   })
 
-  it('rate-limits relay dials to avoid a ban, and still finishes a long address list', async () => {
+  it('rate-limits dials to addresses that a peer suggests, and still reaches the end of a long list', async () => {
     for (const address of many(30)) sim.owners.set(address, 1)
     sim.owners.set(at(2), 2)
     sim.connect(1, truth)
@@ -121,7 +121,7 @@ describe('V5: the search for voters', () => {
 })
 
 describe('V5: an address hint', () => {
-  it('that was planted while a voter was down is not passed on, and is forgotten when the voter is back', async () => {
+  it('that a peer gives for an offline voter is not passed on, and is forgotten when the voter returns', async () => {
     sim.owners.set(at(666), 2)
     sim.connect(0, hinting([at(666)]))
     await sim.pass(1_000)

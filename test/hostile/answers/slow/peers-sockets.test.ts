@@ -51,14 +51,14 @@ async function pair(options: Partial<Libp2pTransportOptions> = {}) {
 }
 
 describe('V5: a connection to a peer', () => {
-  it("uses no hint while the peer's own address works", async () => {
+  it("uses no address hint while the peer's own address works", async () => {
     const { a, b, relay } = await pair()
     a.transport.setPeers([{ ...b.info, hints: [relay.address] }])
     await until('it is connected', () => a.transport.routeTo(1) !== undefined)
     expect([a.transport.routeTo(1), a.node.count('routes.hint')]).toEqual(['own', 0])
   })
 
-  it.each(['own', 'inbound'])('stops using a relay once the %s route works', async (route) => {
+  it.each(['own', 'inbound'])('moves from a hinted address to the "%s" route once that route works', async (route) => {
     const { a, b, relay, dead } = await pair()
     const hints = [dead, relay.address]
     a.transport.setPeers([{ ...b.info, addresses: [dead], hints }])
@@ -108,7 +108,7 @@ describe('P4: a request for view links', () => {
     expect([b.node.count('refused.viewsRequest'), b.node.count('violations.churn')]).toEqual([3, 0])
   })
 
-  it('is refused during a ban, even on a connection that this replica dialled', async () => {
+  it('from a banned peer is refused, even on a connection that the answering replica dialled', async () => {
     const views = vi.fn(() => '{}')
     const [a, b] = await Promise.all([open(0), open(1, { views })])
     b.transport.bar(0, 600_000)
