@@ -51,7 +51,7 @@ describe("the transparency software's XML", () => {
 })
 
 describe('a Mennekes bill', () => {
-  it('contains each charging process as it was written', () => {
+  it('is split into its charging processes, each with its original text', () => {
     const processes = [mennekesXml(weak), mennekesXml(weak, 340_000)]
     const bill = `<Billing><Customer/><Periods><Period>${processes.join('\n')}</Period></Periods></Billing>`
     expect(textsOf(bill)).toEqual(processes)

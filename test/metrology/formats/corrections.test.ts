@@ -17,7 +17,7 @@ it.each([
   ['2026-03-01T00:01:00,000 S', null],
   ['2026-03-01T00:01:00,000+15:00 S', null],
 ])(
-  'the time %s is ignored by pki 2.0.0 and 2.1.0, and is read offline and by 2.2.0 only if it has a valid zone',
+  'the non-standard OCMF time %s is used only offline and by pki 2.2.0, and only if its zone is valid',
   async (TM, timeMs) => {
     const message = recordAt(TM)
     expect(await verifyEvidence(message, { publicKey: key.key })).toMatchObject({

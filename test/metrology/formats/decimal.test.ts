@@ -107,7 +107,7 @@ describe('the decimal library', () => {
     )
   })
 
-  it('rounds integer quotients according to their sign', () => {
+  it('rounds a negative integer quotient towards zero for "down", and away from zero for "up"', () => {
     expect([divideRounded(-7n, 2n, 'down'), divideRounded(7n, -2n, 'up'), divideRounded(6n, 3n, 'up')]).toEqual([
       -3n,
       -4n,

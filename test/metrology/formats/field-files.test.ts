@@ -106,7 +106,7 @@ describe('a file of records', () => {
     expect(textsOf(encoded(first))).toEqual([first])
   })
 
-  it('is not treated as a container if it holds just one record, with only the framing that its format allows', () => {
+  it('is not treated as a container if it holds only one record in its native form, or no record', () => {
     const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
     const others = [`<?xml version="1.0"?>${mennekesXml(weak).replace(/^<\?.*?\?>/, '')}`, first.slice(0, 25)]
     expect([...records, ...others, 'a'.repeat(300), '[3,"m",{}]\n[3,"n",{}]'].map(readContainer)).toEqual(
@@ -123,7 +123,7 @@ describe('a file of records', () => {
     expect(verdictsOf(file)).toEqual(['good', 'good'])
   })
 
-  it('has its XML line breaks normalized to line feeds, unless only the payload uses a different style', () => {
+  it('in XML stays valid with CRLF line breaks, either throughout the file or only in the signed payload', () => {
     const files = [values(multiLine(1)).replaceAll('\n', '\r\n'), values(multiLine(1, '\r\n'))]
     expect(files.map(verdictsOf)).toEqual([['good'], ['good']])
   })
@@ -191,7 +191,7 @@ describe('the limits of a container', () => {
     expect([many, values(many)].map(readContainer)).toEqual([{ problem }, { problem }])
   })
 
-  it('apply to the encodings wrapped around a record', () => {
+  it('include the number of nested encodings around a record', () => {
     const nested = (levels: number): string => (levels === 0 ? first : base64(nested(levels - 1)))
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 1))).toEqual([first])
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 2))).toBeUndefined()
@@ -215,7 +215,7 @@ describe('recordFileText', () => {
     expect(formatOf(recordFileText(bytesOf(edl40Sml(weak))))).toBe('sml')
   })
 
-  it('preserves enough of an archive to identify it in an error', () => {
+  it('leaves a gzip file recognizable, so that readContainer can report it as compressed', () => {
     const problem = 'the file is compressed with gzip; unpack it'
     expect(readContainer(recordFileText(gzipSync(first)))).toEqual({ problem })
   })

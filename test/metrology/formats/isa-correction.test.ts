@@ -20,15 +20,15 @@ describe.each([
   ['end time', unsigned32(LOCAL_2026 + 600), signed64(LOCAL_2026 + 600 - 2 ** 32)],
   ['unit', '621e52ff', `${signed64(30 + 256)}52ff`],
   ['scaler', '621e52ff', `621e${signed64(-1 - 256)}`],
-])('an ISA-EDL40P record whose %s was changed only in bits that are not signed', (_, before, after) => {
+])('tampering with an ISA-EDL40P %s outside the signed bits', (_, before, after) => {
   const altered = withField(before, after)
   const { seals, readings } = readWithIsoTimes('sml', GENUINE)
 
-  it('has the signed readings when it is verified offline', () => {
+  it('does not affect the readings in offline verification', () => {
     expect(readCorrected('sml', altered)).toMatchObject({ seals, readings })
   })
 
-  it('still has the altered readings in the parser of released contracts', () => {
+  it('still changes the readings in the parser that released contracts use', () => {
     const record = readWithIsoTimes('sml', altered)
     expect(record.seals).toEqual(seals)
     expect(record.readings).not.toEqual(readings)

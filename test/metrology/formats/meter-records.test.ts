@@ -67,7 +67,7 @@ describe('signed records', () => {
     expect(new Set(verdicts(record, testKey(key.curve, 803)))).toEqual(new Set(['bad']))
   })
 
-  it("include their public key in a form that can be parsed, given the signature's curve", () => {
+  it('expose their public key if the format includes one', () => {
     for (const [text, key] of [
       [alfenRecord(weak), weak],
       [pcdfRecord(strong), strong],
@@ -172,7 +172,7 @@ describe('SML', () => {
     for (const text of [spaced, toBase64(bytesOf(file))]) expect(verdicts(read(text), weak)).toEqual(['good', 'good'])
   })
 
-  it('has no usable time if its zone is more than 14 hours from UTC, because the signature covers only the local time', () => {
+  it('has no usable time if its time zone is more than 14 hours from UTC', () => {
     const file = edl40Sml(weak).replaceAll('53003c', '537000')
     expect(read(file)).toMatchObject({ seals: [], readings: [{ timeMs: undefined }] })
   })
@@ -189,7 +189,7 @@ describe('SML', () => {
     expect(read(smlFile(`${message}0000`)).readings[0]?.value).toBe(`${0x1b1b1b1b1b1b1b1bn}`.replace(/(.)$/, '.$1'))
   })
 
-  it('has a bounded size and depth, and may not end early', () => {
+  it('is rejected if it is too large, too deeply nested, truncated or empty', () => {
     const file = householdSml()
     expect(problemOf('sml', toBase64(new Uint8Array(SML_BYTES_MAX + 1)))).toContain(`at most ${SML_BYTES_MAX} bytes`)
     expect(problemOf('sml', smlFile('71'.repeat(SML_DEPTH_MAX + 2)))).toContain('cannot be read at byte')
@@ -200,7 +200,7 @@ describe('SML', () => {
   })
 })
 
-describe('records that cannot be read', () => {
+describe('malformed records', () => {
   const alfen = alfenRecord(weak).split(';')
   it.each<[MeterFormatName, string, string]>([
     ['alfen', [...alfen.slice(0, 4), 'AAAA', alfen[5]].join(';'), 'the signed data are not 82 bytes'],

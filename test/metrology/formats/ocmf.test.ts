@@ -32,9 +32,9 @@ const read = (text: string) => {
 
 const algorithmOf = (text: string) => /"SA":"([^"]+)"/.exec(text)?.[1]
 
-describe('records signed by OpenSSL', () => {
+describe('signed OCMF records', () => {
   it.each(VECTORS)(
-    'are parsed and verified on $curve, with counter $counter',
+    'from OpenSSL are parsed and verified on $curve, with counter $counter',
     ({ curve, publicKey, record: text, counter, timeMs }) => {
       const record = read(text)
       const key = parsePublicKey(publicKey)
@@ -160,7 +160,7 @@ describe('the OCMF parser', () => {
   })
 })
 
-describe('an OCMF record with fields that cannot be interpreted', () => {
+describe('a partly unreadable OCMF record', () => {
   it.each<[string, string, string]>([
     ['a payload that is not JSON', build('{PG}'), 'the payload cannot be read'],
     ['a payload that is a list', build('[]'), 'the payload cannot be read'],
@@ -228,7 +228,7 @@ describe('rare but valid OCMF input', () => {
   })
 })
 
-describe('signatures that are not strict DER', () => {
+describe('non-DER signatures', () => {
   const record = VECTORS[0]?.record ?? ''
   const { payload, scheme, signature: der } = read(record)
   const compact = signatureFromDer(scheme.curve, der) as Uint8Array
@@ -245,7 +245,7 @@ describe('signatures that are not strict DER', () => {
     ['missing leading zeros', encoded(r, s)],
     ['additional leading zeros', encoded(Uint8Array.of(0, 0, ...r), Uint8Array.of(0, ...s))],
     ['the raw r || s encoding', toHex(compact)],
-  ])('are read with %s, and marked as not DER', (_, signature) => {
+  ])('are accepted and flagged if they have %s', (_, signature) => {
     expect(readWith(signature)).toMatchObject({ signature: compact, isDer: false, scheme: { encoding: 'compact' } })
   })
 
@@ -256,13 +256,13 @@ describe('signatures that are not strict DER', () => {
     ['an integer that is too long', encoded(Uint8Array.of(1, ...r), s)],
     ['an integer that is zero', encoded(Uint8Array.of(0), s)],
     ['a wrong length', encoded(r, s).replace(/^30../, '3001')],
-  ])('are not read with %s', (_, signature) => {
+  ])('are rejected if they have %s', (_, signature) => {
     const { scheme: read, signature: bytes } = readWith(signature)
     expect(compactSignature(read, bytes)).toBeUndefined()
   })
 })
 
-describe('the JSON parser that preserves number literals', () => {
+describe('parseJsonText', () => {
   const plain = (value: unknown): unknown => {
     if (value instanceof Map) return Object.fromEntries([...value].map(([name, member]) => [name, plain(member)]))
     if (Array.isArray(value)) return value.map(plain)
@@ -304,8 +304,8 @@ describe('the JSON parser that preserves number literals', () => {
   })
 })
 
-describe('the cost of inheriting fields between OCMF readings', () => {
-  it('does not depend on unknown fields', () => {
+describe('field inheritance between OCMF readings', () => {
+  it('does not copy unknown fields', () => {
     const first = new Map([
       ['ST', 'G'],
       ['XX', ''],
@@ -314,7 +314,7 @@ describe('the cost of inheriting fields between OCMF readings', () => {
     expect(parseReadings([first, new Map()]).readings.map(({ meter }) => meter)).toEqual(['G', 'G'])
   })
 
-  it('does not depend on field length, because overlong strings are skipped', () => {
+  it('skips overlong strings', () => {
     const { readings } = parseReadings([
       new Map([['TM', `2018-07-24T13:22:04,000+0200${' '.repeat(31_000)}`]]),
       new Map(),

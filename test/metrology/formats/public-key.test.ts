@@ -132,7 +132,7 @@ describe('SubjectPublicKeyInfo', () => {
     ['half of a surrogate pair', '\ud800'],
     ['an RSA key of 512 bits', '305c300d06092a864886f70d0101010500034b003048024100'.padEnd(188, '7')],
     ['an Ed25519 key of small order', `302a300506032b6570032100${'0'.repeat(64)}`],
-  ])('is rejected without an exception: %s', (_, text) => {
+  ])('is rejected without throwing: %s', (_, text) => {
     expect(parsePublicKey(text)).toHaveProperty('problem')
   })
 })

@@ -38,7 +38,7 @@ describe('a key stored next to a record', () => {
   })
 })
 
-describe('an OCMF record split across two OCPI fields', () => {
+describe('an OCMF record in OCPI', () => {
   const [, payload = '', seal = ''] = record.split('|')
   const ocpi = (plain_data: string, signed_data: string) => ({
     public_key: spki,
@@ -50,18 +50,18 @@ describe('an OCMF record split across two OCPI fields', () => {
     ['its signature section in base64', `OCMF|${payload}`, btoa(seal)],
     ['the bare signature', payload, JSON.parse(seal).SD],
     ['a copy of the signature', record, JSON.parse(seal).SD],
-  ])('is joined with %s', async (_, plain, signed) => {
+  ])('is reassembled from plain_data if signed_data holds only %s', async (_, plain, signed) => {
     expect(await verdictsOf(ocpi(plain, signed))).toBe('good')
     expect(await verdictsOf(ocpi(btoa(plain), signed))).toBe('good')
     expect(await verdictsOf(ocpi(altered(plain), signed))).toBe('bad')
   })
 
-  it('never replaces a complete signed record with the plain data field', async () => {
+  it('is taken from signed_data, not plain_data, if signed_data holds a complete record', async () => {
     expect(await verdictsOf(ocpi(record, altered(record)))).toBe('bad')
   })
 })
 
-it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('a quoted record is read after %j', async (before) => {
+it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('a quoted record is read even if %j precedes it inside the quotes', async (before) => {
   for (const quote of [cell, JSON.stringify]) {
     expect(await verdictsOf(`${spki}\n1,${quote(`${before}${record} `)}\n2,${quote(record)}`)).toBe('good,good')
   }

@@ -34,7 +34,7 @@ const problemOf = (text: string): string => {
 /** Expressions that PTB's pattern rejects although the D-SI defines them, and expressions with too many factors. */
 const TAKEN_BESIDES = /\\(gram|bel)(?![a-z])/
 
-describe('parseUnit, checked against the dsiUnits test vectors,', () => {
+describe('on the dsiUnits test vectors, parseUnit', () => {
   it('accepts every valid notation', () => {
     expect(vectors.valid.length).toBeGreaterThan(1_500)
     expect(vectors.valid.filter((text) => 'problem' in parseUnit(text))).toEqual([])
@@ -55,7 +55,7 @@ describe('parseUnit, checked against the dsiUnits test vectors,', () => {
     }
   })
 
-  it.each(vectors.factors)('agrees on the conversion factor between %s and %s', (a, b, factor) => {
+  it.each(vectors.factors)('gives the expected conversion factor, if any, between %s and %s', (a, b, factor) => {
     const converted = convertUnit('1', unit(b), unit(a), 40, 'half-even')
     if (factor === null) {
       expect(converted).toBeUndefined()

@@ -15,7 +15,7 @@ const rootOf = (text: string) => {
 }
 
 describe('parseXmlText', () => {
-  it('reads elements, attributes and text, without prefixes', () => {
+  it('reads elements, attributes and text, and strips namespace prefixes from element names', () => {
     const root = rootOf(
       '\uFEFF<?xml version="1.0"?>\n<!-- a > b --><v:values xmlns:v="urn:x"><v:value id=\'1\'> a&amp;&#98;&#x63; <i/></v:value ></v:values>\n',
     )

@@ -7,7 +7,7 @@ import { modelOf } from '../state.js'
 import { VARIANTS } from '../variants.js'
 import { replay, walkOnce } from '../walk.js'
 
-describe('scripted histories', () => {
+describe('the scripted history', () => {
   it.each(HISTORIES)(
     '$name is safe with all rules, and unsafe if one rule is removed ($plant)',
     ({ scope, actions, plant, broken }) => {
@@ -17,7 +17,7 @@ describe('scripted histories', () => {
   )
 })
 
-describe('planted bugs', () => {
+describe('the planted bug', () => {
   it.each(PLANT_NAMES.filter((name) => !NOT_FOUND.includes(name)))('%s is detected', (name) => {
     const run = FIRST_RUN[name] ?? expect.fail('first-runs.ts names no run')
     expect(walkOnce(walkWith(name), run).broken).not.toBe('')

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CORE_VARIANTS, driveCores } from '../searches.js'
 
-describe('real cores, driven by the model', () => {
+describe('real consensus cores', () => {
   it.each(CORE_VARIANTS)('vote and decide as the model does: $name', ({ walk }) => {
     const runs = walk.beginning === undefined ? 60 : 4
     const counts = driveCores(walk, { first: 1, runs })

@@ -83,7 +83,7 @@ it('a client uses the custom fetch dispatcher that the application has installed
   expect([`http://${printed}`, asked]).toEqual([at('gone.invalid'), []])
 })
 
-it("in the CLI, third-party libraries' sockets use the same lookup rules", async () => {
+it('in the CLI, hanging name lookups do not block a plain socket from connecting to another host', async () => {
   const { printed } = await run(`
     import { once } from 'node:events'
     import { connect, getDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'

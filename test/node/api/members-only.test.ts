@@ -59,7 +59,7 @@ it('a signature for the receipts of all blocks does not authorize other routes',
   await refused(get('/v1/blocks/1/receipts', await signed(testSigner('stranger'), '/v1/blocks/*/receipts')))
 })
 
-describe('a client whose key is on a device', () => {
+describe('a client with a hardware key', () => {
   function deviceClient(sign: ClientSigner['sign'], options = {}) {
     const signer = { ...signerOf(0), sign: vi.fn(sign) }
     const identity = { organization: 'org0', signer }
@@ -151,7 +151,7 @@ it("every route is either listed as public, or needs a token or a member's signa
   }
 })
 
-it('a refusal does not reveal whether something exists, however the path is written', async () => {
+it('an unauthorized request gets the same refusal whether or not the item exists, however the path is encoded', async () => {
   const known = await refused(get(`/v1/transactions/${transaction}`, { 'if-none-match': `W/"${transaction}"` }))
   expect(await refused(get(`/v1/transactions/${'0'.repeat(64)}`))).toEqual(known)
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
@@ -161,7 +161,7 @@ it('responses to members are not cacheable', async () => {
   expect((await get(`/v1/transactions/${transaction}`, BEARER)).headers.get('cache-control')).toBe('no-store')
 })
 
-it('a submitter gets a receipt that verifies offline, also through the channel', async () => {
+it('a submitter gets a receipt that verifies offline, and can also submit through the channel', async () => {
   const client = network.client(url)
   const { bytes } = await client.encode('logbook', 'append', ENTRY)
   const file = await (await post(`${url}/v1/transactions`, bytes)).text()
@@ -192,7 +192,7 @@ it('public reports do not reveal the state key on which replicas differ', async 
   }
 })
 
-describe('a signature', () => {
+describe('a read signature', () => {
   const PATH = '/v1/entries?prefix=logbook%2F'
 
   it('is valid for one path, one query and a short time', async () => {

@@ -119,7 +119,7 @@ describe('POST /v1/transactions/batch', () => {
 })
 
 describe('GET /v1/transactions/:id', () => {
-  it('returns the same receipt again', async () => {
+  it('returns the same receipt as the submission did', async () => {
     const submitted = await client.submit('logbook', 'append', entry('again'))
     const { receipt, sealed, index } = (await client.receipt(submitted.transaction)).proven
     expect(receipt).toEqual(submitted.proven.receipt)
@@ -165,7 +165,7 @@ it("the API returns a transaction's content right after its receipt", async () =
   }
 })
 
-describe("a transaction's content, when read with a key,", () => {
+describe("a signed request for a transaction's content", () => {
   const reader = (organization: number, signer?: ClientSigner): EtalonClient => {
     const { genesis } = network
     const identity = signer === undefined ? network.identity(organization) : { organization: 'org0', signer }
@@ -174,7 +174,7 @@ describe("a transaction's content, when read with a key,", () => {
   const statement = (path: string, untilMs: number): Uint8Array =>
     readStatement(network.get(0).replica.context.networkId, path, untilMs)
 
-  it('is shown only to members of the organization that runs the queried replica', async () => {
+  it('succeeds only for members of the organization that runs the replica', async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     expect(await reader(0).content(transaction)).toMatchObject({ id: transaction, args: entry('seal replaced') })
     await expect(reader(1).content(transaction)).rejects.toMatchObject({ code: 'api/unauthorized' })
@@ -182,7 +182,7 @@ describe("a transaction's content, when read with a key,", () => {
     await expect(reader(0, stranger).content(transaction)).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it("is fetched from a replica of the caller's organization, whichever replica is asked first", async () => {
+  it("falls back to a replica of the caller's organization if another replica is asked first", async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     const urls = [url, await network.serve(1)]
     const { genesis } = network
@@ -321,7 +321,7 @@ describe('POST /v1/query/:contract/:query', () => {
     expect(await response.json()).toMatchObject({ code: 'privacy/unknown-key', ...refusals['privacy/unknown-key'] })
   })
 
-  it("reports the contract's refusal", async () => {
+  it('returns the matching status and code for an unknown query, invalid arguments or a refusal', async () => {
     const query = (path: string, args: unknown) => post(`${url}/v1/query/${path}`, JSON.stringify(args))
     await expectProblem(await query('nothing/organization', {}), 422, 'runtime/unknown-contract')
     await expectProblem(await query('identity/nothing', {}), 422, 'runtime/unknown-query')
@@ -336,7 +336,7 @@ describe('POST /v1/query/:contract/:query', () => {
   })
 })
 
-describe('the routes that describe the network', () => {
+describe('the route', () => {
   it('GET /v1/genesis returns the document that receipts are verified with', async () => {
     const genesis = parseGenesis(await (await get('/v1/genesis')).text())
     expect(genesis).toEqual(network.genesis)
@@ -407,7 +407,7 @@ describe('the routes that describe the network', () => {
     }
   })
 
-  it('GET /metrics is parsable and counts the submitted transactions', async () => {
+  it('GET /metrics returns valid Prometheus text that counts the submitted transactions', async () => {
     await client.submit('logbook', 'append', entry('counted'))
     await post(`${url}/v1/transactions`, Uint8Array.of(255))
     const response = await get('/metrics')
@@ -455,7 +455,7 @@ describe('the API', () => {
     expect(listed.sort()).toEqual(ROUTES)
   })
 
-  it('documents the status and code of the problems that six invalid requests cause', async () => {
+  it('answers invalid requests with statuses and error codes that its OpenAPI document lists', async () => {
     const { paths } = (await (await get('/openapi.json')).json()) as {
       readonly paths: Record<
         string,

@@ -35,8 +35,8 @@ function tamper(change: (document: Record<string, unknown>) => void): void {
   })
 }
 
-describe('the state proof for a key', () => {
-  it('is valid before the first block, based on the genesis', async () => {
+describe('a state proof', () => {
+  it('is verified against the genesis hash before the first block', async () => {
     const genesisHash = genesisHashOf(network.genesis)
     const knowing = new EtalonClient({ genesis: network.genesis, urls: [url], suite: nativeSuite, genesisHash })
     expect(await knowing.state(PRESENT)).toMatchObject({ height: 0, value: { id: 'org2' } })
@@ -73,7 +73,7 @@ describe('the state proof for a key', () => {
     expect((await client.state('identity/members/org0/late')).value).toMatchObject({ name: 'late' })
   })
 
-  it('enforces the key length limits', async () => {
+  it('cannot be requested for an empty or overlong key', async () => {
     await expectProblem(await fetch(`${url}/v1/state/${'k'.repeat(513)}`), 400, 'api/invalid-request')
     await expectProblem(await fetch(`${url}/v1/state/`), 400, 'api/invalid-request')
   })
@@ -95,7 +95,7 @@ describe('the state proof for a key', () => {
         signatures[1] = signatures[0]
       },
     ],
-  ])('is rejected with %s', async (_, change) => {
+  ])('is rejected if it has %s', async (_, change) => {
     tamper(change)
     await expect(client.state(PRESENT)).rejects.toMatchObject({ code: 'client/unproven' })
   })

@@ -47,7 +47,7 @@ describe('behind a reverse proxy', () => {
     return (await Promise.all(all)).filter(({ status }) => status === 429).length
   }
 
-  it('each client has its own limit, which it cannot evade by forging a header', async () => {
+  it('each client has its own rate limit, which it cannot evade by forging X-Forwarded-For', async () => {
     const url = await network.serve(0, { requestsPerSecond: 1, trustedProxies: ['127.0.0.0/8'] })
     expect(await refusals(`${url}/v1/genesis`, (i) => `10.0.0.${i}`)).toBe(0)
     expect(await refusals(`${url}/v1/genesis`, (i) => `10.0.1.${i}, 10.0.2.1`)).toBeGreaterThan(0)
@@ -154,7 +154,7 @@ describe('cross-origin web pages', () => {
   })
 })
 
-describe('HTTPS', () => {
+describe('the HTTPS server', () => {
   const write = ({ certificate, privateKey }: Signer) => {
     writeFileSync(at('tls.key'), privateKey)
     writeFileSync(at('tls.pem'), certificate.toString('pem'))

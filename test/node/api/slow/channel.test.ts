@@ -125,7 +125,7 @@ describe('the channel', () => {
     }
   })
 
-  it('tells a client with too many pending transactions to retry, and loses none of them', async () => {
+  it('refuses transactions above the pending limit as busy, and still returns a receipt for every pending one', async () => {
     // Without a quorum no transaction becomes final, so all of them remain pending.
     await network.stop(2)
     await network.stop(3)

@@ -213,7 +213,7 @@ describe('the OpenAPI document', () => {
     await call(voter, content, 401)
   })
 
-  it('describes the state of a healthy network', async () => {
+  it('describes the status and health responses of a healthy network', async () => {
     for (const node of [voter, observer]) {
       await vi.waitFor(async () => expect((await fetch(`${node.url}/v1/ready`)).ok).toBe(true), PATIENT)
       for (const path of ['/v1/health', '/v1/live', '/v1/ready']) await validated(`${node.url}${path}`)
@@ -222,7 +222,7 @@ describe('the OpenAPI document', () => {
     await vi.waitFor(async () => expect((await call(voter, '/v1/snapshots')).snapshots).not.toEqual([]), PATIENT)
   })
 
-  it('describes evidence, and a replica that has halted', async () => {
+  it('describes the responses that report evidence or a halted replica', async () => {
     const messages = [utf8('yes'), utf8('no')]
     vi.spyOn(Replica.prototype, 'evidence').mockReturnValue([{ replica: 0, reason: 'equivocation', messages }])
     expect((await call(voter, '/v1/evidence')).evidence).toHaveLength(1)
@@ -233,7 +233,7 @@ describe('the OpenAPI document', () => {
     for (const path of ['/v1/health', '/v1/live', '/v1/ready']) await call(voter, path, 503)
   })
 
-  it('describes an observer that has lost its voter', async () => {
+  it('describes the responses of an observer whose voter has stopped', async () => {
     await voter.stop()
     await vi.waitFor(() => expect(observer.replica.status().quorum).toBe('forming'), PATIENT)
     expect(await call(observer, '/v1/status')).toMatchObject({ stale: expect.any(String), silentMembers: [{}] })

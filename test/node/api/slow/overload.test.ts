@@ -4,7 +4,7 @@ import { EtalonClient } from '../../../../src/client/index.js'
 import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 
-it('under overload, the API queues channel and HTTP submissions, reports the queue, and returns 202 only for an accepted call', async () => {
+it('under overload, the API queues submissions, reports the queue length, and finally refuses them as busy', async () => {
   // Without a quorum, accepted transactions never free their slots.
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())

@@ -46,7 +46,7 @@ describe('pruned data', () => {
     expect((await fetch(`${archive}/v1/blocks/1`)).status).toBe(200)
   })
 
-  it('is requested from an archive by the SDK', async () => {
+  it('is fetched from a full replica by the SDK', async () => {
     const clientOf = (urls: string[]) =>
       new EtalonClient({ genesis: network.genesis, urls, suite: nativeSuite, timeoutMs: 200_000 })
     expect((await clientOf([pruned, archive]).receipt(first)).height).toBe(1)

@@ -51,7 +51,7 @@ async function patiently<T>(read: () => Promise<T>): Promise<T> {
   }
 }
 
-describe('reads that wait for a height', () => {
+describe('reads with minHeight', () => {
   it('are answered once the height is final, with that height or a later one', async () => {
     const reader = clientOf([urls[3] ?? ''])
     const waiting = patiently(() => reader.state(KEY, { minHeight: 2 }))
@@ -159,8 +159,8 @@ function stubbed(now: { height: number; executed: number; finalized: number }) {
   }
 }
 
-describe('reads that have to wait', () => {
-  it('for the final height are answered once it is written, even if no further block becomes final', async () => {
+describe('waiting reads', () => {
+  it('are answered once the last final block is written, even if no further block becomes final', async () => {
     const chain = stubbed({ height: 1, executed: 3, finalized: 2 })
     const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
     let done = false
@@ -174,7 +174,7 @@ describe('reads that have to wait', () => {
     gate.close()
   })
 
-  it('as part of a quorum read are answered once the executed blocks are final or rolled back', async () => {
+  it('that are part of a quorum read are answered once the executed blocks are final or rolled back', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
       const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
@@ -193,7 +193,7 @@ describe('reads that have to wait', () => {
     }
   })
 
-  it('are limited in number: extra reads are refused, and waiting reads are answered at their height', async () => {
+  it('are limited in number, and each is answered once its height is reached', async () => {
     const listeners = new Set<(block: FinalBlock) => void>()
     const onFinal = (listener: (block: FinalBlock) => void) => {
       listeners.add(listener)

@@ -77,7 +77,7 @@ describe('a channel', () => {
 })
 
 describe('a new event stream', () => {
-  it('evicts the oldest stream if all slots are taken, or the oldest stream from the same address if that address is at its limit', async () => {
+  it("evicts its address's oldest stream at the per-address limit, and the oldest of all at the global limit", async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)
@@ -97,7 +97,7 @@ describe('a new event stream', () => {
 })
 
 describe('a trusted proxy', () => {
-  it('may use all connections, while each of its clients may use half', async () => {
+  it('may use more than half of the connections, while each of its clients is limited to half', async () => {
     const url = await network.serve(0, { ...PROXY, connectionsMax: 8 })
     const streams = [...(await many(4, () => listen(url, ONE))), ...(await many(3, () => listen(url, OTHER)))]
     expect(streams.map(({ statusCode }) => statusCode)).toEqual(Array(7).fill(200))

@@ -34,7 +34,7 @@ async function links(): Promise<readonly ViewLink[]> {
   return documents.flatMap((document) => readViewLink(nativeSuite.sha256, document) ?? [])
 }
 
-describe('a client that has only the genesis', () => {
+describe('given only the genesis, a client', () => {
   it('verifies a receipt from a later view, and verifies its receipt file offline', async () => {
     const receipt = await newClient().submit('logbook', 'append', entry('later'))
     expect(receipt.proven.finality.certificate.view).toBe(2)
@@ -138,7 +138,7 @@ describe('V5: a light client', () => {
     expect(light().follow([{ ...one, sealed: two.sealed }])).toMatch(/certificate is of another block/)
   })
 
-  it('accepts a view only up to its last height', async () => {
+  it("rejects a view's certificate for a block after that view has ended", async () => {
     const [one] = (await links()) as [ViewLink]
     const light = new LightClient(network.genesis, nativeSuite)
     const later = { ...one.certificate, cid: one.certificate.cid + 1 }

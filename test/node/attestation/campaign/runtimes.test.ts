@@ -67,7 +67,7 @@ beforeAll(async () => {
   })
 })
 
-describe.each(Object.entries(TIERS))('%s programs', (_, flag) => {
+describe.each(Object.entries(TIERS))('%s runs of generated floating-point programs', (_, flag) => {
   it.each([process.execPath, ...OTHER_NODES])('give the same bits in %s', (node) => {
     expect(inNode(node, flag, 1)).toEqual(expected)
   })

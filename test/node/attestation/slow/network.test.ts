@@ -107,14 +107,14 @@ describe('the approval of a program', () => {
     expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
   })
 
-  it('needs a test vector, the sources, and WebAssembly', async () => {
+  it('cannot be requested without a test vector and sources, or for a native executable', async () => {
     const bare = ['measure', 'propose', 'heat', '1.0.0', '{}', '--certificate', 'X', '--code', at('heat.wasm')]
     expect(await failure('maker', ...bare)).toMatchObject({ code: 'cli/usage' })
     const native = await failure('maker', ...proposal('1.0.0', fileWith('a.out', '\x7fELF\x02\x01\x01\0'), '1'))
     expect(native).toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('wasm32-wasip1') })
   })
 
-  it('requires the proposed program and sources, and a measurement before approval is logged as refused', async () => {
+  it("must precede any measurement, and is refused unless the approver's files match the proposal", async () => {
     await done('maker', ...proposal('1.0.0', at('heat.wasm'), '123'))
     await done('utility', 'measure', 'register', 'flat', 'heat')
     const early = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`)
@@ -272,7 +272,7 @@ describe('the attestation service', () => {
     expect(codes).toEqual(['api/unauthorized', 'api/unauthorized', 'api/unauthorized', 'api/invalid-request'])
   })
 
-  it("serves others while one member's program loops, and survives a program that exhausts its memory", async () => {
+  it("serves other members while one member's program loops, and survives a program that runs out of memory", async () => {
     await done('nmi', 'measure', 'register', 'hostile', 'heat')
     const hostile = (text: string) =>
       clientOf('nmi', {}, 2).measure({ ...FLAT, system: 'hostile', rawData: utf8(text) })
@@ -341,7 +341,7 @@ describe('a result', () => {
     })
   })
 
-  it('for an unapproved version is logged as refused without attestation, so the caller needs only a token', async () => {
+  it('for an unapproved version is logged as refused, even if the caller has only a token', async () => {
     const token = [
       '--token-file',
       join(up, 'utility', 'client.token'),
@@ -417,7 +417,7 @@ describe('a result', () => {
     expect(await done('nmi', ...again, '--salt', salt)).toMatchObject({ same: true })
   })
 
-  it('is recomputed offline, but not from a changed file', async () => {
+  it('can be recomputed offline, unless its saved program, parameters or raw data were changed', async () => {
     await cluster.stop()
     const recompute = async () => lastJson(await inProcess('measure', 'reevaluate', receipt, ...genesis, '--json'))
     expect(await recompute()).toMatchObject({ same: true, attestation: { view: 0 } })

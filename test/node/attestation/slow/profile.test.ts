@@ -26,7 +26,7 @@ const VECTOR = '(v128.const i64x2 0 0)'
 const header = (...bytes: readonly number[]) => Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...bytes)
 const withCode = (...code: readonly number[]) => header(10, code.length + 4, 1, code.length + 2, 0, ...code, 0x0b)
 
-describe('the features of profile 1', () => {
+describe('the check for profile 1', () => {
   it.each([
     ['exception handling', '(func try nop catch_all end)'],
     ['exception handling', '(tag)'],
@@ -50,14 +50,14 @@ describe('the features of profile 1', () => {
     ['table.grow', `(table 1 funcref) (func (drop (table.grow 0 (ref.null func) ${ZERO})))`],
     ['the SIMD instruction 226', withCode(0xfd, 0xe2, 1)],
     ['the instruction 0xe0', withCode(0xe0, 0)],
-  ])('exclude %s (%#)', (feature, module) => {
+  ])('rejects a module that uses %s (%#)', (feature, module) => {
     const file = typeof module === 'string' ? assemble(`(module ${module})`) : module
     const problem = `it uses ${feature}, which profile 1 does not allow`
     expect(profileProblem(file)).toBe(problem)
     expect(withProfile(file)).toEqual({ failed: `it cannot be loaded: ${problem}` })
   })
 
-  it('include every kind of operand in WebAssembly 2.0', () => {
+  it('accepts every kind of operand in WebAssembly 2.0', () => {
     // Misread as an instruction, the number 6 would be `try`.
     const six = (field: string) => field.repeat(7)
     const fields = `${six('(table 9 funcref)')} ${six('(data "")')} ${six('(elem func $pair)')}
@@ -76,7 +76,7 @@ describe('the features of profile 1', () => {
     expect(valuesIn(withProfile(commandPrinting(['(i64.const 6)'], fields, body)))).toEqual([6n])
   })
 
-  it('can be checked on damaged or truncated modules without throwing', () => {
+  it('does not throw on damaged or truncated modules', () => {
     const file = floatProgram(1)
     const damage = fc.tuple(fc.nat(file.length - 1), fc.nat(255), fc.nat(file.length))
     const property = fc.property(damage, ([index, byte, length]) => {
@@ -87,7 +87,7 @@ describe('the features of profile 1', () => {
     expect(profileProblem(header(1, 5, 0xff, 0xff, 0xff, 0xff, 0x0f))).toBe('it is malformed or truncated')
   })
 
-  it("prevent an exception handler from catching the program's exit", () => {
+  it('rejects a program that would catch its own exit with an exception handler', () => {
     const file = commandPrinting([], '', 'try (call $exit (i32.const 1)) catch_all end')
     expect(withoutProfile(file)).toHaveProperty('result')
     expect(withProfile(file)).toHaveProperty('failed')
@@ -113,7 +113,7 @@ const SHAPES = [
 ] as const
 
 describe('NaNs', () => {
-  describe.each(SHAPES)('of %s', (shape, type, toBits, conversion, canonical) => {
+  describe.each(SHAPES)('of type %s', (shape, type, toBits, conversion, canonical) => {
     const bitsOf = (operation: string) => `(${toBits} (${shape}.${operation})))`
     const operations = [
       conversion,
@@ -154,7 +154,7 @@ describe('NaNs', () => {
     expect(valuesIn(withProfile(file))).toEqual(expressions.map(() => CANONICAL_64))
   })
 
-  it('are not reported as the cause when the program traps', () => {
+  it('are not reported for a program that traps for an unrelated reason', () => {
     const file = assemble(commandText(`(drop (f64.sqrt (f64.const 2))) (drop (i32.rem_u ${ZERO} ${ZERO}))`))
     expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
   })
@@ -297,7 +297,7 @@ describe('the stack', () => {
       expect(stackWarning(it)).toBeUndefined()
   })
 
-  it.skipIf(!hasClang)("is located correctly in clang's stripped output", () => {
+  it.skipIf(!hasClang)('triggers a warning in stripped clang output, unless the program is linked with --stack-first', () => {
     writeFileSync(at('main.c'), '#include <stdio.h>\nint main(void) { return printf("%f", 1.5); }')
     const built = (...flags: readonly string[]) => {
       execFileSync('clang-19', ['--target=wasm32-wasi', '-s', ...flags, at('main.c'), '-o', at('main.wasm')])
