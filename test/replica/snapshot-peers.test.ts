@@ -24,23 +24,23 @@ function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[],
   })
 }
 
-describe('a replica falls back from blocks to a snapshot', () => {
+describe('a replica', () => {
   it.each([
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
     ['prunes, and is far behind', true, FAR],
-  ])('only if f + 1 peers confirm that a snapshot is needed, when the replica %s', (_, prunes, claim) => {
+  ])('needs reports from f + 1 peers to fall back to a snapshot if it %s', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it("T3: on a single pruned peer's claim, if it is below a recovery's base and f other members are not ahead", () => {
+  it("T3: falls back to a snapshot on one peer's report if it is below a recovery's base and f others are not ahead", () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)
     expect(isConvinced(false, FAR, [3], 61, [1, 2])).toBe(false)
   })
 
-  it('only on reports from peers in the view', () => {
+  it('ignores reports from peers outside the view when it decides whether it needs a snapshot', () => {
     for (const prunes of [false, true]) expect(isConvinced(prunes, PRUNED, [3, 8, 9])).toBe(false)
   })
 })

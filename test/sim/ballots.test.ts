@@ -5,7 +5,7 @@ import { Ballots } from '../../src/sim/clients/ballots.js'
 const accept = (height: number, regency: number, header: string) =>
   ({ kind: 'accept', height, regency, digest: 'value', header }) as const
 
-it('a quorum of matching ACCEPTs decides a height, even if no replica has received all of them', () => {
+it('the simulator counts a height as decided once a quorum of replicas has sent matching ACCEPTs', () => {
   const ballots = new Ballots()
   expect(ballots.note(0, 0, accept(1, 1, 'x'), 3)).toBeUndefined()
   expect(ballots.note(0, 0, accept(1, 1, 'x'), 3)).toBeUndefined()

@@ -19,13 +19,13 @@ const views = [
 const rows = new Map(views.map((view) => [governanceKeys.view(view.id), utf8(JSON.stringify(view))]))
 check.learn({ get: (key) => rows.get(key) })
 
-it('the bounds check detects a proposal above the limits of the view that orders its height', () => {
+it('the bounds check detects a proposal that exceeds the limits of the view at its height', () => {
   expect(check.problem(19, batches(2, 2), transactions(4))).toBeUndefined()
   expect(check.problem(20, batches(2, 2), transactions(3))).toContain('block 20 was proposed with 4 transactions')
   expect(check.problem(20, batches(2, 1), transactions(3))).toBeUndefined()
 })
 
-it('the bounds check detects an execution above the block cost limit, but allows a single batch of any cost', () => {
+it('the bounds check allows a single batch above the block cost limit, but detects execution beyond that limit', () => {
   expect(check.problem(20, batches(4), transactions(3))).toBeUndefined()
   expect(check.problem(20, batches(4), transactions(4))).toContain('block 20 executed 4 transactions')
 })

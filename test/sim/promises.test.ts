@@ -46,20 +46,20 @@ const stopData = (regency: number, height = 0, ...locks: readonly Lock[]): StopD
 const sync = (regency: number, ...of: readonly StopData[]) =>
   ({ kind: 'sync', regency, stopData: of.map((one, sender) => signedBy(sender, one)), proofs: [] }) as const
 
-describe('under the message checker, a replica', () => {
-  it('may repeat a message, vote differently in another slot, and start over in another view', () => {
+describe('the message checker', () => {
+  it('lets a replica repeat a message, vote differently in another slot, and start over in another view', () => {
     expect(tell(write(1, 1), write(1, 1), accept(1, 1), write(1, 2, b), write(2, 1, b))).toBeUndefined()
     expect(tell(write(1, 1), { ...signedBy(0, write(1, 1, b)), view: 1 })).toBeUndefined()
     expect(tell(accept(1, 1), accept(1, 2, a, i))).toBeUndefined()
     expect(tell(write(1, 1), stopData(2), write(1, 1))).toBeUndefined()
   })
 
-  it('may continue to vote after a STOP, repeat the STOP, and report other locks in another STOPDATA of the same regency', () => {
+  it('lets a replica vote after a STOP, repeat a STOP, and report different locks in a second STOPDATA', () => {
     expect(tell(stop(3, 1), write(1, 1), accept(1, 1), stop(0, 2), stop(3, 3), stop(3, 1))).toBeUndefined()
     expect(tell(stopData(2, 0, lock(1, 1)), stopData(2))).toBeUndefined()
   })
 
-  it('passes if its STOPDATA reports a lock for each of its ACCEPTs, or a base that covers them', () => {
+  it("accepts a STOPDATA that covers each of its sender's ACCEPTs with a lock or with its base", () => {
     expect(tell(accept(1, 1), stopData(2, 0, lock(1, 1)))).toBeUndefined()
     expect(tell(accept(1, 1), stopData(3, 0, lock(1, 2, b)))).toBeUndefined()
     expect(tell(accept(3, 1), stopData(2, 3))).toBeUndefined()
@@ -89,11 +89,11 @@ describe('under the message checker, a replica', () => {
     ['reports a lock of the regency that it requests', [stopData(2, 0, lock(1, 2))]],
     ['uses one sequence number for two STOPs', [stop(2, 1), stop(3, 1)]],
     ['sends two different SYNCs', [sync(2, stopData(2)), sync(2, stopData(2, 0, lock(1, 1)))]],
-  ])('is reported when it %s', (_, messages) => {
+  ])('reports a replica that %s', (_, messages) => {
     expect(tell(...messages)).toBeDefined()
   })
 
-  it('may propose only in the view that orders the height', () => {
+  it('reports a proposal for a height that belongs to another view', () => {
     const orders = (height: number) => (height < 5 ? 0 : 1)
     const message = { ...proposal(1), height: 5 }
     expect(viewProblem(signedBy(0, message), orders)).toBeDefined()
@@ -102,7 +102,7 @@ describe('under the message checker, a replica', () => {
     expect(viewProblem(signedBy(0, stopData(2)), orders)).toBeUndefined()
   })
 
-  it('is checked against its own messages only', () => {
+  it('compares a message only with earlier messages from the same replica', () => {
     const promises = new Promises(sha256, WINDOW)
     expect(promises.check(0, signedBy(0, write(1, 1)))).toBeUndefined()
     expect(promises.check(1, signedBy(1, write(1, 1, b)))).toBeUndefined()

@@ -52,7 +52,7 @@ describe('the package etalon-client', () => {
     rmSync(project, { recursive: true })
   })
 
-  it('compiles, submits and verifies in a project that contains nothing else', async () => {
+  it('is all that a program needs to compile, submit a transaction and verify its receipt', async () => {
     const path = join(project, 'program.ts')
     writeFileSync(path, PROGRAM)
     const program = ts.createProgram([path], {
@@ -91,7 +91,7 @@ describe('the package etalon-client', () => {
     expect([...used].filter((method) => /sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
   })
 
-  it('signs, and verifies compressed keys on every curve, in its trimmed browser build', async () => {
+  it('can sign, and can verify signatures against compressed keys on every curve, in its browser build', async () => {
     const browser = await import(pathToFileURL(join(built, 'browser.js')).href)
     const vectors = JSON.parse(readFileSync('test/vectors/ecdsa/openssl.json', 'utf8'))
     const bytes = (hex: string) => Buffer.from(hex, 'hex')

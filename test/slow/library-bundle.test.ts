@@ -38,7 +38,7 @@ describe('the library bundle', () => {
     expect(bundled).toEqual(describeAll(ENTRIES.map(({ unbundled }) => unbundled)))
   })
 
-  it('is what Node loads, and its errors are instances of one class in every entry point', () => {
+  it('is what Node resolves for every entry point, and all entry points share one EtalonError class', () => {
     const { urls, recognized } = evaluate(`
       const [{ EtalonError, readConfig }, client, readers] =
         await Promise.all(['etalon', 'etalon/client', 'etalon/readers'].map((name) => import(name)))

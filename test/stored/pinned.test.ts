@@ -31,7 +31,7 @@ describe.each([...RELEASES, 'upgrades'])('the fixture of %s', (release) => {
 })
 
 describe.each(RELEASES)('the fixture of %s', (release) => {
-  it('is not recorded again', () => {
+  it('cannot be overwritten by the recording script', () => {
     const { status, stderr } = spawnSync(process.execPath, ['scripts/record-fixtures.mjs', release], {
       encoding: 'utf8',
     })

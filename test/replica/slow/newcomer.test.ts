@@ -41,7 +41,7 @@ beforeEach(async () => {
 })
 afterEach(() => network.close())
 
-it.each([0, 1])('T2: a new replica with a seeded ledger votes after %i restarts', async (restarts) => {
+it.each([0, 1])("T2: a new replica that starts from a copy of the founder's ledger votes once admitted (restarts: %i)", async (restarts) => {
   await seed(await foundersLedger())
   await network.start(NEW)
   if (restarts > 0) await network.stop(NEW).then(() => network.start(NEW))
@@ -49,7 +49,7 @@ it.each([0, 1])('T2: a new replica with a seeded ledger votes after %i restarts'
 })
 
 describe('T2: a voter that is restored with its original key file abstains', () => {
-  it.each(['before', 'after'])('if its ledger was copied %s it was admitted', async (when) => {
+  it.each(['before', 'after'])('if the ledger copy was made %s the voter was admitted', async (when) => {
     const early = await foundersLedger()
     await network.start(NEW)
     await admit()

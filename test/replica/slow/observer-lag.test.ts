@@ -42,7 +42,7 @@ it('an observer ignores a height that only one voter claims, and trusts a height
   expect(lagMs()).toBeGreaterThan(OBSERVER_LAG_MS_MAX)
 })
 
-it("an observer does not report that it is keeping up based on a single voter's status", async () => {
+it('an observer does not claim to be up to date if only one voter is reachable', async () => {
   network = await observedNetwork()
   await Promise.all([1, 2, 3].map((id) => network.stop(id)))
   await outlastLagLimit()

@@ -66,7 +66,7 @@ describe('an observer', () => {
     expect(status(0).observers).toMatchObject([{ replica: numberOf(4), organization: 'org4', connected: true }])
   })
 
-  it('does not replace a missing voter', async () => {
+  it('does not count towards the quorum when voters are missing', async () => {
     network = await observedNetwork()
     await Promise.all([network.stop(2), network.stop(3)])
     await until(() => network.get(0).replica.network().voting === 2, 'two voters are missed')
@@ -162,11 +162,11 @@ describe('an observer', () => {
   })
 })
 
-describe('O1: a vote', () => {
+describe('O1: a governance vote', () => {
   it.each([
     ['removes an observer', removeObserver(4), 'removed as an observer'],
     ['expels its organization', { kind: 'expel', organization: 'org4' }, 'org4 was expelled'],
-  ])('that %s disconnects the observer, which learns the reason', async (_, change, reason) => {
+  ])('disconnects an observer, which learns the reason, if the vote %s', async (_, change, reason) => {
     network = await observedNetwork()
     await network.changeView([change], VOTERS)
     await network.written(VOTERS)

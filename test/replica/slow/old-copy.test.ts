@@ -38,11 +38,11 @@ function hasSigned(id: number, from: number, to: number): boolean {
   return signatures.some(({ replica }) => replica === id)
 }
 
-describe('a copy of the data folder made since the last start', () => {
+describe('a data folder restored from an old copy', () => {
   // Every requested regency would prolong the abstention.
   beforeEach(() => start(PATIENT))
 
-  it('is detected if the replica had sent nothing since a graceful shutdown, and the replica abstains until no earlier vote can matter', async () => {
+  it('is detected even if its log ends with a clean-shutdown record, and makes the replica abstain temporarily', async () => {
     await append(2)
     await network.stop(3)
     await network.start(3)
@@ -66,7 +66,7 @@ describe('a copy of the data folder made since the last start', () => {
     for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
   })
 
-  it('is detected if it was made from a running replica that had voted, and the replica abstains', async () => {
+  it('is detected if the copy was taken while the replica was voting, and makes the replica abstain', async () => {
     await append(2)
     network.copyData(3, 'backup')
     await append(3)
@@ -93,7 +93,7 @@ describe('a copy of the data folder made since the last start', () => {
   })
 })
 
-describe('a replica with its own data folder', () => {
+describe('a replica with an up-to-date data folder', () => {
   beforeEach(() => start({}))
 
   it('is never mistaken for a restored copy, after graceful shutdowns or when all replicas start together', async () => {

@@ -26,8 +26,8 @@ async function restart(ids: readonly number[], how: 'stop' | 'crash', release?: 
 
 const allVote = () => until(() => [0, 1, 2, 3].every((id) => status(id).silent === undefined), 'all replicas vote')
 
-describe('one of four replicas that runs a different release', () => {
-  it('halts, reports both headers and the first differing key, and recovers on the correct release', async () => {
+describe('when one of four replicas runs a different release,', () => {
+  it('that replica halts, reports both headers and the first differing key, and recovers on the correct release', async () => {
     await network.append(0, 'before')
     await until(() => status(3).finalized === 1, 'replica 3 is level')
     await restart([3], 'stop', otherRelease)
@@ -52,7 +52,7 @@ describe('one of four replicas that runs a different release', () => {
 })
 
 describe('when two of four replicas run a different release', () => {
-  it('every replica reports the height, both headers with their replicas, and the first differing key', async () => {
+  it('every replica reports the first differing key, and the status shows which replicas computed which header', async () => {
     await restart([2, 3], 'stop', otherRelease)
     await allVote()
     void network.append(0, 'executed otherwise')
@@ -96,8 +96,8 @@ describe('when two of four replicas run a different release', () => {
   })
 })
 
-describe('three of four replicas that ran different releases', () => {
-  it('stay blocked after reverting, until their operators abandon the headers that they accepted', async () => {
+describe('when three of four replicas each ran a different release,', () => {
+  it('the network stays blocked after they revert, until one of them is told to abandon its accepted header', async () => {
     const changed = [1, 2, 3]
     for (const id of changed) await restart([id], 'stop', (runtime) => otherRelease(runtime, `release ${id}`))
     await allVote()

@@ -52,7 +52,7 @@ async function steps(pruning: Pruning, count: number, busy = false): Promise<Hei
 }
 
 describe('pruning', () => {
-  it('advances in small steps, down to the dedup window', async () => {
+  it('advances in small steps, and stops at the deduplication window', async () => {
     const pruning = await pruningOf(1)
     expect(await steps(pruning, 1)).toBe(33)
     // Heights 300 to 1300 are within the dedup window, and 4 more are kept for peers.
@@ -72,7 +72,7 @@ describe('pruning', () => {
     expect(ledger.floor()).toBe(1)
   })
 
-  it('keeps what the configuration retains and what a served snapshot needs, and by default everything', async () => {
+  it('keeps the blocks that retainBlocks or a served snapshot requires, and keeps all blocks by default', async () => {
     expect(await steps(await pruningOf(1_200), 40)).toBe(BLOCKS - 1_200 + 1)
     await ledger.close()
     expect(await steps(await pruningOf(1, () => 50), 40)).toBe(50)
@@ -88,7 +88,7 @@ describe('pruning', () => {
     expect(await steps(pruning, 4)).toBe(90)
   })
 
-  it('is postponed while blocks are waiting, but not indefinitely', async () => {
+  it('is postponed while the replica is busy, but not indefinitely', async () => {
     const pruning = await pruningOf(1)
     expect(await steps(pruning, 19, true)).toBe(1)
     expect(await steps(pruning, 1, true)).toBe(33)

@@ -68,7 +68,7 @@ function load(replicas: () => readonly number[]) {
 }
 
 describe('reconfiguration', () => {
-  it('grows from 4 to 7 and shrinks to 4 again under load, without losing a transaction', async () => {
+  it('grows a network from 4 to 7 replicas and shrinks it to 4 again under load, without losing a transaction', async () => {
     const traffic = load(() => [0, 1, 2, 3])
     for (const id of [4, 5, 6]) {
       await network.start(id)

@@ -87,7 +87,7 @@ async function tell(from: number, to: number, link: RecoveryLink): Promise<() =>
   return () => member.leave()
 }
 
-describe('T3: a recovery by statement', () => {
+describe('T3: a recovery', () => {
   it('begins a new view in which all replicas vote immediately, even with empty disks in an idle network', async () => {
     const base = await loseTwo()
     await until(() => network.get(0).replica.network().quorum === 'lost', 'the loss is seen')
@@ -139,7 +139,7 @@ describe('T3: a recovery by statement', () => {
     expect(record).toMatchObject({ bounds: { costMax: 5 } })
   })
 
-  it('reaches an offline member, and a follower that starts empty, through their peers', async () => {
+  it('is passed on by peers to a member that was offline, and to a new replica with an empty ledger', async () => {
     const base = await loseTwo()
     const link = await agree()
     await network.stop(1)
@@ -261,7 +261,7 @@ describe('T3: a recovery by statement', () => {
     network.loseDisk(3)
   })
 
-  it('makes a replica abstain if it loses its disk again after voting in the new view', async () => {
+  it('does not exempt a replica from abstaining if that replica loses its disk again after voting in the new view', async () => {
     await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -275,7 +275,7 @@ describe('T3: a recovery by statement', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('is not replaced by a second statement, which is only counted as a contradiction', async () => {
+  it('is not replaced by a conflicting recovery statement, which is only counted as a contradiction', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()
@@ -353,7 +353,7 @@ describe('T3: a recovery by statement', () => {
     expect(problems[0]?.detail).toMatch(/the recovery that begins view 1: the signature of org0 is wrong/)
   })
 
-  it("voids the old view's certificates above the base, whichever peer sends them", async () => {
+  it("makes a replica reject the old view's certificates above the recovery's base height", async () => {
     await append(0, 2)
     await network.written(ALL)
     const link = await agree()

@@ -38,8 +38,8 @@ async function expectAgreement(): Promise<void> {
   for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
 }
 
-describe('a replica that shut down gracefully', () => {
-  it('resumes voting in the same regency', async () => {
+describe('a replica that shuts down gracefully', () => {
+  it('resumes voting in the same regency after a restart', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -70,7 +70,7 @@ describe('a replica that shut down gracefully', () => {
     await append()
   })
 
-  it('is barred after the next crash, because the clean-shutdown record is valid for only one start', async () => {
+  it('is still barred from voting after a later crash, because the clean-shutdown record is valid for only one start', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -146,8 +146,8 @@ describe('a replica that lost power', () => {
   })
 })
 
-describe("a replica that died after a view's last height, but before creating the next view's log", () => {
-  it('creates that log at startup, and votes in the new view', async () => {
+describe('a replica that crashed between two views', () => {
+  it("creates the new view's missing log at startup, and votes in that view", async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
@@ -195,7 +195,7 @@ describe('a replica whose ledger lost blocks', () => {
     await network.start(3)
   }
 
-  it('keeps voting if its log still has all its votes', async () => {
+  it('does not treat its votes as lost if its log still has all of them', async () => {
     await restartWithoutLedger()
     expect(status(3).silent).not.toBe('lost')
   })

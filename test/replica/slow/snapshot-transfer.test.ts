@@ -255,21 +255,21 @@ describe('a snapshot transfer', () => {
     await expectSame(fetch, database)
   })
 
-  it('does not repeat an adoption that failed', async () => {
+  it('does not try again if the ledger fails to adopt the snapshot', async () => {
     const fetch = await fetching([honest, honest, honest])
     const adopt = vi.spyOn(fetch.target, 'adopt').mockRejectedValueOnce(new Error('the disk failed'))
     await expect(fetch.run()).rejects.toThrow('the disk failed')
     expect(adopt).toHaveBeenCalledOnce()
   })
 
-  it('continues without peers that do not respond, have no snapshot, or lie', async () => {
+  it('completes despite peers that do not respond, have no snapshot, or lie', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([silentPeer, without, liar(3, 1), honest], database)
     expect(await fetch.run(2_000)).toBe(true)
     await expectSame(fetch, database)
   })
 
-  it('T6: is not delayed by a peer that sends one part every 4.7 s: late parts are requested from others', async () => {
+  it('T6: is delayed by less than 15 s if one of three peers sends only one part every 4.7 s', async () => {
     const quick = await fetching([honest, honest, honest])
     expect(await quick.run()).toBe(true)
     const quickMs = quick.nowMs

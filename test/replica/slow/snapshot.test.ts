@@ -93,8 +93,8 @@ async function join(id: number): Promise<void> {
   await until(() => finalized(id) >= finalized(0) - 1, 'the new replica caught up')
 }
 
-describe('a replica that joins a later view after its peers pruned', () => {
-  it('follows the links to the view of the snapshot, and includes them in its receipts', async () => {
+describe('a new replica in a pruned network', () => {
+  it("follows the view links to its snapshot's view, and includes those links in its receipts", async () => {
     network = new InProcessNetwork(4, {}, { window: 2 }, 6)
     network.snapshots = PRUNING
     for (const id of [0, 1, 2, 3]) await network.start(id)
@@ -120,7 +120,7 @@ describe('a replica that joins a later view after its peers pruned', () => {
   })
 })
 
-describe('a replica whose peers have pruned the blocks that it lacks', () => {
+describe('a replica that lacks pruned blocks', () => {
   it('adopts a snapshot, continues with blocks, and votes', async () => {
     await start([0, 1, 2])
     await workUntilPruned([0, 1, 2])
@@ -135,7 +135,7 @@ describe('a replica whose peers have pruned the blocks that it lacks', () => {
     await expectVerified(0)
   })
 
-  it('recognizes executed transactions, and returns the first receipt for a repeated transaction', async () => {
+  it('recognizes a transaction that executed before its snapshot, and returns the original receipt for it', async () => {
     await start([0, 1, 2])
     await work(0, 20)
     passDedupWindow()
@@ -282,7 +282,7 @@ describe('the scrub of a running replica', () => {
   })
 })
 
-describe('a ledger that is older than the votes', () => {
+describe('a ledger that has lost its newest blocks', () => {
   const accept = (height: number, regency = 1): WalRecord => {
     const prepared = { kind: 'write', view: 0, cid: height, regency, digest: '00', signatures: [] } as const
     return { kind: 'accept', prepared, value: new Uint8Array(), header: '00' }
@@ -290,7 +290,7 @@ describe('a ledger that is older than the votes', () => {
 
   const mark = { kind: 'mark', regency: 1, writes: [], proposed: 0, synced: false } as const
 
-  it('is detected from the heights that the votes depend on', () => {
+  it('is detected from the heights of the votes in the write-ahead log', () => {
     expect(neededHeight([], 8)).toBe(0)
     expect(neededHeight([{ kind: 'stop', regency: 100 }, mark], 8)).toBe(0)
     expect(neededHeight([accept(1), accept(2)], 8)).toBe(0)
@@ -303,7 +303,7 @@ describe('a ledger that is older than the votes', () => {
     expect(neededHeight(many, 8)).toBe(12)
   })
 
-  it('is detected from votes in a later regency that start above its tip', () => {
+  it("is detected if the votes of a later regency start above the ledger's tip", () => {
     expect(neededHeight([accept(1), accept(2), accept(3, 2), accept(4, 2)], 8)).toBe(2)
     expect(neededHeight([accept(1), accept(2), accept(3), accept(2, 2), accept(3, 2)], 8)).toBe(1)
     // A compacted log has only the newest vote for each height.

@@ -13,14 +13,14 @@ describe('duplicate process detection', () => {
     return watch
   }
 
-  it('reports process ids that alternate', () => {
+  it('reports a replica whose statuses keep alternating between two process ids', () => {
     expect(watched([5, 6, 5, 6]).twins(4_000)).toEqual([])
     const twins = watched([5, 6, 5, 6, 5]).twins(5_000)
     expect(new Set(twins.map(({ instance }) => instance))).toEqual(new Set([5, 6]))
     expect(twins.map(({ replica }) => replica)).toEqual([1, 1])
   })
 
-  it('ignores a replica that restarts often, and does not report its newest process because of late frames from older ones', () => {
+  it("does not mistake a restarted replica's newest process for a duplicate, even if old frames arrive late", () => {
     expect(watched([1, 2, 1, 2, 3, 4, 3, 4, 5, 6, 7]).twins(11_000)).toEqual(
       expect.not.arrayContaining([{ replica: 1, instance: 7 }]),
     )
@@ -65,7 +65,7 @@ describe('two processes with the same replica key', () => {
   const status = (id: number) => network.get(id).replica.status()
   const health = async (id: number) => await fetch(`${network.get(id).url}/v1/health`)
 
-  it('both abstain and are reported by the other replicas, and the replica votes again once it is restarted as a single process', async () => {
+  it('both abstain, and are reported by their peers, until the replica is restarted as a single process', async () => {
     const before = await network.append(0, 'before')
     const twin = await network.startTwin(3)
     await until(() => status(3).silent === 'twin', 'the first one is silent')

@@ -10,8 +10,8 @@ async function run(seed: number, faults: readonly Fault[], lastsMs = 30_000) {
   return runSeed(seed, HOURS, { n: 4, link: GOOD_LINK, logBytesMax: 2_048, rounds })
 }
 
-describe('a triggered fault', () => {
-  it('blackout: strikes while heights are executed but not final, and preserves blocks that only one replica knows to be final', async () => {
+describe('the simulated fault', () => {
+  it('`blackout` strikes during speculative execution, and loses no block that only one replica knows to be final', async () => {
     const blackout = (at: number, lone: number, depth: number): Fault => ({
       kind: 'blackout',
       at,
@@ -25,7 +25,7 @@ describe('a triggered fault', () => {
     expect(transcript.notable.filter((line) => line.includes('all but r')).length).toBeGreaterThan(1)
   })
 
-  it('stalled-ledger: cuts the power while final blocks are in no ledger, and loses none of them', async () => {
+  it('`stalled-ledger` cuts the power before final blocks are written, and loses none of them', async () => {
     const stall: Fault = {
       kind: 'stalled-ledger',
       at: 2_000,
@@ -40,7 +40,7 @@ describe('a triggered fault', () => {
     expect(finals.length - new Set(finals).size).toBe(8)
   })
 
-  it('compaction: cuts the power during log rewrites without causing a violation', async () => {
+  it('`compaction` cuts the power during log rewrites without causing a violation', async () => {
     const faults = Array.from(
       { length: 10 },
       (_, i): Fault => ({
@@ -57,7 +57,7 @@ describe('a triggered fault', () => {
     expect(cut.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(3)
   })
 
-  it('old-disk: the start counter detects a copy from an earlier start, but not a copy from the same start', async () => {
+  it('`old-disk` is detected by the start counter only if the restored copy is from an earlier start', async () => {
     const old = (running: 0 | 1): Fault => ({
       kind: 'old-disk',
       at: 3_000,
@@ -73,7 +73,7 @@ describe('a triggered fault', () => {
     expect(untold.counts.get('old-disks.unnoticed')).toBe(1)
   })
 
-  it('restart: restarts all four replicas in turn, with at most 16 regency changes counted across them', async () => {
+  it('`restart` takes down all four replicas in turn, and their leader-change counters add up to at most 16', async () => {
     const faults = [0, 1, 2, 3].map(
       (target): Fault => ({
         kind: 'restart',

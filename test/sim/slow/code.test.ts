@@ -37,7 +37,7 @@ it('the plans of some seeds deploy code', () => {
   expect(plans.filter((plan) => plan.deploysCode).length).toBeGreaterThan(2)
 })
 
-it('code is deployed, called, replaced and queried through rollbacks and crashes', async () => {
+it('code is deployed, called, replaced and queried without a violation, despite rollbacks and crashes', async () => {
   const ambush = (at: number, target: number): Fault => {
     return { kind: 'ambush', at, until: at + 9_000, targets: [target], parameters: { accept: 0, holdMs: 100 } }
   }

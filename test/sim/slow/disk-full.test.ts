@@ -44,7 +44,7 @@ function stoppedAfterFull(at: number): History {
   return new History(7, { n: 4, link: GOOD_LINK, disksFill: true, rounds: [round] })
 }
 
-it('replicas that shut down gracefully on full disks write the clean-shutdown record into the reserve', async () => {
+it('replicas that shut down gracefully on full disks still write the clean-shutdown record, using reserved space', async () => {
   const history = stoppedAfterFull(3_000)
   const { machines, scheduler } = history.world
   const last: (string | undefined)[] = []
@@ -62,7 +62,7 @@ it('a leader stops gracefully even if its disk becomes full while it resigns', a
   expect((await stoppedAfterFull(5_999).run(ENDS_MS / 2)).violations).toEqual([])
 })
 
-it('a replica that halts on a full disk reports an unknown outcome for a transaction that it has already sent', async () => {
+it('a replica that halts on a full disk responds with `replica/halted` to a transaction that may still execute', async () => {
   const random = new Random(1)
   const world = new World({ n: 4, random, link: GOOD_LINK, disksFill: true })
   const maker = new TransactionMaker(world.crypto, world.genesis, random)

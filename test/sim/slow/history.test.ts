@@ -77,7 +77,7 @@ describe('a simulation run', () => {
     expect(violations[0]).toMatchObject({ kind: 'history-lost', replica: 0 })
   })
 
-  it('reports missing progress when more than f replicas are lost', async () => {
+  it('reports the network as stuck when more than f replicas lose their disks', async () => {
     const gone = (target: number) =>
       ({ kind: 'lost-disk', at: 2_000, until: 3_000, targets: [target], parameters: {} }) as const
     const { result } = await runSeed(4, HOURS, planWith({ ...quiet, faults: [gone(0), gone(1)] }))
@@ -96,7 +96,7 @@ describe('a simulation run', () => {
     expect(violations[0]?.detail).toContain('planted')
   })
 
-  it('reports a replica that fails to start without a planned cause', async () => {
+  it('reports a replica that fails to start for a reason other than a planned fault', async () => {
     const history = new History(3, { ...planWith(quiet), logBytesMax: 1024 * 1024 })
     const { world } = history
     world.scheduler.after(12_000, () => {

@@ -53,7 +53,7 @@ describe('simulated time', () => {
 })
 
 describe('a simulated process', () => {
-  it('with a slow event loop delays incoming events until its next turn and keeps their order, but does not delay events scheduled within a turn', async () => {
+  it('delays incoming events, in order, while its event loop is slow, but not callbacks scheduled within a turn', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const process = newProcess(scheduler)
@@ -98,7 +98,7 @@ describe('simulated crypto', () => {
   const message = utf8('a statement')
   const { suite } = crypto
 
-  it('accepts a signature that the key made over the message', () => {
+  it('accepts a valid Ed25519 or ECDSA signature', () => {
     expect(suite.verifyEd25519(keyBytes(key.publicKey), message, key.sign(message))).toBe(true)
     const scheme = { curve: 'p256', hash: 'sha256', encoding: 'der' } as const
     expect(suite.verifyEcdsa(scheme, keyBytes(point.publicKey), message, point.sign(message))).toBe(true)
@@ -220,7 +220,7 @@ describe('a simulated database', () => {
     return { scheduler, store, database: store.mount(newProcess(scheduler)) }
   }
 
-  it('keeps synced batches after a power failure, but may lose the end of the unsynced writes or a damaged part of them', async () => {
+  it('keeps synced batches after a power failure, but may lose unsynced writes at the end or in the middle', async () => {
     const kept = new Map<string, number>()
     for (let round = 0; round < 120; round++) {
       const { scheduler, store, database } = open(round)
@@ -237,7 +237,7 @@ describe('a simulated database', () => {
     expect(kept.get('ce')).toBeGreaterThan(0)
   })
 
-  it('can lose unsynced writes that precede synced ones, since the previous log file is closed without a sync', async () => {
+  it('can lose unsynced writes in a power failure even if a later write was synced', async () => {
     let holes = 0
     for (let round = 0; round < 200; round++) {
       const { scheduler, store, database } = open(round)

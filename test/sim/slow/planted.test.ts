@@ -28,7 +28,7 @@ describe('planted bugs', () => {
     expect(MUTANTS.filter(({ test }) => test !== undefined && !existsSync(`test/${test}`))).toEqual([])
   })
 
-  it('can be found by a test: votes-across-regencies makes its test fail, which passes without the bug', async () => {
+  it('are detectable: the test for votes-across-regencies fails with that bug, and passes without it', async () => {
     const result = await runPlanted(['votes-across-regencies'], () => undefined)
     expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })
@@ -36,7 +36,7 @@ describe('planted bugs', () => {
   // `npm test` compiles the program before it runs the tests.
   const program = readProgram('.')
 
-  it.each(MUTANTS)('$name patches exactly one location in the compiled program, which remains valid', (mutant) => {
+  it.each(MUTANTS)('each patch exactly one location in the compiled program, and leave valid code: $name', (mutant) => {
     const { code, planted } = placeOf(program, mutant)
     expect(planted).not.toBe(code)
     // Semantic errors include the use of a private field that the class no longer has.
@@ -44,7 +44,7 @@ describe('planted bugs', () => {
   })
 })
 
-describe('the anchor of a planted bug', () => {
+describe("a planted bug's patch", () => {
   const edit = { in: 'Votes.count', find: '$ALL.length >= $QUORUM', replace: '$ALL.length >= $QUORUM - 1' }
   const bug = { name: 'few', rule: 'N6', about: 'Too few.', ...edit }
 
@@ -75,7 +75,7 @@ describe('the anchor of a planted bug', () => {
     expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
   })
 
-  it('is stale if it matches no location, or more than one', () => {
+  it('fails to apply if it matches no location, or more than one', () => {
     const code = 'class Votes { count(q) { return this.all.length >= q } }'
     const programOf = (...codes: string[]) => new Map(codes.map((one, i) => [`${i}.js`, one]))
     expect(placeOf(programOf('', code), bug).path).toBe('1.js')

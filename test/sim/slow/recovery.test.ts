@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { History } from '../../../src/sim/history.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
 
-describe('T3: the loss of a quorum of disks', () => {
+describe('T3: the loss of more than f disks', () => {
   it.each([{ lost: [2, 3] }, { lost: [0, 1, 3] }])(
     'is resolved by a recovery (lost disks: $lost)',
     async ({ lost }) => {

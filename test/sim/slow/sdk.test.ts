@@ -6,11 +6,11 @@ import { SdkHistory, type SdkResult } from '../sdk/history.js'
 /** `ETALON_SDK_SEEDS=1000` searches longer. */
 const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? shortOrLong(2, 6)) }, (_, i) => i + 1)
 
-describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
+describe('with faulty replicas, the SDK', () => {
   const results: SdkResult[] = []
 
   it.each(SEEDS)(
-    'executes each intent at most once, and never reports a final transaction as not executed: seed %i',
+    'executes each intended call at most once, and never reports a final transaction as not executed: seed %i',
     async (seed) => {
       const result = await new SdkHistory(seed).run()
       results.push(result)

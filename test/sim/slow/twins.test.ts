@@ -49,7 +49,7 @@ describe('the Twins search', () => {
     expect(new Set(seeds.map((seed) => JSON.stringify(twinsScenario(seed, 2)))).size).toBe(seeds.length)
   })
 
-  it('enumerates exactly the scenarios with disjoint halves on request', () => {
+  it('can be restricted to exactly the scenarios whose two partitions do not overlap', () => {
     const disjoint = enumerateTwins(2).filter((seed) => !twinsScenario(seed, 2).rounds.flat().includes('both'))
     expect(enumerateTwins(2, true)).toEqual(disjoint)
     expect(countTwins(2, true)).toBe(disjoint.length)

@@ -164,7 +164,7 @@ describe('the specification', () => {
     expect(run.broken({ ...INVARIANTS, ...THEOREMS })).toEqual([])
   })
 
-  it('forbids a value that conflicts with the value bound by a SYNC, and a vote by a barred replica', () => {
+  it('forbids a WRITE that conflicts with the value bound by a SYNC, and a WRITE by a barred replica', () => {
     const run = new Run()
     run.changeLeader()
     const write = (parameters) => run.try('write', { n: 1, h: 1, base: 0, highest: 1, ...parameters }).broken
@@ -184,7 +184,7 @@ describe('the specification', () => {
     expect(run.broken(THEOREMS)).toEqual(['agreement', 'ledgers', 'durability'])
   })
 
-  it.each(['lose the disk', 'prune'])('has a durability theorem that fails if "%s" empties other disks', (name) => {
+  it.each(['lose the disk', 'prune'])('has a durability theorem that would fail if the action "%s" also emptied the other nodes\' disks', (name) => {
     const run = new Run()
     run.decide('012', 1, 'a', [0, 1])
     run.take(name, { n: 0, h: 1 })

@@ -28,25 +28,25 @@ async function refuted(action: Action, ...replaced: Assignment[]): Promise<strin
   return names
 }
 
-describe.each([loseDisk, prune])('the durability proof for $name', (action) => {
+describe.each([loseDisk, prune])('the durability proof for the action $name', (action) => {
   const actor = parameterOf(action, 'n', Node)
   const isErased = (h) => and(s.holds(actor, h), not(next(action, s.holds(actor, h))))
   const eraseEverywhere = assign(s.holds, (n, h) => and(s.holds(n, h), not(isErased(h))))
 
-  it('fails if the step erases the block everywhere', async () => {
+  it('fails if the action is changed to erase the block on every node', async () => {
     expect(await refuted(action)).toEqual([])
     expect(await refuted(action, eraseEverywhere)).toEqual([`${action.name}: blocksStored`])
   })
 
-  it('fails even if the erasing step also exempts every node from keeping the block', async () => {
+  it('still fails if the action erases the block on every node and also exempts every node from keeping it', async () => {
     const excuseAll = assign(s.discarded, (n, h) => or(next(action, s.discarded(n, h)), isErased(h)))
     expect(await refuted(action, eraseEverywhere, excuseAll)).toEqual([`${action.name}: excuses no other node`])
   })
 })
 
-describe('the check that a guard is needed', () => {
+describe('the guard necessity check', () => {
   it.each<Answer>(['unknown', 'unsat'])(
-    'stays undecided if the solver returns unknown and small systems give %s',
+    'stays undecided if the solver returns unknown for the general case and %s for small instances',
     async (small) => {
       const check = async (script: string) => (script.includes('declare-datatype') ? small : 'unknown')
       expect((await judgeGuard({ ...solver, check }, sendStop, 'T2: the request is synced')).kind).toBe('undecided')

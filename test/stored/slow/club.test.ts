@@ -6,11 +6,11 @@ import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
 const copy = fixtureCopies()
 
-describe.each(releasesSince('5a07349'))('the fuel survey club recorded by release %s', (release) => {
+describe.each(releasesSince('5a07349'))('the fuel club files of release %s', (release) => {
   const at = copy(release)
   const calculation = release === '5a07349' ? 2 : 3
 
-  it("gets the same pooled data when its members' files are pooled again", async () => {
+  it('give the same pooled data when they are pooled again', async () => {
     // The release was given relative paths.
     const printed = textOf(at('printed/pool.json')).replaceAll('"club/members', `"${at('club/members')}`)
     const { exit, json } = await etalon(at, 'fuel pool /club/members --register /club/register.csv --out /again.csv')
@@ -18,7 +18,7 @@ describe.each(releasesSince('5a07349'))('the fuel survey club recorded by releas
     expect(textOf(at('again.csv'))).toBe(textOf(at('club/pool.csv')))
   })
 
-  it(`gets the same results from calculation ${calculation}`, async () => {
+  it(`give the same survey results with calculation ${calculation}`, async () => {
     const { files: _files, ...printed } = jsonOf(at('printed/survey-club.json'))
     const { exit, json } = await etalon(at, `fuel survey /club/pool.csv --calculation ${calculation}`)
     expect([exit, json]).toMatchObject([0, { ...printed, calculation }])

@@ -14,8 +14,8 @@ const configOf = (name: string): string => `--config /deployed/network/${name}/c
 /** Later releases deployed the same code, so only the campaigns resume these ledgers. */
 const RELEASES = releasesSince('7129efe').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
-describe.each(RELEASES)('the ledger with deployed code of %s', (release) => {
-  it('verifies, replays, and exports as the release exported it', async () => {
+describe.each(RELEASES)("release %s's ledger with deployed code", (release) => {
+  it('passes verification and replay, and gives the same export as in that release', async () => {
     const at = copy(release)
     for (const name of ORGANIZATIONS) {
       const { exit, json } = await etalon(at, `ledger verify ${configOf(name)}`)

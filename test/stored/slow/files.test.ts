@@ -65,7 +65,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     },
   )
 
-  it('prove the state of a key, and its absence', async () => {
+  it('include state proofs for a present and an absent key, which still verify', async () => {
     const read = (name: string) =>
       readStateFile(new LightClient(genesis), sha256, textOf(at(`files/${name}.proof.json`)))
     for (const name of ['first-view', 'meter']) expect(read(name).value).toMatchObject({ instrument: 'meter-77' })
@@ -85,7 +85,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect([exit, json]).toMatchObject([0, { valid: true, index: 2, count: 3, record: { message: '43' } }])
   })
 
-  it('prove an export of the logbook', async () => {
+  it('include a logbook export that still verifies', async () => {
     const text = textOf(at('files/log-export.json'))
     expect(readLogExport(new LightClient(genesis), sha256, text)).toMatchObject({
       entries: [{ counter: 2 }, { counter: 1 }],

@@ -32,8 +32,8 @@ const linesOf = (at: Place): Line[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Line)
 
-describe('`ledger verify` on a ledger from the format-2 release', () => {
-  it('reports that it skips the replay that --replay requests', async () => {
+describe('`ledger verify` on a format-2 ledger', () => {
+  it('ignores --replay, and says so', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
     expect(stderr).toContain('skipping the replay, because this release does not include')
@@ -93,14 +93,14 @@ describe('`ledger verify` on a ledger from the format-2 release', () => {
     })
   })
 
-  it('opens a config with addresses that only that release accepted', async () => {
+  it('accepts a config with peer addresses that only the format-2 release allowed', async () => {
     const at = copy('138621a')
     changeJson(at('network/nmi/config.json'), { peers: { 1: [], 2: ['/ip4/10.0.0.2/tcp/4001/p2p/x'] } })
     expect((await etalon(at, 'ledger verify --config /network/nmi/config.json')).exit).toBe(0)
   })
 })
 
-describe('an export of a ledger from the format-2 release', () => {
+describe('an export of a format-2 ledger', () => {
   it.each([
     ['nmi', 1, 79],
     ['notified', 39, 48],
@@ -239,7 +239,7 @@ describe('a network from the format-2 release', () => {
     expect(describeFolder(at('.'))).toEqual(before)
   })
 
-  it("has its ledger left unchanged if a newer network's config points to its data folder", async () => {
+  it("keeps its ledger unchanged even if a newer network's config points to the same data folder", async () => {
     const at = copy('1e5742b')
     rmSync(at('network/nmi/data'), { recursive: true })
     cpSync(copy('138621a')('network/nmi/data'), at('network/nmi/data'), { recursive: true })
@@ -251,13 +251,13 @@ describe('a network from the format-2 release', () => {
   })
 })
 
-describe('the rules of the format-2 release', () => {
+describe('the format-2 compatibility rules', () => {
   const [old, later] = [copy('138621a'), copy('1e5742b')]
   const oldGenesis = jsonOf(old('network/genesis.json'))
   const laterGenesis = jsonOf(later('network/genesis.json'))
   const lightOf = (genesis: unknown): LightClient => new LightClient(parseGenesis(JSON.stringify(genesis)))
 
-  it('do not apply to a later receipt that was rewritten in the old format', () => {
+  it("do not accept a newer release's receipt that was rewritten in the old format", () => {
     const text = textOf(later('receipts/logbook.json')).replace(/"regency": \d+,/, '')
     expect(lightOf(laterGenesis).readReceipt(text)).toEqual({ problem: 'instances and regencies count from 1' })
     const stripped = lightOf({ ...laterGenesis, parameters: oldGenesis.parameters })
@@ -272,7 +272,7 @@ describe('the rules of the format-2 release', () => {
     expect(lightOf(oldGenesis).readReceipt(text)).toHaveProperty('problem')
   })
 
-  it('do not apply to a later genesis from which only some bounds were removed', () => {
+  it("do not accept a newer release's genesis file that lacks only some of the proposal bounds", () => {
     const { proposalCostMax: _, ...parameters } = DEFAULT_PARAMETERS
     expect(() => lightOf({ ...laterGenesis, parameters })).toThrow('genesis/parameters/proposalCostMax must be')
   })

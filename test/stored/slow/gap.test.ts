@@ -14,7 +14,7 @@ const CONFIG = '--config /gap/network/utility/config.json'
 const DATA = 'gap/network/utility/data'
 const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
 
-describe.each(releasesSince('7b6623d'))('the ledger with a gap from %s', (release) => {
+describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap", (release) => {
   it('still verifies as before, and imports exactly the missing blocks', async () => {
     const at = copy(release)
     const verified = await etalon(at, `ledger verify ${CONFIG}`)

@@ -60,7 +60,7 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
   if (isLong || release === RELEASES.at(-1)) cases.push(['batch', 'PostgreSQL'])
 
   it.for(cases)(
-    'resume in %s mode with %s storage, and anchor every record exactly once',
+    'resume in %s mode with their data in %s, and anchor every record exactly once',
     async ([mode, store], { skip, onTestFinished }) => {
       const at = copy(release)
       let data = at(`gateway/${mode}/data`)

@@ -63,7 +63,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     },
   )
 
-  describe('etalon meter extract', () => {
+  describe('work with `etalon meter extract`, which', () => {
     const lines = textOf(at('files/records.jsonl')).trim().split('\n')
     const whole = lines.join('\n')
     const extract = (records: string, options = '') => {
@@ -84,7 +84,7 @@ describe.each(OPENED)('the files of %s', (release) => {
       ['a batch of meter-77, not of meter-78', whole, '--instrument meter-78'],
       ['the receipt does not belong to a batch', whole, '--receipt /receipts/pki.json'],
       ['does not contain the keys of meter-77', whole, '--proof /files/absent.proof.json'],
-    ])('writes nothing and reports: %s', async (problem, records, options) => {
+    ])('rejects mismatched input and writes nothing: %s', async (problem, records, options) => {
       expect(await extract(records, options)).toMatchObject({ exit: 1, stderr: expect.stringContaining(problem) })
       expect(existsSync(at('out.json'))).toBe(false)
     })

@@ -105,7 +105,7 @@ describe('a file from a newer release', () => {
   })
 
   it.each(['etalon-2', 'etalon-receipt-1', 'etalon-constructor-2', 'etalon-receipt-02', 7])(
-    'is not reported when the format field is %s',
+    'is not confused with a file whose format field is %s',
     (format) => {
       expect(newerFormat({ format }, 'the file')).toBeUndefined()
     },
@@ -147,7 +147,7 @@ describe('a file from a newer release', () => {
 describe('a data folder from a newer release', () => {
   const CONFIG = '--config /network/nmi/config.json'
 
-  it('has its ledger reported as newer', async () => {
+  it('is reported as newer if its ledger has a newer format', async () => {
     const changed = copy('1e5742b')
     await forgeRow(changed('network/nmi/data/ledger'), Buffer.from('mformat'), (row) => row.with(3, 8))
     for (const line of ['ledger verify', 'export --out /out', 'backup --out /out', 'snapshot export /out']) {
@@ -155,7 +155,7 @@ describe('a data folder from a newer release', () => {
     }
   })
 
-  it('has its write-ahead log reported as newer', async () => {
+  it('is reported as newer if its write-ahead log has a newer format', async () => {
     const changed = copy('1e5742b')
     const log = readFileSync(changed('network/nmi/data/wal'))
     log.writeUInt32BE(3, 8)

@@ -40,17 +40,17 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
   })
 })
 
-describe.each(releasesSince('7b6623d'))('profile 1 of %s', (release) => {
+describe.each(releasesSince('7b6623d'))('WebAssembly profile 1, as recorded by %s,', (release) => {
   const at = copy(release)
 
-  it('accepts and rejects the same recorded modules in this build', () => {
+  it('still accepts and rejects the same modules', () => {
     const recorded = jsonOf(at('profile/accepted.json'))
     const verdicts = Object.keys(recorded).map((hex) => [hex, profileProblem(Buffer.from(hex, 'hex')) === undefined])
     expect(Object.fromEntries(verdicts)).toEqual(recorded)
     expect(new Set(Object.values(recorded))).toEqual(new Set([true, false]))
   })
 
-  it('gives a program the same NaNs, clocks, streams and random bytes in this build', async () => {
+  it('still gives a program the same NaNs, clocks, streams and random bytes', async () => {
     const { timeMs: _timeMs, ...printed } = jsonOf(at('printed/profile-probe.json'))
     expect(printed.values).toHaveLength(256)
     expect(await etalon(at, 'code run /profile/probe.wasm /profile/raw-data')).toMatchObject({ exit: 0, json: printed })

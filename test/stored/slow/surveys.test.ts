@@ -41,7 +41,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     expect(await etalon(at, `verify /${path} G`)).toMatchObject({ exit: 1, json: { valid: false } })
   })
 
-  it('produced reports that keep their salt when they are submitted again', () => {
+  it('produced report files that keep their salt when they are saved again', () => {
     const path = copy(release)('surveys/nmi/report.json')
     const stored = jsonOf(path)
     expect(keepReport(path, { ...readReportFile(path), salt: '' })).toEqual(stored)

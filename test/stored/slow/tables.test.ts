@@ -30,7 +30,7 @@ const RELEASES = releasesSince('33160e8').filter(
 )
 
 describe.each(RELEASES)('the tables of %s', (release) => {
-  it.each(['parquet', 'csv'])('can be continued as %s files, and then match a fresh export', async (format) => {
+  it.each(['parquet', 'csv'])('can be extended with new blocks in %s format, and then match a fresh export', async (format) => {
     const at = copy(release)
     const stored = await openExport(at(`tables/${format}`))
     expect(await stored.query(READINGS).finally(stored.close)).toEqual([[1], [2], [3], [4]])
@@ -55,7 +55,7 @@ describe.each(RELEASES)('the tables of %s', (release) => {
     expect(await tablesIn(at('tables/parquet'))).toEqual(await freshTables(at, ` --to ${to}`))
   })
 
-  it.skipIf(!hasPostgres)('can be continued in PostgreSQL, and then match a fresh export', async () => {
+  it.skipIf(!hasPostgres)('can be extended with new blocks in PostgreSQL, and then match a fresh export', async () => {
     const at = copy(release)
     const postgres = await Postgres.start()
     onTestFinished(() => postgres.remove())

@@ -36,7 +36,7 @@ describe.each(OPENED)('the time stamps of %s', (release) => {
     }
   })
 
-  it('are attached from their folder with byte-identical results', async () => {
+  it('give byte-identical files when `timestamp attach` is run again', async () => {
     const at = copy(release)
     for (const [file] of verdictsOf(at)) await attach(at, file)
     expect(filesIn(at('age'))).toEqual(filesIn(at('timestamps/attached')))

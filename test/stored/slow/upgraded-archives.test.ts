@@ -64,7 +64,7 @@ describe.each([
     return { store, archive: new RowArchive(store, at('')) }
   }
 
-  it('serves complete series and keeps held records, even before it is reindexed', async () => {
+  it('serves complete series and keeps records that are on hold, even before it is reindexed', async () => {
     const { archive } = await open()
     expect(await shownBy(archive, BY_STATED_TIME)).toEqual([2, 3, 4, 5])
     await archive.saveHolds([BY_STATED_TIME, BY_ARRIVAL])

@@ -36,7 +36,7 @@ const chainOf = (blocks: readonly ProvenBlockDocument[], oldest: number) => ({
   },
 })
 
-describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format: FileFormat) => {
+describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables', (format: FileFormat) => {
   async function run(out: string): Promise<readonly string[]> {
     const said: string[] = []
     const request = { out, format, network, from: undefined, to: NEWEST, oldest: NEWEST, finalized: NEWEST }
@@ -88,7 +88,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
   })
 })
 
-describe.skipIf(!hasPostgres)('a feed with a gap', () => {
+describe.skipIf(!hasPostgres)('a feed with incomplete tables', () => {
   let postgres: Postgres
   beforeAll(async () => {
     postgres = await Postgres.start()
@@ -124,7 +124,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     expect(await tablesIn('once')).toEqual(tablesOf(BLOCKS))
   })
 
-  it('is backfilled incrementally after an earlier release wrote concurrently, even if two feeds resume the work', async () => {
+  it('is backfilled in steps, even if some rows already exist and two feeds resume the work at the same time', async () => {
     const listing = BLOCKS[NEWEST - 1]?.transactions[0] as ProvenBlockDocument['transactions'][number]
     const blocks = BLOCKS.map((block, index) =>
       index < 3 ? { ...block, transactions: [{ ...listing, events: Array(2_100).fill(listing.events[0]) }] } : block,
