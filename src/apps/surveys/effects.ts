@@ -54,7 +54,7 @@ export function warningsOf(
     const kept = stored.results.filter((it) => it.untilMs > Date.now() && it.product === result.product)
     const current = kept.find(({ organization }) => organization === report.organization)
     const standing = standingBeside(result, current, stored, rules, replace)
-    // Fuel 1.1.0 always replaces the previous result.
+    // A report without `since` is for version 1.1.0 of the fuel contract, which always replaces the previous result.
     if (report.since === undefined && (standing === 'older' || standing === 'thinner')) return 'erases'
     if (standing !== 'counts') return standing as keyof typeof WARNINGS
     if (kept.some((it) => it !== current && figuresOf(it) === figuresOf(result))) return 'copy'

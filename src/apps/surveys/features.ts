@@ -21,8 +21,8 @@ const BY_SEASON = 0.02
 const BY_WEEKEND = 0.01
 
 /**
- * Returns the features of each observation. The observations share a baseline.
- * @param markup factor by which to raise each billed volume
+ * Returns the features of each observation. All observations must be from one series, so that they share a baseline.
+ * @param markup factor by which to multiply each billed volume
  */
 export function featuresOf(observations: readonly Observation[], markup = 1): Vector[] {
   const usualLitres = median(observations.map(({ refuel }) => refuel.litres))

@@ -14,7 +14,10 @@ export interface Observation {
    * that fill it are compared only with each other.
    */
   readonly isSaturated: boolean
-  /** The vehicle's highest level reading, or 0 if it has none. */
+  /**
+   * The vehicle's highest level reading, or 0 if it has none. From calculation 3 on, a glitch does not count (see
+   * `GLITCH_FACTOR`).
+   */
   readonly topLevel: number
   /** ln(what the vehicle measured / billed volume) */
   readonly value: number
@@ -22,7 +25,10 @@ export interface Observation {
 
 export type LeaveOut = (refuel: Refuel, reason: string) => void
 
-/** Rows with the same vehicle, station and product are merged into one refuel if they are at most this far apart. */
+/**
+ * Maximum time between two rows that are merged into one refuel. Their vehicle, station, product and odometer reading
+ * must also match.
+ */
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full at or above this share of the vehicle's highest level. */
 const FULL_SHARE = 0.95
@@ -31,8 +37,8 @@ const GLITCH_FACTOR = 1.1
 /** A level counts as empty up to this fraction of the vehicle's highest level. */
 const EMPTY_SHARE = 0.02
 /**
- * A sensor is assumed to bottom out if at least `refuels` refuels start at its lowest reading. `share` is the
- * tolerance, as a fraction of the highest level.
+ * A sensor is assumed to bottom out if at least `refuels` of the vehicle's refuels, but fewer than half, start at its
+ * lowest reading. `share` is the tolerance, as a fraction of the highest level.
  */
 const RESTING = { refuels: 3, share: 0.002_5 } as const
 
@@ -42,7 +48,10 @@ interface Range {
   readonly topLevel: number
 }
 
-/** Returns the sensor range for calculations 1 and 2, which ignore the lower dead zone and do not filter glitches. */
+/**
+ * Returns the sensor range for calculations 1 and 2 (see `CALCULATIONS` in survey.ts), which ignore the lower dead zone
+ * and do not filter glitches.
+ */
 export const trustedRange = (refuels: readonly Refuel[]): Range => ({
   emptyLevel: Number.NEGATIVE_INFINITY,
   topLevel: refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0),

@@ -18,7 +18,8 @@ export const monthsOf = ({ from, to }: Period): number => monthNumber(to) + 1 - 
 
 /**
  * Returns the period given in the options, which defaults to the span of the refuels.
- * @param nowMs limits the default to at most twelve complete months, as a report requires
+ * @param nowMs the current time. If it is given, the default is limited to at most twelve complete months, as a report
+ * requires.
  * @throws EtalonError `cli/usage`
  */
 export function periodOf(refuels: readonly Refuel[], options: PeriodOptions, nowMs?: number): Period {

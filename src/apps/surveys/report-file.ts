@@ -30,8 +30,8 @@ const ReportFile = Type.Object(
     /** SHA-256 of each file of the statement. */
     files: Texts,
     /**
-     * For each file that is a level log, its `FOLDER/FILE` name, because the path may identify the vehicle or date.
-     * Absent if there are no logs.
+     * The `FOLDER/FILE` name of each file that is a level log, and an empty string for each other file. The name is
+     * recorded because the reader may take the log's vehicle or date from it. Absent if there are no logs.
      */
     logNames: Type.Optional(Texts),
     /** Options with which the files were read. */

@@ -45,7 +45,10 @@ export interface MatchedResult {
   readonly listing: StationListing | undefined
   /** The stations in the statement that were matched to the listed station. */
   readonly places: readonly Place[]
-  /** Whether the fleet matched any of `places` by hand. */
+  /**
+   * Whether any of `places` was matched differently from how the automatic matching would match it, as after a manual
+   * correction.
+   */
   readonly isCorrected: boolean
 }
 
@@ -80,7 +83,10 @@ async function hashOf(path: string): Promise<string> {
   return hash.digest('hex')
 }
 
-/** Returns what a report must record, so that its files can be read the same way under other names. */
+/**
+ * Returns what a report must record about its input files, so that they can be read in the same way later, even if they
+ * have been renamed.
+ */
 async function inputsOf(
   paths: readonly string[],
   options: StatementOptions,
@@ -93,7 +99,7 @@ async function inputsOf(
   return {
     files: await hashesOf(paths),
     ...(logs.size > 0 && { logNames: paths.map((it) => (logs.has(it) ? logNameOf(it) : '')) }),
-    // JSON leaves out the options that were not given.
+    // The round trip through JSON removes the options that are `undefined`.
     options: JSON.parse(JSON.stringify({ column, product, dates, part, telematics, forceJoin })),
   }
 }

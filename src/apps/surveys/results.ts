@@ -28,14 +28,18 @@ export interface Results {
 }
 
 /**
- * The subset of a station's refuels that produces one result. Refuels outside all parts are used only for comparison.
+ * The refuels of one listed station in one period, which are surveyed as if they were a separate station. A part whose
+ * `period` is `undefined` holds the station's remaining refuels, which are used only for comparison.
  */
 interface Part {
   readonly station: string
   readonly period: Period | undefined
 }
 
-/** Splits a period after the month of an inspection or sale, and drops a part that is too short to report. */
+/**
+ * Splits a period after the month of an inspection or sale, and drops a part that is too short to report. If both parts
+ * are too short, the period is not split.
+ */
 function periodsOf({ from, to }: Period, since: string | undefined): readonly Period[] {
   if (since === undefined || since < from || since >= to) return [{ from, to }]
   const parts = [

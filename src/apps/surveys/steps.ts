@@ -3,7 +3,10 @@ import type { Series } from './comparison.js'
 import type { Observation } from './observations.js'
 import { NOISE_MIN, sumOf } from './statistics.js'
 
-/** Number of standard errors that a step must exceed to be significant. It is high because every date is tested. */
+/**
+ * Number of standard errors by which a vehicle's ratio of measured to billed fuel must jump to count as a step. It is
+ * high because every date is tested.
+ */
 const STEP_ERRORS = 5
 /** Minimum number of refuels on each side of a step. */
 const SIDE_REFUELS_MIN = 5

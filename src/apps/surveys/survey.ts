@@ -65,7 +65,10 @@ const BASELINE_REFUELS_MIN = 3
 export interface SurveyOptions {
   /** The calculation version. Defaults to the newest. */
   readonly calculation?: number
-  /** Whether to also compare each station with itself at other times (see contrasts.ts). */
+  /**
+   * Whether to also compare each station with itself at other times (see contrasts.ts). It has no effect on a club's
+   * pool.
+   */
   readonly withContrasts?: boolean
   /** Called for each excluded row. By default, it records the reason in the row's file. */
   readonly leaveOut?: LeaveOut
@@ -73,7 +76,7 @@ export interface SurveyOptions {
 
 const tellFile: LeaveOut = ({ file, line }, reason) => file.leftOut.add(line, reason)
 
-/** Surveys the stations at which at least three vehicles can be compared. */
+/** Surveys the stations at which at least three vehicles can be compared, or at least six members in a club's pool. */
 export function surveyRefuels(refuels: readonly Refuel[], period: Period, options: SurveyOptions = {}): Survey {
   const { leaveOut = tellFile, calculation = CURRENT_CALCULATION } = options
   assert(calculationsFor(refuels).includes(calculation), 'the calculation must suit the refuels')

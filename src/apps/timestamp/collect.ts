@@ -74,7 +74,8 @@ async function keepHeaders(
   try {
     for await (const block of network.blocks(from, finalized)) {
       const [sealed, finality] = readFinal(block.proof)
-      // A recovery has happened in the meantime. Stop here, and let the next call resume from its base.
+      // The block belongs to a view that `links` does not cover, so the network has been recovered in the meantime.
+      // Stop here, and let the next call resume after the last block that the recovery kept.
       if (finality.certificate.view > links.length) break
       if (previous !== undefined && sealed.header.previous !== previous) {
         throw new EtalonError(

@@ -4,14 +4,14 @@
  */
 const TIMEOUT_MS = 30_000
 /**
- * Size of such a response.
+ * Size of a time stamping authority's response, or of a certificate or revocation list named in its token.
  *
- * Every evidence record includes a copy of the revocation lists.
- * @limit bytes: It is not used.
+ * The limit is low because every evidence record includes a copy of the revocation lists.
+ * @limit bytes: The download is discarded.
  */
 const ANSWER_BYTES_MAX = 1_048_576
 /**
- * Redirects for such a response.
+ * Number of redirects followed for one time stamp, certificate or revocation list.
  * @limit redirects: The request is retried later.
  */
 const REDIRECTS_MAX = 20
@@ -28,7 +28,8 @@ export interface Post {
 /**
  * Fetches a URL, and returns the body of a successful response. It follows redirects itself, because `fetch` drops the
  * request body after a 301 or 302.
- * @throws Error after a redirect, its message names the target URL without the query, which may be secret
+ * @throws Error if the request fails. After a redirect, the message names the target URL, but omits its query, which
+ * may be secret.
  */
 export async function download(address: string, post?: Post): Promise<Buffer> {
   const signal = AbortSignal.timeout(TIMEOUT_MS)

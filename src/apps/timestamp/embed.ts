@@ -30,8 +30,8 @@ export interface Completed {
 const ADDRESSES_MAX = 3
 
 /**
- * Embeds chains and revocation lists in tokens. An instance downloads each URL only once, so it is used for just one
- * task.
+ * Embeds chains and revocation lists in tokens. An instance caches every download forever, even a failed one, so create
+ * a new instance for each task.
  */
 export class Embedder {
   /** The reasons why the tokens processed so far lack the data to prove that their chains are not revoked. */
@@ -39,7 +39,7 @@ export class Embedder {
   readonly #given: TrustStore
   readonly #downloads = new Map<string, Promise<unknown>>()
 
-  /** @param given the operator's trust store. If it has no anchors, any chain is accepted */
+  /** @param given the operator's trust store. If it has no anchors, the top certificate of each chain is trusted. */
   constructor(given: TrustStore) {
     this.#given = given
   }

@@ -13,8 +13,8 @@ import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './
 /** Renews the stamps of many rounds with one request (RFC 4998, section 5.2). */
 
 /**
- * The kind of renewal. `due` renews the stamps that expire soon, `all` renews every stamp, and `rehash` hashes all
- * files again with SHA-512.
+ * The kind of renewal. `due` renews the stamps that expire soon, `all` renews every stamp, and `rehash` hashes the
+ * files again with SHA-512, in every round that does not use it yet.
  */
 export type Renewal = 'due' | 'all' | 'rehash'
 
@@ -36,7 +36,7 @@ export interface RenewalModules {
   readonly authorities: readonly Authority[]
   readonly embedder: Embedder
   readonly logger: Logger
-  /** Receives the error for each round that could not be renewed. */
+  /** Receives the errors about rounds that could not be renewed. One error may cover several rounds. */
   readonly onFailure: (error: unknown) => void
 }
 

@@ -26,19 +26,20 @@ export interface StamperOptions {
 }
 
 /**
- * Segments, of up to 2,048 blocks each, under one time stamp.
+ * Number of segments, of up to 2,048 blocks each, that one time stamp covers.
  * @limit segments: A longer history takes several requests.
  */
 const ROUND_SEGMENTS_MAX = 2_048
 /**
- * The initial retry delay after a failed request. It doubles with each failure, up to `everyMs`, because authorities
- * charge for each response.
+ * The initial retry delay after a failed request. It doubles with each failure, because authorities charge for each
+ * response. The delay never exceeds `everyMs` or `RETRY_MS_MAX`.
  */
 const RETRY_MS = 60_000
 /** Caps the retry delay, so that a renewal cannot miss the last days before a stamp expires. */
 const RETRY_MS_MAX = DAY_MS
 /**
- * Interval at which the network is polled for new blocks. Replicas that prune must keep blocks for longer than this.
+ * Interval at which the network is polled for new blocks, unless `everyMs` is shorter. Replicas that prune must keep
+ * blocks for longer than the polling interval.
  */
 const FOLLOW_MS = 60_000
 
@@ -192,7 +193,8 @@ export class Stamper {
       const written = (): number => this.counts.stamped + this.counts.renewed
       const before = written()
       await run(embedder).finally(() => {
-        // If nothing new was stamped or found, the previous stamp's problems still apply.
+        // Keep the recorded problems of the previous stamp, unless this run wrote a new stamp or found problems of its
+        // own.
         if (written() > before || embedder.missingData.size > 0) this.missingData.set(task, [...embedder.missingData])
         for (const why of embedder.missingData)
           this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')

@@ -28,7 +28,10 @@ export interface ExportSummary {
   readonly from?: Height
   readonly to?: Height
   readonly transactions: number
-  /** For exports of the format-2 release only: the state in the file, or `null` if it has none. */
+  /**
+   * The height and key count of the state in the file, or `null` if it has none. Present only for an export of a ledger
+   * in the old format 2.
+   */
   readonly state?: { readonly height: Height; readonly keys: number } | null
   /** The first problem. All blocks before it are valid. */
   readonly problem?: string

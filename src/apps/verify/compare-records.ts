@@ -26,7 +26,8 @@ export interface Quality {
 const ABSENCES: readonly RecordFinding[] = ['counter-gap', 'begin-missing', 'end-missing']
 
 /**
- * Returns the quality findings for each record. The order in the file is ignored, because only the counters are signed.
+ * Returns the quality findings for each record. Records are ordered by their signed counters, because their order in
+ * the file is not signed.
  *
  * A record is compared only with records that have a good signature from the same key. A record without a good
  * signature is never used as evidence against other records, but it is not reported as missing from the file either.

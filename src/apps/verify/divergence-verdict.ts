@@ -2,7 +2,10 @@ import type { Digest, Height, ReplicaId } from '../../protocol/types/index.js'
 
 /** The verdict on an observer's evidence. It relies only on signatures and on the verifier's own re-execution. */
 export interface DivergenceVerdict {
-  /** Whether the certified blocks are correct, in which case the finding is `quorum-right`. */
+  /**
+   * Whether re-execution confirmed the certified blocks, in which case the finding is `quorum-right`. It is also
+   * `false` if the evidence is inconclusive.
+   */
   readonly valid: boolean
   /** `wrong-result`, `forged-transaction` and `fork` prove that the voters misbehaved. */
   readonly finding: 'wrong-result' | 'forged-transaction' | 'fork' | 'quorum-right' | 'undecided'

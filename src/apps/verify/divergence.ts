@@ -101,7 +101,10 @@ function read(light: LightClient, text: string) {
   }
 }
 
-/** Decodes an evidence file and checks its certificates, which cover everything except the list of duplicates. */
+/**
+ * Decodes an evidence file and checks its certificates. They cover the headers, bodies and state, but not the list of
+ * duplicates. A rival certificate from another view is not checked, and yields no `rivalSigners`.
+ */
 function authenticate(light: LightClient, file: DivergenceDocument) {
   const { networkId } = light
   if (file.network !== toHex(networkId))

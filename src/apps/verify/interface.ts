@@ -49,7 +49,10 @@ export interface EvidenceOptions {
    * stamp.
    */
   readonly distrustAfterMs?: number | undefined
-  /** The amount on the bill, such as `30 kWh`, for any file of readings. See `bill` in the verdict. */
+  /**
+   * The amount on the bill, such as `30 kWh`, for a series, a file of signed records or a smart meter gateway export.
+   * See `bill` in the verdict.
+   */
   readonly billed?: string | undefined
   /** The billing period, from `fromMs` (inclusive) to `toMs` (exclusive). Defaults to the period of the series. */
   readonly fromMs?: number | undefined

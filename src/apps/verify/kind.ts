@@ -130,7 +130,7 @@ export function kindOfHead(
     throw new EtalonError('receipt/not-a-receipt', 'exports from TRuDI (VDE-AR-E 2418-6) are not supported', { remedy })
   }
   if (isSignedData(head)) return 'certificate'
-  // XML may be in UTF-16 without a byte order mark.
+  // Strip NUL characters, so that XML in UTF-16 is recognized even without a byte order mark.
   const text = fileText(head).replaceAll('\0', '')
   if (PEM_CONTAINER.test(text) || rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
   if (beginsSeries(text)) return 'series'

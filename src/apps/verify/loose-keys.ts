@@ -3,7 +3,7 @@ import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-key.js'
 
 /**
- * Number of signature checks per file that are spent on finding the keys of records to which the file assigns no key.
+ * Number of trial signature checks per file, to find the signer of records for which the file names no key.
  * @limit signatures: The remaining records are `not checked`.
  */
 const KEY_TRIALS_MAX = 4_096

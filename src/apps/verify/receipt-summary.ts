@@ -27,7 +27,9 @@ export interface ReceiptSummary extends SoleSigners {
 /** A recovery that started a view. */
 export interface RecoverySummary {
   readonly view: number
-  /** Highest height that was certified before the recovery. */
+  /**
+   * Height of the certified block from which the recovery restarted the network. Any blocks above it were abandoned.
+   */
   readonly height: number
   readonly time: string
   readonly reason: string

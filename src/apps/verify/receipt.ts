@@ -42,10 +42,10 @@ export interface NamedText {
 }
 
 /**
- * Verifies a receipt. For an anchored record, the receipt's verdict on the key reflects only the events known at that
- * height.
- * @param proof newer state file of the instrument, which may include a later revocation. It concerns only a receipt
- * with `verdicts`.
+ * Verifies a receipt. For an anchored record, the receipt's own verdict on the key reflects only the events known when
+ * the record was anchored.
+ * @param proof a newer state file of the instrument, which may reveal a later revocation. It is used to judge the key
+ * only if the result has `verdicts`.
  * @throws EtalonError `receipt/other-network`, `receipt/not-proven`, and those of `readInstrumentState`
  */
 export function verifyReceipt(light: LightClient, text: string, proof?: NamedText): ReceiptVerdict {

@@ -34,7 +34,10 @@ export interface OfflineVerdict {
     /** Remarks, such as parts of the record that could not be interpreted, or records missing before it. */
     readonly notes: readonly string[]
   }
-  /** `null` if no key is available. */
+  /**
+   * The key that the signature was checked with. `null` if no key is available, or if the record is unreadable or
+   * cannot be checked.
+   */
   readonly key: OfflineKey | null
   readonly counter: number | null
   /** Serial numbers in the record. */
@@ -56,7 +59,7 @@ export type GivenKey = (curve: KeyCurve | undefined) => PublicKey
 /** The compact form of a JWS. Its header is a JSON object, so it begins with `ey` in base64url. */
 const JWS = /^\s*ey[\w-]*\.[\w-]*\.[\w-]*\s*$/
 
-/** Returns the format of a record that contains its signature. */
+/** Detects the format of a record with an embedded signature. Returns `undefined` for any other text. */
 export const formatOf = (text: string): 'jws' | ReturnType<typeof meterFormatOf> =>
   meterFormatOf(text) ?? (JWS.test(text) ? 'jws' : undefined)
 

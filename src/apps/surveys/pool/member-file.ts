@@ -20,7 +20,8 @@ export async function readMemberFile(
 ): Promise<FuelLog | LevelLog> {
   const part = await onlyTableIn(path)
   const table = await TableFile.open(path, { part })
-  // An export's quotes may be too irregular for this reader. `readFuelLog` then repairs them, or reports the error.
+  // Ignore errors here, because an app's export may have quotes that are too irregular for `TableFile`. `readFuelLog`
+  // below repairs them, or reports the error.
   const head = await table.head().catch(() => undefined)
   if (head !== undefined && appOf(head) === undefined && isLevelLog(head)) {
     const name = part === undefined ? logNameOf(path) : basename(part)

@@ -95,7 +95,10 @@ async function readFiles(paths: readonly string[], options: FuelLogOptions) {
   return { exports, logs, unread }
 }
 
-/** Skips unreadable files, so that one member cannot make the whole pool fail. */
+/**
+ * Reads one member's folder. Unreadable files are skipped and listed in `problems`, so that one member's files cannot
+ * make the whole pool fail.
+ */
 export async function readMember(folder: string, options: Omit<FuelLogOptions, 'months'>): Promise<Member> {
   const problems: EtalonError[] = []
   const paths = await filesBelow(folder, problems)
@@ -107,7 +110,7 @@ export async function readMember(folder: string, options: Omit<FuelLogOptions, '
   const rises = (await attempt(problems, () => refuelsOfLogs(logs, () => ''))) ?? []
   const joined = await attempt(problems, () => {
     const sign = signOfTwoCars(current, logs)
-    // Drivers log levels only occasionally, so a low match rate is not an error.
+    // Force the join even if few refuels match a level log, because drivers log levels only occasionally.
     if (sign === undefined) return joinFiles([...current, ...rises], { reading: READING, isForced: true })
     const remedy = 'Keep one car for each member, and remove the files of the other.'
     throw badTable(`${folder} seems to have two cars: ${sign}`, remedy)

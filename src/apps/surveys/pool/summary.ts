@@ -95,7 +95,10 @@ export function memberSummary(member: PooledMember): MemberSummary {
   }
 }
 
-/** Returns the station names that match nothing in the register, the most frequent first. */
+/**
+ * Returns the station names of the refuels that could not be matched to a station in the register, the most frequent
+ * first.
+ */
 export function unmatchedNames(
   members: readonly PooledMember[],
 ): { readonly name: string; readonly refuels: number }[] {

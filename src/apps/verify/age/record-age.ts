@@ -9,7 +9,7 @@ import { damageOf, readToken, type Token } from './token.js'
 
 /**
  * Clock difference between a time-stamping authority and this machine.
- * @limit ms: Its response is rejected, and a time stamp further in the future is invalid.
+ * @limit ms: The authority's response is rejected. A stored time stamp that lies further in the future is invalid.
  */
 export const CLOCK_SKEW_MS_MAX = 600_000
 

@@ -17,7 +17,7 @@ export interface StampChain {
 
 /**
  * Number of time stamps in one evidence record, counting the first stamp and its renewals.
- * @limit stamps: The record is not valid, so it is not renewed further.
+ * @limit stamps: A longer record is invalid, so renewals stop at the limit.
  */
 export const STAMPS_MAX = 100
 

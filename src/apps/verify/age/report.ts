@@ -1,9 +1,9 @@
 /** What time stamps prove about the age of an evidence file. */
 export interface Age {
   /**
-   * Every block that the file depends on existed and was certified by this time (ISO 8601), or `null` if unknown. The
-   * stamped certificate may differ from the one in the file, so the time does not cover the signers and recoveries that
-   * the file lists.
+   * The time (ISO 8601) by which every block that the file depends on existed and was certified, or `null` if unknown.
+   * The stamped certificate may differ from the one in the file, so the time does not cover the signers and recoveries
+   * that the file lists.
    */
   readonly existedBy: string | null
   readonly timestamps: {

@@ -40,7 +40,8 @@ export interface Embedded {
 export function openToken(token: Uint8Array): Embedded & { readonly embedding: (embedded: Embedded) => Buffer } {
   const [type, content] = membersOf(parse(token))
   const members = membersOf(membersOf(content)[0])
-  // The other ASN.1 choices are attribute certificates and OCSP responses, which are ignored.
+  // Keep only the SEQUENCE members, which are ordinary certificates or revocation lists. The other ASN.1 choices, such
+  // as attribute certificates and OCSP responses, are ignored.
   const under = (tag: number): Buffer[] =>
     membersOf(members.find((it) => tagOf(it) === tag))
       .filter((it) => tagOf(it) === TAG.sequence)

@@ -39,7 +39,10 @@ const UNITS: readonly Unit[] = [
   },
 ]
 
-/** Maximum number of bars. It lets a calendar quarter be shown by day, and still fits on a phone. */
+/**
+ * Maximum number of bars in a chart by day or by month. It lets a calendar quarter be shown by day, and still fits on a
+ * phone.
+ */
 const MOST_BARS = 92
 
 /** Returns `undefined` if the series has no energy to show, or if the verdict is for a single charging session. */

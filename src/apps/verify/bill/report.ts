@@ -14,7 +14,7 @@ type Row = readonly [label: string, text: string]
 export interface BillReport {
   /** The overall result. `open` means that nothing contradicts the bill, but something is incomplete or undecided. */
   readonly tone: 'good' | 'bad' | 'open'
-  /** The verdict in one sentence. */
+  /** The verdict as a headline. It is one sentence, followed by an explanation if the bill is undecided. */
   readonly sentence: string
   /** What the findings mean for the energy, or `undefined` if there is nothing to point out. */
   readonly note: string | undefined
@@ -125,7 +125,8 @@ export function partyRows(charges: readonly SeriesCharge[], wording: Wording): r
 }
 
 /**
- * Labels the OCMF registers for energy drawn from the mains (with cable loss) and delivered to the vehicle (without).
+ * Returns a register's code for display. For OCMF's mains-side and vehicle-side registers, it adds whether the energy
+ * includes the loss in the charging cable.
  */
 export function registerText(register: string, wording: Wording): string {
   if (/:17[68]\.8\./.test(register)) return wording.text('withLoss', { register })

@@ -17,7 +17,10 @@ export interface Certificate {
   readonly performed: { readonly begin: string; readonly end: string }
   /** Identifier of the certificate that this one amends or replaces, if it names one (schema 3). */
   readonly replaces: string | undefined
-  /** The distinct units in the certificate that are not part of the D-SI (the Digital System of Units). */
+  /**
+   * The distinct units in the certificate that are not part of the D-SI (the Digital System of Units). At most 16 are
+   * listed.
+   */
   readonly foreignUnits: readonly string[]
 }
 

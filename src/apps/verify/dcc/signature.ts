@@ -64,7 +64,7 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   if (listed.length > REFERENCES_MAX) throw new Unsupported(`more than ${REFERENCES_MAX} references`)
   const references = listed.map(readReference)
   const signed = canonical(document, canonicalizationOf(only(info, DS, 'CanonicalizationMethod')), info)
-  // Only these parts of the signature are signed. Anyone can change the rest.
+  // Besides `SignedInfo`, only these referenced elements of the signature are signed. Anyone can change the rest.
   const parts = references.flatMap(({ id, isEnveloped }) =>
     id === undefined || isEnveloped ? [] : (elementWithId(document, id) ?? []),
   )
@@ -81,7 +81,8 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
     ({ id, isEnveloped }) =>
       isEnveloped && (id === undefined || elementWithId(document, id)?.isSameNode(document.root)),
   )
-  // Other programs could pick up DCC values hidden inside the signature element.
+  // Reject DCC values inside the signature element. They are excluded from the document's digest, but other programs
+  // could still read them as part of the certificate.
   const hidesValues = [DCC_NAMESPACE, SI_NAMESPACE].some(
     (namespace) => signature.get('descendant::n:*', { n: namespace }) !== null,
   )
@@ -92,7 +93,8 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   const selected = selectSigner(candidates, namedCertificates(parts), covered)
   signature.remove()
   if (!references.every((it) => !it.isEnveloped || hasDigest(document, it))) return NO_MATCH
-  // A processing instruction can name a stylesheet, which controls what people see.
+  // Do not accept unsigned processing instructions, because one could name a stylesheet, which controls what people
+  // see.
   if (whole.every(({ id }) => id !== undefined) && document.eval('count(/processing-instruction())') !== 0) {
     throw new Unsupported('it covers only the root element, and not the processing instructions outside it')
   }

@@ -42,8 +42,8 @@ export const withMark = (file: string, position: number): string => `${file.trim
 const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
 
 /**
- * Returns the verdict in a state file, or `undefined` if its key is of another kind or is a findings key without a
- * value.
+ * Returns the verdict in a state file. Returns `undefined` if the proven key holds neither a station's evidence nor a
+ * region's dispenser findings, or if it is a findings key without a value.
  * @param file the text that `readStateFile` has verified
  */
 export function fuelEvidenceOf(

@@ -37,7 +37,10 @@ export function worseLately(finding: StationFinding): number | undefined {
     : undefined
 }
 
-/** Upgrades a result from fuel 1.1.0 to match later versions: adds the period, and removes an expired accusation. */
+/**
+ * Brings a station's verdict from version 1.1.0 of the fuel contract in line with later versions: adds the period to
+ * its finding, and removes an earlier finding that has expired by `timeMs`.
+ */
 export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithResults {
   const { finding, earlier, results } = station
   const counting = results.filter((it) => it.product === finding?.product && statusOf(it, station, timeMs) === 'counts')

@@ -6,7 +6,9 @@ import { ODDS_MAX, roundedOdds } from './figures.js'
 export type Row = readonly [label: string, text: string]
 
 export interface FuelReport {
-  /** The id of the station or the dispenser, or of the region if there are several dispensers. */
+  /**
+   * The id of the station or the dispenser, or of the region if the file does not say which dispenser was requested.
+   */
   readonly subject: string
   readonly tone: 'good' | 'open' | 'bad'
   readonly sentence: string

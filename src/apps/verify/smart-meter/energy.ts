@@ -6,7 +6,8 @@ import type { StatedReading } from './profile.js'
 
 /**
  * Computes the energy for a period. An export has no record counter, so anyone can remove readings unnoticed. The
- * result is therefore based on only a few readings, and is valid regardless of the readings between them.
+ * energy is therefore computed only from the readings around the start and the end of the period, and does not depend
+ * on the readings between them being present.
  */
 
 /**
