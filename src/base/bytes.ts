@@ -85,8 +85,8 @@ export function writeUtf8(text: string, target: Uint8Array, at: number): number 
 /** Decodes UTF-8 strictly. Returns `undefined` when the bytes are not well-formed. */
 export function fromUtf8(bytes: Uint8Array): string | undefined {
   try {
-    // This is faster, but replaces malformed bytes with U+FFFD. The strict decoder is only needed if that character
-    // appears.
+    // Try Node's `utf8Slice` first. It is faster than the strict decoder, but replaces malformed bytes with U+FFFD, so
+    // the strict decoder is still needed if that character appears.
     const text = NodeBuffer?.prototype.utf8Slice?.call(bytes, 0, bytes.length)
     return text?.includes('\ufffd') === false ? text : decoder.decode(bytes)
   } catch {
@@ -109,7 +109,10 @@ export function copyFew(source: Uint8Array, from: number, length: number, target
   for (let i = 0; i < length; i++) target[at + i] = source[from + i] as number
 }
 
-/** Views bytes as 32-bit words. Their offset and length must be multiples of four, as those of a new `Buffer` are. */
+/**
+ * Views bytes as 32-bit words. Their offset and length must be multiples of four. The offset of a newly allocated
+ * `Buffer` always is.
+ */
 export const wordsOf = (bytes: Uint8Array): Int32Array =>
   new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length / 4)
 

@@ -7,5 +7,5 @@ const HERE: string = import.meta.url ?? 'file:///'
 /** Returns the URL of a path in dist/. This module is two folders below it, and so is the bundle that contains it. */
 export const compiledFile = (path: string): URL => new URL(`../../${path}`, HERE)
 
-/** The bundled command line. */
+/** The URL of the bundled CLI's entry point. */
 export const PROGRAM = compiledFile('bundle/cli/main.js')

@@ -14,7 +14,7 @@ export interface ErrorOptions {
  */
 export class EtalonError extends Error {
   override readonly name = 'EtalonError'
-  /** An `ErrorCode`, or the code of a contract's refusal. */
+  /** An `ErrorCode`, the code of a contract's refusal, or a code that a replica with a newer release reported. */
   readonly code: string
   /** What to do about the error. */
   readonly remedy: string

@@ -6,7 +6,10 @@
 /** Matches JSON strings, numbers and structural characters. Use it only on text that is known to be valid JSON. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],:]/g
 
-/** @throws SyntaxError if the text is not JSON, repeats a name in an object, or contains a number that would change */
+/**
+ * @throws SyntaxError if the text is not JSON, repeats a name in an object, or contains a number that parsing it as a
+ * double would alter
+ */
 export function parseExactJson(text: string): unknown {
   const value: unknown = JSON.parse(text)
   const problem = problemOf(text)

@@ -1,9 +1,9 @@
 import { nodeProcess } from './node-process.js'
 
 /**
- * Node ends a process when a promise is rejected and nobody handles it. The code of a user's contract can leave such a
- * promise behind, for example with `list.forEach(async …)`. So every promise that it creates gets a handler here.
- * A browser only logs such a promise.
+ * Keeps a custom contract's promises from crashing the process. Node exits on an unhandled rejection, which a contract
+ * can easily cause, for example with `list.forEach(async …)`. This module therefore attaches a handler to every promise
+ * that the contract's code creates. Browsers need no such protection, because they only log the rejection.
  */
 
 /** Called with `true` whenever a call's code starts or resumes, and with `false` whenever it returns or awaits. */

@@ -9,5 +9,8 @@ interface BufferConstructor {
   from(text: string, encoding: 'hex' | 'utf8'): Uint8Array
 }
 
-/** Node's `Buffer`, which converts texts several times faster than JavaScript. Absent in browsers. */
+/**
+ * Node's `Buffer`, which encodes and decodes strings several times faster than plain JavaScript. It is `undefined` in
+ * browsers.
+ */
 export const NodeBuffer = (globalThis as { readonly Buffer?: BufferConstructor }).Buffer

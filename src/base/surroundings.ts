@@ -13,7 +13,9 @@ type Callable = (this: unknown, ...args: unknown[]) => unknown
 
 /** A source of nondeterminism. */
 export interface Source {
-  /** The source's name, to complete the sentence "the outcome depends on …". */
+  /**
+   * The source's name, to complete the sentence "the outcome depends on …", followed by advice on what to use instead.
+   */
   readonly text: string
   /** Whether its values vary between runs even on the same machine. */
   readonly isUnsteady: boolean

@@ -12,8 +12,8 @@ export const timeText = (timeMs: number): string =>
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d{1,3}0*)?)?(Z|[+-]\d\d:\d\d)$/
 
 /**
- * Parses an ISO 8601 time with a zone. Returns `undefined` for other texts, and for times that would change: the 30th
- * of February, and fractions of a millisecond.
+ * Parses an ISO 8601 time with a zone. Returns `undefined` for any other string, and for times that `Date.parse` would
+ * silently alter: a nonexistent date such as 30 February, or a fraction of a millisecond.
  * @example parseTime('2026-03-01T12:00:00+01:00') // 1772362800000
  */
 export function parseTime(text: string): number | undefined {

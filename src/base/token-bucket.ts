@@ -17,7 +17,10 @@ export class TokenBucket {
     return Math.min(this.#burst, this.#left + (Math.max(0, nowMs - this.#atMs) / 1_000) * this.#perSecond)
   }
 
-  /** Spends tokens, or refunds them if `amount` is negative. Returns what is left. */
+  /**
+   * Spends tokens, or refunds them if `amount` is negative. Returns the new balance. After a refund, the returned value
+   * may exceed the burst, whereas `left` caps it.
+   */
   spend(amount: number, nowMs: number): number {
     this.#left = this.left(nowMs) - amount
     this.#atMs = nowMs

@@ -20,7 +20,10 @@ export const MODULE = ['--module <file>', 'JavaScript module with custom contrac
 
 const help = new Help()
 
-/** A command that has subcommands. */
+/**
+ * Creates a command without shared options. It is used for commands that group subcommands, and is the base of the
+ * other builders.
+ */
 export const group = (name: string) =>
   new Command(name)
     .exitOverride()
@@ -29,7 +32,7 @@ export const group = (name: string) =>
       optionDescription: (option) => `${help.optionDescription(option)}${option.mandatory ? ' (required)' : ''}`,
     })
 
-/** A command that uses local files only. */
+/** Creates a command whose only shared option is `--json`, such as one that works on local files. */
 export const command = (name: string) => group(name).option('--json', 'print the result as JSON')
 
 /** A command that checks something offline, against the genesis. */

@@ -12,7 +12,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit()
 })
 
-// The compile cache cuts the program's load time by a third. It is available from Node 22.1 on.
+// Enable the compile cache, which cuts the program's load time by a third. `enableCompileCache` exists only from Node
+// 22.8 on.
 const { enableCompileCache } = module as { readonly enableCompileCache?: () => unknown }
 enableCompileCache?.()
 isolateLookups()

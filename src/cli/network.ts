@@ -9,7 +9,7 @@ import { currentContext } from './connect/contexts.js'
 import { usage } from './output.js'
 
 export interface Endpoint {
-  /** `http://host:port` */
+  /** The base URL of the replica's API, over HTTP or HTTPS, without a trailing slash. */
   readonly url: string
   /** Known only if the address comes from an `etalon up` folder. */
   readonly organization?: string

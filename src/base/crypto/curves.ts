@@ -65,7 +65,10 @@ const EC_PUBLIC_KEY = hex('06072a8648ce3d0201')
 const derHead = (tag: number, length: number): Uint8Array =>
   length < 0x80 ? Uint8Array.of(tag, length) : Uint8Array.of(tag, 0x81, length)
 
-/** SEQUENCE { SEQUENCE { id-ecPublicKey, curve }, BIT STRING { 0 unused bits, point } } without the point. */
+/**
+ * Returns the DER encoding of a SubjectPublicKeyInfo, up to but excluding the point. Its structure is SEQUENCE {
+ * SEQUENCE { id-ecPublicKey, curve }, BIT STRING { 0 unused bits, point } }.
+ */
 function spkiPrefix(oid: Uint8Array, pointBytes: number): Uint8Array {
   const algorithm = concatBytes(EC_PUBLIC_KEY, oid)
   const bitString = concatBytes(derHead(0x03, pointBytes + 1), Uint8Array.of(0))

@@ -61,7 +61,10 @@ export function signatureFromDer(curve: EcdsaCurve, der: Uint8Array): Uint8Array
   return isCompactSignature(curve, compact) ? compact : undefined
 }
 
-/** Copies a DER INTEGER to the end of `out`. Returns the position after it. */
+/**
+ * Copies the value of a DER INTEGER into `out`, right-aligned. Returns the position after the INTEGER, or `undefined`
+ * if it is malformed or does not fit.
+ */
 function readInteger(der: Uint8Array, at: number, out: Uint8Array): number | undefined {
   const length = der[at + 1]
   if (der[at] !== INTEGER || length === undefined || length === 0 || length > out.length + 1) return undefined
@@ -80,8 +83,9 @@ function readInteger(der: Uint8Array, at: number, out: Uint8Array): number | und
 }
 
 /**
- * Parses a signature that some instruments write instead of strict DER: r || s, or DER whose integers lack the zero
- * before a high first bit or have additional zeros.
+ * Parses the signature encodings that some instruments use instead of strict DER: plain r || s, or DER with wrongly
+ * padded integers. An integer may lack the leading zero byte that DER requires if its top bit is set, or may have extra
+ * leading zeros.
  * @returns r || s with 0 < r, s < n, or `undefined`
  */
 export function looseSignature(curve: EcdsaCurve, signature: Uint8Array): Uint8Array | undefined {
@@ -111,7 +115,7 @@ export function compactSignature(scheme: EcdsaScheme, signature: Uint8Array): Ui
 
 /** One point in both encodings, lower-case hexadecimal. */
 export interface CurvePoint {
-  /** The encoding that transactions and the state use for a key. */
+  /** The encoding of members' P-256 keys. Instruments' keys are stored uncompressed, but indexed by this encoding. */
   readonly compressed: string
   readonly uncompressed: string
 }

@@ -35,7 +35,10 @@ function inputOf(length: number): Uint8Array {
   return views[length]
 }
 
-/** Returns the concatenation of the parts. The next call overwrites it. */
+/**
+ * Returns the concatenation of the parts. The result may be a view of the shared buffer, which the next call to any
+ * function in this module may overwrite.
+ */
 export function joined(...parts: readonly Uint8Array[]): Uint8Array {
   let length = 0
   for (const part of parts) length += part.length

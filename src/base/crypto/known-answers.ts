@@ -133,7 +133,8 @@ export function cryptoAnswers(suite: CryptoSuite): readonly KnownAnswer[] {
       const good = goodSignature(curve)
       const { scheme, key, signature } = good
       return [
-        // Instruments produce high-S signatures half the time, and strict verifiers would reject them.
+        // Test with a high-S signature. Instruments produce them half the time, and a strict verifier would reject
+        // them.
         [`a good signature on ${curve}`, () => suite.verifyEcdsa(scheme, key, MESSAGE, withHighS(good))],
         [`a bad signature on ${curve}`, () => !suite.verifyEcdsa(scheme, key, OTHER_MESSAGE, signature)],
       ]

@@ -9,7 +9,7 @@ const makePrime = (): Promise<bigint> =>
     })
   })
 
-/** Generates two primes whose product has the full length. */
+/** Generates a Paillier secret key: two distinct primes whose product has exactly `PAILLIER_BITS` bits. */
 export async function makePaillierSecret(): Promise<PaillierSecret> {
   for (;;) {
     const secret = { p: await makePrime(), q: await makePrime() }

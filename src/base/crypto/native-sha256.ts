@@ -10,12 +10,12 @@ declare const WebAssembly: {
   readonly Instance: new (module: object) => { readonly exports: KernelExports }
 }
 
-/** The message length in bytes up to which the kernel is faster than OpenSSL. */
+/** The message length in bytes up to which the WebAssembly SHA-256 kernel is faster than OpenSSL. */
 const BREAK_EVEN = { withShaInstructions: 503, without: 4_096 } as const
 
 /**
- * Returns whether OpenSSL uses SHA instructions, which Node does not reveal. SHA-256 is faster than SHA-512 only with
- * them. A wrong guess only costs time.
+ * Guesses whether OpenSSL uses the CPU's SHA instructions, which Node does not reveal. It times SHA-256 against
+ * SHA-512, because SHA-256 is the faster one only with those instructions. A wrong guess affects only performance.
  */
 export function usesShaInstructions(): boolean {
   const data = new Uint8Array(32 * 1024)
@@ -39,8 +39,8 @@ function isAddressSpaceLimited(): boolean {
 
 /**
  * Loads the SHA-256 kernel.
- * @throws Error if WebAssembly or SIMD is unavailable, the address space is limited, or the file is missing, as in
- * another program's bundle
+ * @throws Error if the processor is big-endian, WebAssembly or SIMD is unavailable, the address space is limited, or
+ * the kernel's file is missing, as it is when another program bundles etalon
  */
 export function instantiateKernel(): KernelExports {
   if (endianness() !== 'LE') throw new Error('the processor is big-endian')

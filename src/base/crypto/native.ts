@@ -14,7 +14,7 @@ import type { CryptoSuite } from './suite.js'
 
 type SodiumNative = typeof sodiumNative
 
-/** Per-thread memory budget for imported keys. It holds about 24,000 keys. */
+/** Default per-thread memory budget for imported keys, enough for about 24,000 keys. `resizeKeyCache` overrides it. */
 const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** Estimated memory per imported key, including its cache name. Most of it is allocated by OpenSSL. */
 const KEY_BYTES = 2_800
@@ -130,5 +130,8 @@ export function suiteOf(native: SodiumNative | undefined): CryptoSuite {
   }
 }
 
-/** The node's suite: libsodium if its prebuilt binary loads, otherwise OpenSSL. */
+/**
+ * The node's crypto suite. It verifies Ed25519 with libsodium if its prebuilt binary loads, and otherwise with OpenSSL.
+ * ECDSA uses OpenSSL, or noble for a curve that OpenSSL lacks.
+ */
 export const nativeSuite: CryptoSuite = suiteOf(sodium)

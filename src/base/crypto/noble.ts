@@ -16,7 +16,10 @@ function littleEndian(bytes: Uint8Array): bigint {
   return value
 }
 
-/** Implements the definition in suite.ts on noble's points. noble's own `verify` is cofactored and cannot be used. */
+/**
+ * Verifies Ed25519 by the rules of `CryptoSuite.verifyEd25519`, using noble's point arithmetic. noble's own `verify`
+ * cannot be used, because it checks the cofactored equation and so accepts more signatures.
+ */
 function verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false
   const encodedR = signature.subarray(0, 32)

@@ -8,10 +8,13 @@ import type { CryptoSuite } from './suite.js'
 
 /** The exact length of N, in bits. */
 export const PAILLIER_BITS = 2_048
-/** Number of hexadecimal digits in N and, below, in a ciphertext, which is a number modulo N². */
+/** Number of hexadecimal digits in N. A ciphertext is a number modulo N², so it has twice as many. */
 export const MODULUS_DIGITS = PAILLIER_BITS / 4
 export const CIPHERTEXT_DIGITS = PAILLIER_BITS / 2
-/** No prime below this may divide N. Each root of the proof then contributes 16 bits of soundness. */
+/**
+ * N must have no prime factor below this bound. Each root in the proof that `verifyModulus` checks then contributes 16
+ * bits of soundness.
+ */
 export const SMALL_FACTOR_MAX = 65_536
 /** Number of roots that prove gcd(N, φ(N)) = 1: 80 bits of soundness together. */
 export const MODULUS_ROOTS = 5
@@ -85,8 +88,8 @@ export function smallFactorOf(n: bigint): bigint | undefined {
 }
 
 /**
- * Derives a challenge below N that the prover cannot choose. It concatenates SHA-256 hashes of N and a counter to 256
- * bits more than N has, and reduces the result modulo N.
+ * Derives a challenge below N that the prover cannot choose. It hashes N with a counter, concatenates the SHA-256
+ * hashes until the result is 256 bits longer than N, and reduces that modulo N.
  */
 function challenge(sha256: CryptoSuite['sha256'], n: bigint, index: number): bigint {
   let value = 0n
@@ -98,10 +101,12 @@ function challenge(sha256: CryptoSuite['sha256'], n: bigint, index: number): big
 }
 
 /**
- * Verifies the proof that N is square-free and gcd(N, φ(N)) = 1: N-th roots of hash-derived numbers (Gennaro,
- * Micciancio and Rabin, CCS 1998, section 3.1). Without it, the owner of a malformed N could open one ciphertext to
- * several sums. Fermat's test to base 2 rejects a prime N, whose sums anyone could open. Takes six powers modulo N and
- * a search for a small factor, on which the soundness of the roots depends.
+ * Verifies the proof that N is square-free and gcd(N, φ(N)) = 1. The proof consists of N-th roots of hash-derived
+ * numbers (Gennaro, Micciancio and Rabin, CCS 1998, section 3.1). Without it, the owner of a malformed N could open one
+ * ciphertext to several sums.
+ *
+ * Fermat's test to base 2 also rejects a prime N, with which anyone could decrypt. Verification costs six
+ * exponentiations modulo N, plus a search for small factors, because the proof is sound only if N has none.
  * @param roots result of `proveModulus`
  */
 export function verifyModulus(sha256: CryptoSuite['sha256'], n: bigint, roots: readonly bigint[]): boolean {
@@ -109,7 +114,11 @@ export function verifyModulus(sha256: CryptoSuite['sha256'], n: bigint, roots: r
   return roots.every((root, i) => root > 0n && root < n && modPow(root, n, n) === challenge(sha256, n, i))
 }
 
-/** Encrypts m. @param m the plaintext, from 0 to n - 1 @param r a random number from 1 to n - 1 that is coprime to n */
+/**
+ * Encrypts m with the public key n.
+ * @param m the plaintext, from 0 to n - 1
+ * @param r a random number from 1 to n - 1 that is coprime to n
+ */
 export function paillierEncrypt(n: bigint, m: bigint, r: bigint): bigint {
   const squared = n * n
   return ((1n + m * n) * modPow(r, n, squared)) % squared

@@ -9,7 +9,7 @@ export interface KernelExports
   hashPairs(tag: number, count: number): void
 }
 
-/** Messages per call of the kernel. */
+/** Maximum number of messages hashed in one call to the kernel. */
 const CALL_MESSAGES = 128
 /** Number of bytes left free after each message, which the kernel overwrites with SHA-256 padding. */
 const PADDING_BYTES = 80

@@ -3,10 +3,11 @@ import { hashParts, joinedText } from './hash-parts.js'
 import type { CryptoSuite } from './suite.js'
 
 /**
- * Hashing of the state tree: a sparse Merkle tree over 256-bit key hashes. A subtree with a single leaf is replaced by
- * that leaf, and an empty one by 32 zero bytes. The path of a key is the bits of its hash, from the highest bit of the
- * first byte; 0 is left. The first byte separates leaves from inner nodes (after Dahlberg, Pulls and Peeters 2016, and
- * Diem's Jellyfish tree).
+ * Hashing of the state tree: a sparse Merkle tree over 256-bit key hashes (after Dahlberg, Pulls and Peeters 2016, and
+ * Diem's Jellyfish tree). A subtree with a single leaf is replaced by that leaf, and an empty one by 32 zero bytes.
+ *
+ * The path to a key follows the bits of its hash, most significant first, where 0 means left. Every hashed input starts
+ * with a tag byte, so that a leaf cannot be confused with an inner node.
  */
 
 type Sha256 = CryptoSuite['sha256']

@@ -20,7 +20,7 @@ const REPORT_MS = 10_000
 /** How many blocks a feed may lag before it reports its progress. */
 const USUAL_LAG = 1_000
 
-/** Streams a network's blocks into PostgreSQL until it is stopped. */
+/** Streams a network's blocks into PostgreSQL until it is stopped or, with `--once`, has caught up. */
 export const feed = reading('feed')
   .argument('<database>', 'postgres://USER@HOST:PORT/DATABASE; put the password into PGPASSWORD or ~/.pgpass')
   .option('--schema <name>', 'database schema; created if missing', 'public')

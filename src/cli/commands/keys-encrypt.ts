@@ -25,7 +25,7 @@ export const encrypt = command('encrypt')
     await refuseRunning(path)
     if (JSON.stringify(parseSecret(path)) !== JSON.stringify(stored))
       throw new EtalonError('keys/invalid', `${path} was changed in the meantime`, { remedy: 'Run the command again.' })
-    // Replacing a symbolic link would leave its target unencrypted.
+    // Resolve the path first, because replacing a symbolic link itself would leave its target unencrypted.
     replaceSecretFile(realpathSync(path), encrypted)
     printResult(json, { file: path }, `${path} is encrypted`)
     say('store the passphrase separately from the file; without it, the keys are lost')

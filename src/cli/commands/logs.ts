@@ -38,8 +38,8 @@ const sinceLevel = (line: string, least: number): string | undefined =>
 const plain = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
 /**
- * Formats a log line, or returns `undefined` if its level is too low. Other output, such as a stack trace, is
- * unchanged.
+ * Formats a log line, or returns `undefined` if its level is below `least`. A line that is not a log entry, such as
+ * part of a stack trace, is returned unchanged.
  */
 export function lineText(line: string, least: number = LEVELS.debug): string | undefined {
   const entry = entryOf(line)

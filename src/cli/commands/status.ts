@@ -33,8 +33,9 @@ import { sizeText } from '../text/size-text.js'
 const POLL_MS = 500
 
 /**
- * Shows the status of replicas and archives. Succeeds if every replica responds, is voting or observing, and sees a
- * quorum of voters.
+ * Shows the status of replicas and archives. Succeeds if every replica responds and is healthy (see `areHealthy`), and
+ * no key is in use by two processes. With `--safe-to-stop`, it instead checks whether the network keeps its quorum
+ * without these replicas.
  */
 export const status = reading('status')
   .option('--wait <duration>', 'wait up to this long for all replicas to be voting, or until it is safe to stop')
@@ -122,7 +123,9 @@ function connectionWarnings({ observer, replica, stale }: ReplicaState): readonl
   ]
 }
 
-/** Warns about members with a hung disk that do not have their own row in the table. */
+/**
+ * Warns about each member that its peers report as having a hung disk, unless that member has returned its own status.
+ */
 function hungPeerWarnings(states: readonly ReplicaState[]): ReadonlySet<string> {
   const hung = states
     .flatMap(({ silentMembers }) => silentMembers)
@@ -215,7 +218,10 @@ const HEADINGS = [
   'release',
 ]
 
-/** Maximum number of candidate members that an unresponsive replica's row lists. More would make the table too wide. */
+/**
+ * The row for an unresponsive address lists the members that it might belong to, but only if there are at most this
+ * many. More would make the table too wide.
+ */
 const ALTERNATIVES_SHOWN = 3
 
 /**

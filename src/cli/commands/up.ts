@@ -34,7 +34,10 @@ const ORGANIZATIONS_MIN = 4
 /** Highest TCP port. */
 const PORT_MAX = 65_535
 const REPORT_MS = 5_000
-/** Default API port, used if the range is free, so that the examples work as written. */
+/**
+ * Default API port of the first replica. It is used if it and the following ports are free, so that the documentation's
+ * examples work as written.
+ */
 const PORT_DEFAULT = 8_001
 
 const declared = command('up')

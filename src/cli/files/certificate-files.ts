@@ -4,7 +4,8 @@ import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
 import { readUnwrapped } from './wrapped-file.js'
 
 /**
- * Reads a calibration certificate, unwrapping it from a container if necessary.
+ * Reads a calibration certificate, extracting it from a ZIP archive or PDF document if necessary. A signed CMS
+ * container is not opened here.
  * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `dcc/not-a-dcc`
  */
 export const readCertificateBytes = async (path: string, part?: string): Promise<Uint8Array> =>

@@ -5,7 +5,10 @@ import { unreadable } from '../../node/files/bounded-file.js'
 
 const POLL_MS = 500
 const CHUNK_BYTES = 64 * 1024
-/** A line longer than this many characters is printed in parts. */
+/**
+ * Maximum number of characters that are buffered while waiting for the end of a line. A longer line may be split into
+ * parts.
+ */
 const LOG_LINE_LENGTH_MAX = 1024 * 1024
 
 /** Reads a file from a byte offset, and keeps reading appended data for as long as `follows` returns true. */

@@ -12,7 +12,8 @@ import { readUnwrapped } from './wrapped-file.js'
  * Reads a record from an argument that is either a file name or the record itself. As in other commands, a file name
  * may be prefixed with `@`.
  * @param hasSignature whether the signature is given separately, in which case any text can be the message
- * @throws EtalonError `cli/unreadable`, including for a missing file whose name has an extension or a folder
+ * @throws EtalonError `cli/unreadable`. Unless `hasSignature` is set, this includes an argument that looks like a path,
+ * such as `a.xml` or `./a`, but names no existing file.
  */
 export async function recordText(text: string, part?: string, hasSignature = false): Promise<string> {
   const read = hasSignature ? messageOfFile : (path: string) => recordsOfFile(path, part)

@@ -17,8 +17,9 @@ import { type Column, readingsOf, type StatedReading } from './profile.js'
 /** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
 export interface SmartMeterVerdict {
   /**
-   * Whether all checked readings were signed by one key that matches the given key or proof, if any. See `key` for what
-   * that proves. Several keys are accepted only if the proof attests all of them for the same instrument.
+   * Whether at least one reading was checked, and all checked readings were signed by one key. If a key or a proof is
+   * given, the signing key must match it, and the proof must show that the key was entitled. See `key` for what that
+   * proves. Several keys are accepted only if the proof attests all of them for the same instrument.
    */
   readonly valid: boolean
   /** Why the file is not valid. */
@@ -35,7 +36,7 @@ export interface SmartMeterVerdict {
   /** The meters in the file, and the selected one. */
   readonly meters: readonly string[]
   readonly meter: string | null
-  /** That meter's energy registers. */
+  /** The energy registers of the selected meter. */
   readonly registers: readonly string[]
   /** The period. Defaults to the times of the register's first and last entries. */
   readonly fromMs: number | null

@@ -3,7 +3,10 @@ import { type Profile, profileOf } from './x509.js'
 
 /** Builds and validates chains of certificates (RFC 5280, section 6.1). */
 
-/** The signer comes first and a trust anchor last. Each certificate is signed by the next one. */
+/**
+ * A certificate chain. The signer comes first, and each certificate is signed by the next one. A complete chain ends
+ * with a trust anchor.
+ */
 export type Chain = readonly Profile[]
 
 /**
@@ -20,7 +23,7 @@ const CERTIFICATES_MAX = 100
  * Number of issuers tried in one search for certificate chains.
  *
  * CAs that certify each other form exponentially many chains.
- * @limit issuers: The signer is not trusted.
+ * @limit issuers: The search stops. The signer is not trusted unless a valid chain was already found.
  */
 const LINKS_MAX = 1000
 

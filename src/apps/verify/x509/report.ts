@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto'
 
 /**
- * The result of checking a certificate's signature. Validity, trust and revocation are reported separately, and none
- * implies another.
+ * The result of checking a certificate's signature. Validity, trust and revocation are reported separately: a valid
+ * signature need not have a trusted signer, and a trusted signer need not have been checked for revocation.
  */
 export type SignatureReport =
   | { readonly state: 'none' }

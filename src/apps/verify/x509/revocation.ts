@@ -18,8 +18,8 @@ export interface Times {
   readonly atMs: number
   readonly nowMs: number
   /**
-   * For time stamps only: the stated time plus its accuracy. If the certificate is retired after this time, the stamp
-   * stays valid.
+   * For time stamps only: the stated time plus its accuracy. The stamp stays valid if its certificate is retired after
+   * this time, that is, revoked for a reason that casts no doubt on the key.
    */
   readonly stampedMs?: number | undefined
 }

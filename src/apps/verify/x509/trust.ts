@@ -40,7 +40,7 @@ function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly B
 }
 
 /**
- * Reads trust anchors or other certificates, PEM or DER, also from a .p7c file.
+ * Reads trust anchors or other certificates from a file in PEM or DER, which may also be a .p7c bundle.
  * @throws EtalonError `dcc/bad-trust-file`
  */
 export function readCertificates(path: string, file: Uint8Array): readonly X509Certificate[] {
@@ -85,7 +85,10 @@ export function trustStoreOf(
   }
 }
 
-/** Judges every chain from the signer to an anchor, and reports the best one. */
+/**
+ * Judges the chains from the signer to an anchor, and reports the best one. If any chain shows that the signer itself
+ * is revoked, that chain is reported instead.
+ */
 export function judgeTrust(
   signer: X509Certificate,
   others: readonly X509Certificate[],

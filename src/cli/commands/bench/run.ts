@@ -27,20 +27,20 @@ import { BYZANTINE_CHOICES, checkFaults, readBehaviours, readFaults } from './fa
 import { hasPassed, remarksOn, summaryOf } from './remarks.js'
 
 /**
- * Runs per `etalon bench run`.
+ * Number of runs in one `etalon bench run` sweep.
  * @limit runs: `cli/usage`
  */
 const RUNS_MAX = 10_000
 /** Upper limit on a run's warm-up time and on its measurement time, in milliseconds. */
 const DURATION_MS_MAX = DAY_MS
 /**
- * Warm-up of `etalon bench run --warm-up steady`.
+ * Length of the warm-up with `etalon bench run --warm-up steady`.
  * @limit ms: Measurement begins, and is flagged if the cost per transaction is still falling.
  */
 const STEADY_WARM_UP_MS_MAX = 900_000
 /** Largest payloads, in bytes. They leave room for the other fields in a transaction's arguments. */
 const PAYLOAD_BYTES_MAX = { order: 48_000, log: PAYLOAD_LENGTH_MAX } as const
-/** Exit status after Ctrl-C. */
+/** Exit status after Ctrl-C, or if the user declines to continue after an overload warning. */
 const INTERRUPTED = 130
 
 const declared = command('run')

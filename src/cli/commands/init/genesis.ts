@@ -60,7 +60,8 @@ const FOUNDERS_MIN = 4
  * grows.
  */
 function warnOfFewFounders({ replicas }: Genesis): void {
-  // A genesis has at most one replica per organization.
+  // Counting replicas also counts the founders that run one, because a genesis has at most one replica per
+  // organization.
   const size = replicas.length
   if (size >= FOUNDERS_MIN) return
   const [who, keys] =

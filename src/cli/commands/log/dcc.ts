@@ -59,7 +59,10 @@ const revoke = submitting('revoke')
     return submitCall('logbook', 'revokeDcc', { identifier, ...issuer, reason }, options)
   })
 
-/** Reads the records with proofs and evaluates them locally, without trusting any replica. */
+/**
+ * Checks a certificate against the registry. It reads the registry's records with proofs and evaluates them locally, so
+ * that no replica has to be trusted.
+ */
 const check = reading('check')
   .description('check whether a certificate is valid, superseded, revoked, altered or unknown, and check its signature')
   .argument('<file>', "the certificate's XML file, or a signed container (.p7m), PDF or ZIP that holds it")

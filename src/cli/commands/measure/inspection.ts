@@ -58,7 +58,10 @@ export const showLog = reading('log')
     )
   })
 
-/** Returns the last two columns of a log row: what happened, and who is responsible for it. */
+/**
+ * Returns the last cells of a log row: what happened and, for a calibration or a measurement, a second cell with its
+ * origin.
+ */
 function eventCells(name: string, data: Readonly<Record<string, unknown>>): readonly string[] {
   if (name === 'measuring/calibrated')
     return [`${data.version} ${changesText(data as Calibrated)}`, `by ${data.organization}: ${data.reason}`]

@@ -55,7 +55,8 @@ export async function measureWithProgram(
   const signed = sign(inputHash)
   const { client, submit } = journallingSubmitter(options)
   const program = folder && used && (await programOf(client, used, minHeight))
-  // Identifies a repeated command. The signatures and the salt are left out, because they differ from run to run.
+  // The intent lets the submission journal recognize a rerun of the same command. It omits the signatures and the salt,
+  // because they differ from run to run.
   const intent = [system, version, sha256Of(rawData), signed?.counter]
   const saveAndSubmit = (args: unknown): Promise<VerifiedReceipt> => {
     if (folder !== undefined) folder.write({ rawData, salt, ...defined({ program }) })

@@ -137,7 +137,10 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
   failIfRefused(await client.submit('measuring', 'completeFile', { hash }))
 }
 
-/** Checks that the approver has the proposed program and sources, and that the program reproduces its test vectors. */
+/**
+ * Checks that the approver has the proposed program, and that it reproduces its test vectors. The source archive is
+ * checked only if `--source` is given.
+ */
 export async function examineProgram(
   client: EtalonClient,
   { codeHash, sourceHash, organization, parameters, vectors, profile, deviceParameters = [] }: ProfiledRecord,

@@ -78,7 +78,8 @@ export async function readRawData(
 }
 
 /**
- * Reads a program's raw data, byte for byte. An argument that is not JSON names a file.
+ * Reads a program's raw data, byte for byte. An argument that starts with `{` or `[` is the data itself, `-` means
+ * standard input, and anything else names a file.
  * @throws EtalonError `cli/unreadable`, `cli/usage`
  */
 export function readRawBytes(argument: string, options: object = {}): Uint8Array {

@@ -44,7 +44,9 @@ interface Given {
   readonly record: SoftwareRecord | undefined
 }
 
-/** `sawNaN` is set only for a run without a profile. */
+/**
+ * A recomputed result. `sawNaN` says whether the program computed a NaN, and is set only for a run without a profile.
+ */
 export type Recomputed = Evaluated & { readonly sawNaN?: boolean | undefined }
 
 /**

@@ -144,8 +144,8 @@ export function measuredText(measured: Measured, { isLocal = false, verdicts }: 
 }
 
 /**
- * Returns a caveat for the headline if there is a problem with the instrument. The algorithm's own verdict covers only
- * the calculation.
+ * Returns a caveat for the headline if the instrument's key was not entitled or its verification had expired. The
+ * algorithm's own verdict covers only the calculation.
  */
 function reservation(findings: readonly string[], verdicts: ResultVerdicts | undefined): string {
   if (verdicts?.legal.verdict === 'not-entitled') return ", but the instrument's key was not entitled to sign"

@@ -88,7 +88,8 @@ async function submitEvents(method: EventMethod | LifeMethod, path: string, opti
 }
 
 /**
- * Normalizes a time option. A compact date such as 20341231 is read as a date, as in a table cell, not as milliseconds.
+ * Converts a time option to the form of a table cell. A compact date such as 20341231 is passed through unchanged, so
+ * that it is read as a date and not as milliseconds.
  */
 function isoTime(option: string, text: string | undefined): string | undefined {
   return text === undefined || expandedDate(text) !== undefined ? text : timeText(readTime(option, text))

@@ -33,7 +33,10 @@ export const transfer = forOneOrList('transfer')
     }),
   )
 
-/** Rejects an option together with `--list` if its value must differ for every row. */
+/**
+ * Throws if an option is combined with `--list`. Use it for options whose value must differ in every row, so that a
+ * shared default would make no sense.
+ */
 function refuseForList(flag: string, value: string | undefined, list: string | undefined): void {
   if (value === undefined || list === undefined) return
   throw usage(`--list cannot be used with ${flag}`, `Add the column ${flag.slice(2)} to the list.`)

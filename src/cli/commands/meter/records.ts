@@ -26,7 +26,7 @@ import { READABLE_MESSAGE } from '../../text/receipt-text.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 import { printOffline } from './verify-offline.js'
 
-/** Commands that sign and anchor single records. */
+/** Commands that sign, anchor and verify single records. */
 
 type Given = Pick<RecordInput, 'format' | 'message'> & Partial<Defined<Omit<BareRecord, 'format' | 'message'>>>
 

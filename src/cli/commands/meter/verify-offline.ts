@@ -59,7 +59,8 @@ export function textOf(it: OfflineVerdict, path: string | undefined): string {
 }
 
 /**
- * Formats a reading's time. A local time is shown exactly as signed, because anyone could have changed its time zone.
+ * Formats a reading's time. A local time is shown exactly as signed, without conversion to UTC, because its time zone
+ * is not signed and anyone could have changed it.
  */
 function readingTime({ timeMs, localMs }: Pick<Reading, 'timeMs' | 'localMs'>): string {
   if (localMs !== undefined) return `${timeText(localMs).replace('Z', '')} local time`

@@ -269,7 +269,10 @@ function readConsensusKey(text: string | undefined): string {
   throw usage(`invalid --consensus-key "${text}": ${problem}`, 'Use the key that `etalon keys add` printed.')
 }
 
-/** Reads the consensus key from a public key file, and checks that the file belongs to the given replica. */
+/**
+ * Reads the consensus key from a public key file. If the given replica is in the current view, it also checks that the
+ * file belongs to that replica.
+ */
 async function keyInFile(path: string, replica: number, options: NetworkOptions): Promise<string> {
   const { consensusKey, peerId } = readReplicaPart(path)
   const { replicas } = await readerOf(options).query('governance', 'view', {})

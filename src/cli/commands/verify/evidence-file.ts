@@ -9,7 +9,10 @@ import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.j
 import { readCertificateBytes } from '../../files/certificate-files.js'
 import { readUnwrapped } from '../../files/wrapped-file.js'
 
-/** A file whose kind has been detected. A block export may not fit in memory, so it is streamed line by line later. */
+/**
+ * A file or data folder whose kind has been detected. A block export in a plain file has no `bytes`: it may not fit in
+ * memory, so it is streamed line by line later.
+ */
 export type Evidence =
   | { readonly kind: 'ledger'; readonly data: string }
   | { readonly kind: 'block-export'; readonly bytes?: undefined }
