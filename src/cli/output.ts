@@ -72,7 +72,7 @@ export function printResult(json: boolean | undefined, result: unknown, text: st
   else process.stdout.write(`${visible(text)}\n`)
 }
 
-/** Prints an error with its remedy. */
+/** Prints an expected error with its remedy, or the stack trace of an unexpected one. */
 export function sayError(error: unknown): void {
   const known = knownError(error)
   if (known !== undefined) {

@@ -21,7 +21,7 @@ interface Entry {
   readonly load: () => Promise<CommandUnknownOpts>
 }
 
-/** The top-level commands under their headings in the help. A module is loaded only if its command is called. */
+/** The top-level commands, grouped by their heading in the help. Each command's module is loaded on demand. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   'Common commands:': {
     up: {

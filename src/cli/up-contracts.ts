@@ -14,8 +14,8 @@ import { say } from './output.js'
 import { submittingClient } from './submit/submit-call.js'
 
 /**
- * `etalon up` checks the modules before it changes its folder. Otherwise a replica would fail, with the cause only in
- * its log.
+ * Checks custom contract modules before `etalon up` changes the network's folder. Otherwise a bad module would make a
+ * replica fail, and the cause would appear only in that replica's log.
  */
 
 const OTHER_CONTRACTS: readonly string[] = ['runtime/contract-missing', 'ledger/other-genesis']
@@ -31,7 +31,7 @@ export async function foundingContracts(modules: readonly string[]): Promise<rea
 
 /**
  * Returns a line for each custom contract in an existing network.
- * @param given the modules. Defaults to those of the last run
+ * @param given the paths of the contract modules. Defaults to those used in the previous run
  * @throws EtalonError `config/contract-module`, `cluster/other-contracts`, `ledger/locked`
  */
 export async function resumedContracts(folder: string, given?: readonly string[]): Promise<readonly string[]> {

@@ -44,11 +44,14 @@ import { Requests, readJson } from './transport/requests.js'
 export interface ClientOptions extends Environment {
   readonly genesis: Genesis
   /**
-   * API URLs of one or more replicas (`http://host:port`), in order of preference. List each replica only once, because
-   * the client counts URLs when f + 1 replicas must agree.
+   * API URLs of one or more replicas (`http://host:port` or `https://host:port`), in order of preference. List each
+   * replica only once, because the client counts URLs when f + 1 replicas must agree.
    */
   readonly urls: readonly string[]
-  /** Required to submit transactions. Its key also signs read requests to replicas that restrict reads to members. */
+  /**
+   * The default caller for transactions. Required to submit, unless the call has its own `key`. Its key also signs read
+   * requests to replicas that restrict reads to members.
+   */
   readonly identity?: Identity | undefined
   /** Bearer token, if the organization's replica vouches for this client. */
   readonly token?: string
@@ -145,7 +148,10 @@ export class EtalonClient {
     return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey })
   }
 
-  /** How far this machine's clock is ahead of the network's, in ms. Available once the first call has been encoded. */
+  /**
+   * How far this machine's clock is ahead of the network's, in ms. It is 0 if the difference is under a second, or
+   * until it is first measured, which normally happens when the first call is encoded.
+   */
   get clockAheadMs(): number {
     return this.#requests.networkClock.aheadMs
   }
@@ -323,9 +329,10 @@ export class EtalonClient {
   }
 
   /**
-   * Returns the highest proven height among the first quorum of replicas to answer, or 0 if there are no blocks.
-   * A voter that runs alone, as after a restore for an audit, gives its own height, and `onStale` is called.
-   * @param options `rejectStale` fails in that case too, for programs that must not miss a block
+   * Returns the highest proven height among the first quorum of replicas to answer, or 0 if there are no blocks. If the
+   * answer comes from a voter that runs without peers, such as one restored for an audit, it returns that voter's
+   * height and calls `onStale`.
+   * @param options set `rejectStale` to throw in that case instead, if the program must not miss a block
    * @throws EtalonError `read/behind` if every replica that answers is behind, has halted, or is a cut-off observer
    */
   async height(options?: { readonly rejectStale?: boolean }): Promise<Height> {
@@ -429,7 +436,7 @@ export class EtalonClient {
   /**
    * Reads a state key and verifies its proof.
    * @param key `<contract>/<key>`
-   * @returns the parsed value, or `undefined` if the key is proven absent
+   * @returns the verified state. Its `value` is the parsed value, or `undefined` if the key is proven absent
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
     return this.#read(options, (least) => readState(this.#requests, this.light, this.#suite.sha256, key, least))
@@ -472,9 +479,10 @@ export class EtalonClient {
    * queries all URLs in parallel, verifies each answer, and returns the newest answer from a quorum of the current
    * view.
    *
-   * This assumes that at most f of the replicas behind the URLs lie, and that each URL leads to the replica whose
-   * operator published it (TLS). Replicas identify themselves in their answers. A liar can pose as one replica per URL
-   * that it serves, and counts among the f either way. It can withhold newer values, but cannot forge one.
+   * This assumes that at most f of the URLs are served by faulty replicas, and that each URL really leads to the
+   * replica that its operator published it for (use TLS). Replicas state their own id in their answers. A faulty one
+   * can claim a different id at each URL that it serves, so each of those URLs counts towards f. It can withhold newer
+   * values, but cannot forge one.
    * @throws EtalonError `client/no-quorum`
    */
   async quorumState(key: string): Promise<QuorumState> {

@@ -4,7 +4,10 @@ import { type Format2Statement, format2Statement, NO_REGENCY } from '../protocol
 import type { ReplicaSignature, View } from '../protocol/types/index.js'
 import { quorumOf } from '../protocol/types/quorum.js'
 
-/** A certificate of the format-2 release. ACCEPTs decided a value, and PERSISTs made its block final. */
+/**
+ * A certificate in the old ledger format 2, in which ACCEPT votes decided a value and PERSIST votes made its block
+ * final.
+ */
 export interface Format2Certificate extends Format2Statement {
   readonly signatures: readonly ReplicaSignature[]
 }

@@ -17,7 +17,10 @@ export interface TankLevels {
   readonly after: readonly number[]
 }
 
-/** The data that a vehicle keeps secret until the dispenser has declared the volume. */
+/**
+ * The opening of a vehicle's commitment. The vehicle keeps `reading` and `nonce` secret until the dispenser has
+ * declared the volume.
+ */
 export interface RefuelOpening {
   readonly reading: FuelReading
   /** 64 random hexadecimal characters. */

@@ -48,7 +48,7 @@ const CHECKED_MAX = 1_024
 export interface ProvenRecovery {
   /** Id of the new view. It replaces the previous one. */
   readonly view: ViewId
-  /** The highest height found to be certified. The new view orders the heights above it. */
+  /** The highest height for which the recovery found a certificate. The new view orders the heights above it. */
   readonly height: Height
   readonly reason: string
   readonly timeMs: TimeMs
@@ -97,7 +97,7 @@ export class LightClient {
   /** Ascending by id, starting with the genesis view. */
   readonly #views: KnownView[]
   readonly #genesisHash: Digest | undefined
-  /** Whether the network was created by the format-2 release. */
+  /** Whether the network was created by release 138621a, which used the old ledger format 2. */
   readonly #isFormat2: boolean
   readonly #checked = new Map<Digest, string>()
 
@@ -152,8 +152,8 @@ export class LightClient {
   }
 
   /**
-   * Adds links to later views, in order. Links to known views are verified too, so a verdict never depends on earlier
-   * files.
+   * Verifies view links in order, and adds the views that are new. Links to views that are already known are checked
+   * too, so an invalid link is rejected even if an earlier file has proven its view.
    * @returns the problem with the first invalid link, if any. Links after it are not added.
    */
   follow(links: readonly ViewLink[]): string | undefined {
@@ -173,8 +173,8 @@ export class LightClient {
 
   /**
    * Adds the valid view links found in receipts and state files. Call it before verifying a set of related files,
-   * because one may contain the recovery that abandoned another. It reports no errors; those appear when you verify a
-   * damaged file.
+   * because one file may contain a recovery that abandoned the block on which another relies. It ignores invalid links,
+   * which are reported when you verify the file itself.
    * @param files file contents, as text or parsed JSON
    */
   learnLinks(files: Iterable<unknown>): void {
@@ -182,8 +182,8 @@ export class LightClient {
   }
 
   /**
-   * Returns why a recovery statement for the newest known view is invalid, or `undefined` if it is valid (rule T3).
-   * Does not check signatures.
+   * Returns why a recovery statement for the newest known view is invalid, or `undefined` if it is valid (rule T3). It
+   * verifies the base block's certificate, but not the admins' signatures.
    */
   statementProblem(link: RecoveryLink): string | undefined {
     const old = this.#views.at(-1) as KnownView
@@ -219,9 +219,9 @@ export class LightClient {
   }
 
   /**
-   * Returns why a header is not proven final, or `undefined` if it is. Every signature, and every link up to the
-   * certificate, must be valid.
-   * @param proof a bare certificate must be for this header
+   * Returns why a header is not proven final, or `undefined` if it is. The headers must form a hash chain from this one
+   * to the certified one, and every signature in the certificate must be valid.
+   * @param proof a finality proof, or just a certificate if it is for this very header
    */
   headerProblem(sealed: SealedHeader, proof: Finality | FinalityCertificate): string | undefined {
     const finality = 'certificate' in proof ? proof : { certificate: proof, headers: [] }

@@ -67,7 +67,8 @@ export function logChain(chain: LogChain): EventChain {
 /**
  * Iterates over the log entries in a period, newest first, each with its proven receipt. Block times never decrease, so
  * iteration stops at the first entry before the period.
- * @throws EtalonError `client/bad-arguments` for any other kind of chain, and the errors of `client.receipt`
+ * @throws EtalonError `client/bad-arguments` if `chain` is not a valid subject or category selector, and the errors of
+ * `client.receipt`
  * @example
  * for await (const { data, receipt } of listLog(client, { by: 'subject', name: 'scale-1' })) {
  *   console.log(receipt.timeMs, data)
@@ -86,7 +87,7 @@ export async function* listLog(
 
 const FORMAT = 'etalon-log-export-1'
 /**
- * Entries per logbook export.
+ * Maximum number of entries per logbook export.
  * @limit entries: The SDK throws a `RangeError`. Export a shorter period.
  */
 export const EXPORT_ENTRIES_MAX = 100_000
@@ -102,7 +103,7 @@ interface ExportDocument {
   readonly filter: LogFilter
   /** The entries' receipts, newest first, including the entries just before and after the period. */
   readonly receipts: readonly unknown[]
-  /** State file of the end of the chain; absent if the export contains a newer entry. */
+  /** The state file that proves the end of the chain. Absent if the export contains an entry from after the period. */
   readonly end?: StateFile
 }
 

@@ -28,8 +28,8 @@ export function readZone(name: string | undefined): LocalZone {
 }
 
 /**
- * Returns the wording for reports. Only an explicit `--zone` is treated as the meter's time zone, because this machine
- * may be in a different one.
+ * Returns the formatter for a report's language and time zone. Only an explicit `--zone` is treated as the meter's time
+ * zone, because this machine may be in a different one.
  */
 export const wordingOf = ({ zone }: PeriodOptions, language: Language = 'en'): Wording =>
   new Wording(language, readZone(zone), zone !== undefined)

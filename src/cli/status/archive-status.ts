@@ -12,8 +12,8 @@ import { columns } from '../table.js'
 /** The archives section of `etalon status`. It never throws, because the command is needed most when replicas fail. */
 
 /**
- * Time `etalon status` spends listing archives.
- * @limit ms: It says that they are not shown.
+ * Time limit for listing archives in `etalon status`.
+ * @limit ms: The command reports that archives are not shown.
  */
 const LISTING_MS_MAX = 20_000
 

@@ -7,8 +7,8 @@ import { failUnless, printResult, WaitText } from '../output.js'
 const POLL_MS = 500
 
 /**
- * Runs `status --safe-to-stop`. It retries for `waitMs`, but runs longer to finish a check that has found no problem so
- * far.
+ * Runs `status --safe-to-stop`. An unsafe verdict is retried until `waitMs` has passed. A check that is still undecided
+ * by then continues until it reaches a verdict.
  */
 export async function checkSafeToStop(
   urls: readonly string[],

@@ -7,7 +7,7 @@ import { withLowS } from '../../client/sign-with.js'
 import type { KeyType } from '../../protocol/types/index.js'
 
 /**
- * Time for the `ETALON_SIGNER` command to produce one signature.
+ * Timeout for the `ETALON_SIGNER` command to produce one signature.
  * @limit ms: `keys/signer-failed`
  */
 const SIGNER_MS_MAX = 120_000

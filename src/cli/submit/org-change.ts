@@ -6,7 +6,7 @@ import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
 import { durationText } from '../output.js'
 import { boundsText } from '../text/bounds-text.js'
 
-/** Formats the changes that organizations vote on for display. */
+/** Human-readable descriptions of the governance changes that organizations vote on. */
 
 /** Largest proposal number. */
 export const PROPOSAL_MAX = 99_999_999

@@ -41,12 +41,15 @@ function names(): readonly string[] {
   }
 }
 
-/** A pending transaction's progress. If neither field is set, its outcome is unknown. */
+/**
+ * A pending transaction's progress. If neither field is set, the command gave up waiting without learning the outcome.
+ */
 interface Progress {
   /** The process that is waiting for its outcome. */
   readonly pid?: number
   /**
-   * Set if the transaction was refused, but by too few replicas to rule out that a faulty one still gets it executed.
+   * Set if the transaction was refused but may still be executed, either because too few replicas confirmed the refusal
+   * or because it had already been sent before.
    */
   readonly refused?: boolean
 }
@@ -180,7 +183,10 @@ async function send(
 /** Interval between attempts of `etalon tx wait`, in milliseconds. */
 const RETRY_MS = 1_000
 
-/** Polls for a transaction's outcome until it is known. @param untilMs the deadline, on the `performance.now` clock */
+/**
+ * Polls for a transaction's outcome until it is known or the deadline has passed.
+ * @param untilMs the deadline, on the `performance.now` clock
+ */
 export async function outcomeOf(
   client: EtalonClient,
   transaction: EncodedTransaction,

@@ -49,7 +49,10 @@ export interface OwnFields {
   readonly fields?: Readonly<Record<string, unknown>>
 }
 
-/** How long a submission waits for the replica that later commands will read from, in milliseconds. */
+/**
+ * Maximum time that a submission waits for its block to reach the replica that later commands read from, in
+ * milliseconds.
+ */
 const REACHED_MS_MAX = 1_000
 
 /**
@@ -72,7 +75,10 @@ export async function submitCall(
   printReceipt(client, receipt, { ...options, cause }, text)
 }
 
-/** Returns a client, and a `submit` that resumes the transaction of an interrupted command with the same intent. */
+/**
+ * Returns a client and a `submit` function. If an identical earlier command was interrupted, `submit` resumes its
+ * transaction instead of sending a new one.
+ */
 export function journallingSubmitter(options: SubmitOptions) {
   const { client, endpoints, submitter, urls } = submittingClient(options)
   const { identity } = submitter
@@ -93,8 +99,9 @@ export function journallingSubmitter(options: SubmitOptions) {
 }
 
 /**
- * Waits until a replica has the receipt's block. Read commands use the first address, and should see earlier writes.
- * Failures are ignored, because the receipt is final even if that replica does not respond.
+ * Waits up to `REACHED_MS_MAX` for a replica to have the receipt's block, so that later read commands, which use the
+ * first address, see this write. Failures are ignored, because the receipt is final even if that replica does not
+ * respond.
  */
 async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: VerifiedReceipt): Promise<void> {
   const signal = AbortSignal.timeout(REACHED_MS_MAX)

@@ -9,9 +9,7 @@ import type { NetworkOptions } from '../command.js'
 import { askingAs } from '../connect/read-access.js'
 import { urlsOf } from '../network.js'
 
-/**
- * The key in a key file that a replica currently votes with. `replica` and `key` are absent if none of its keys votes.
- */
+/** Identifies which of a key file's keys is currently used for voting. `replica` and `key` are absent if none is. */
 export interface VotingKey {
   readonly network: string
   readonly view: number

@@ -9,7 +9,10 @@ interface Position {
   readonly previous: string | null
 }
 
-/** The result and the event of `logbook.record`. Commands that submit an entry leave the event's data out. */
+/**
+ * The fields of the `logbook.record` result, merged with those of its event. The event's fields are optional, because
+ * commands that submit an entry do not print them.
+ */
 interface Entry {
   readonly payloadHash: string | null
   readonly inSubject?: Position

@@ -5,7 +5,7 @@ import type { AbstainingMember } from '../../replica/status/status-types.js'
 import { linkSentences } from '../status/link-text.js'
 import { uplinkSentences } from '../status/uplink-text.js'
 
-/** For each cause of a member not voting, the explanation and how the situation ends. */
+/** Maps each reason why a member is not voting to an explanation and to what resolves it. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
   asking: [
     'it has just started and is asking its peers for its earlier votes',
@@ -114,7 +114,10 @@ function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): Repl
   return { ...state, silentMembers, voting, quorum }
 }
 
-/** Returns whether a following replica has responded with its own advice. Only it can tell why it is following. */
+/**
+ * Returns whether a member that is only following the network has given its own advice. That replaces the generic
+ * explanation, because only the member knows why it is not voting.
+ */
 const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 

@@ -7,7 +7,7 @@ type Row = readonly [string, string]
  * Matches the names of fields that may hold milliseconds since 1970. Values below `TIME_MIN` are not shown as times.
  */
 const IS_TIME = /(Ms|since|until)$/
-/** Smallest number that is shown as a time in ms: September 2001. */
+/** Smallest number that is displayed as a timestamp. In milliseconds since 1970, it falls in September 2001. */
 const TIME_MIN = 1e12
 
 /**

@@ -4,10 +4,10 @@ import type { SignedTime } from '../../client/records/signed-time.js'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
 
-/** The three verdicts on a record. This file formats them, along with what the evidence cannot show. */
+/** Formats the three verdicts on a record (signature, key status and quality), and what the evidence cannot show. */
 
 interface Verdicts {
-  /** The key's number in the instrument's record, or else a description of the key. */
+  /** The key's number among the instrument's keys on the ledger, or a description of the key if it has no number. */
   readonly key: number | string
   readonly cryptographic: { readonly verdict: string; readonly problem?: string | undefined }
   /** The verdict on the key's legal status, or `null` if nothing is known about the key. */
@@ -75,7 +75,10 @@ function timesText({ timeMs, possibleMs }: BatchLegalVerdict): string {
 const TOO_OLD =
   'NOT DECIDED: its status is only known up to a height before the record was anchored; pass a newer proof with --proof'
 
-/** Descriptions of the findings, worded so that none claims that the signature is good. */
+/**
+ * Descriptions of the findings for a record whose signature is not known to be good. Unlike `RECORD_FINDINGS`, none of
+ * them implies that it is.
+ */
 const UNPROVEN_FINDINGS = {
   ...RECORD_FINDINGS,
   'signature-not-der': 'The signature is not in the DER encoding that the format requires.',

@@ -5,8 +5,8 @@ import { type Abandonment, cancellable, cancelled } from './time-limit.js'
 import type { EncodedTransaction } from './transaction.js'
 
 /**
- * Returns the error for a call that the program has cancelled. A keyed call's outcome is unknown even if nothing was
- * sent, because an earlier attempt may have executed.
+ * Returns the error for a cancelled call. If the call has an idempotency key, its outcome is unknown even if nothing
+ * was sent, because an earlier attempt may have executed.
  * @param transaction required if the call was sent, or if it has an idempotency key and is already signed
  */
 export function abandonedCall(why: Abandonment, isKeyed: boolean, transaction?: EncodedTransaction): EtalonError {

@@ -32,8 +32,9 @@ export class OutcomeUnknownError extends EtalonError {
 }
 
 /**
- * Returns whether a refusal shows a mistake in the transaction itself, so that no earlier attempt can have executed.
- * `transaction/valid-too-long` does not, because a replica whose clock is behind also reports it for an executed call.
+ * Returns whether a refusal means that the transaction itself is invalid, in which case no earlier attempt can have
+ * executed. `transaction/valid-too-long` is excluded, because a replica whose clock is behind also reports it for an
+ * executed call.
  */
 export const isInvalid = ({ code }: { readonly code: string }): boolean =>
   /^transaction\/(malformed|too-large|wrong-network)$/.test(code)

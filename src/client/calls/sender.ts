@@ -10,12 +10,12 @@ import type { EncodedTransaction } from './transaction.js'
 /** Sends many calls over one channel, at the speed that the replica accepts. */
 
 /**
- * Transactions in flight from one list.
+ * Maximum number of transactions in flight during a bulk submission.
  * @limit transactions: Further rows wait.
  */
 export const IN_FLIGHT_MAX = 1_024
 /**
- * Time for which a list waits for a replica that finalizes none of its rows.
+ * Maximum time that a bulk submission waits for a replica to finalize any of its calls.
  * @limit ms: It continues with the next replica.
  */
 const NO_PROGRESS_MS_MAX = 15_000
@@ -28,7 +28,7 @@ export type Delivery =
   | { readonly kind: 'rejected'; readonly code: string; readonly detail: string }
   /** The answer in a dry run. The code is empty if the call would be accepted. */
   | { readonly kind: 'rehearsed'; readonly code: string; readonly detail: string }
-  /** The run stopped without an answer to this transaction. */
+  /** Sending was stopped before this transaction's outcome was known. */
   | { readonly kind: 'unknown'; readonly transaction: EncodedTransaction }
   | { readonly kind: 'unsent' }
 
@@ -73,11 +73,17 @@ export class Sender {
    * transaction.
    */
   #window = 1
-  /** The window doubles with each round trip up to this size, and then grows slowly. */
+  /**
+   * The slow-start threshold. The window doubles with each round trip until it reaches this size, and then grows
+   * slowly.
+   */
   #threshold = IN_FLIGHT_MAX
   #inFlight = 0
   #finals = 0
-  /** How often the window has been reduced. Used to reduce it only once for all the refusals from one burst. */
+  /**
+   * The number of times that the window has been reduced. Each call notes it when it is sent, so that a burst of
+   * refusals reduces the window only once.
+   */
   #round = 0
   readonly #openNext: () => Promise<OpenChannel>
   #channel: Promise<OpenChannel | undefined> | undefined
@@ -91,7 +97,11 @@ export class Sender {
     modules.abandoned.addEventListener('abort', () => this.close())
   }
 
-  /** @param onDelivery called before the next call is sent, so it can stop the run in time */
+  /**
+   * Sends a call once the window has room for it.
+   * @param onDelivery called before the call's slot is released, so it can stop the sender before a waiting call is
+   * sent
+   */
   async deliver(args: object, onDelivery: (delivery: Delivery) => void = () => undefined): Promise<Delivery> {
     await new Promise<void>((resolve) => {
       this.#waiting.push(resolve)

@@ -21,7 +21,10 @@ const EXPIRED = 'transaction/expired'
 /** Refusals that can be caused by a wrong client clock. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
 
-/** Submits transactions and finds their outcome. Decides when a program may sign the same call again. */
+/**
+ * Submits transactions and determines their outcome, including whether the caller can sign the same call again without
+ * the risk of executing it twice.
+ */
 export class Submissions {
   readonly #requests: Requests
   readonly #blocks: Blocks
@@ -187,7 +190,7 @@ export class Submissions {
     )
     const report = reports.find(({ stale }) => stale === undefined) ?? reports[0]
     if (report === undefined) return 'all replicas have stopped responding'
-    // A replica that is cut off sees no votes, whether or not the network is running.
+    // Ignore a stale replica's vote count. A replica that is cut off sees no votes, even if the network is running.
     if (report.stale !== undefined) return staleError(report.url, report.stale).message
     const { voting, votesNeeded, observer } = report.status
     if (typeof voting !== 'number' || typeof votesNeeded !== 'number') return 'no replica reported the outcome in time'

@@ -2,7 +2,7 @@ import { EtalonError } from '../../base/errors.js'
 import { TIMER_MS_MAX } from '../../base/units.js'
 import { checkWaitOptions, type WaitOptions } from './call-options.js'
 
-/** Why a program stopped waiting. */
+/** The reason why the caller stopped waiting for a call or query. */
 export interface Abandonment {
   readonly isTimeout: boolean
   /** The reason as a clause for error messages, such as `its signal aborted`. */
@@ -22,7 +22,7 @@ export function alreadyAbandoned({ signal, timeoutMs }: WaitOptions): Abandonmen
   return timeoutMs === 0 ? timedOut(0) : undefined
 }
 
-/** Runs work with a signal that aborts when the program cancels it or its time is up. */
+/** Runs `work` with a signal that aborts when the caller's signal aborts or the timeout expires. */
 export async function cancellable<T>(
   options: WaitOptions,
   work: (signal: AbortSignal) => Promise<T>,

@@ -72,7 +72,8 @@ function isFiniteValue(value: unknown): boolean {
 }
 
 /**
- * Encodes a call and signs it for a member. The same bytes may be submitted to any replica, any number of times.
+ * Encodes a call, and signs it if the identity has a key. The same bytes may be submitted any number of times: to any
+ * replica if they are signed, and otherwise to the replica that vouches for the client.
  * @example
  * const call = { contract: 'logbook', method: 'append', args, validUntilMs: Date.now() + 45_000 }
  * const { id, bytes } = await encodeCall({ networkId, sha256 }, identity, call)

@@ -10,7 +10,7 @@ import type {
 } from '../../protocol/types/index.js'
 import { LIMITS as CURRENT_LIMITS } from '../../protocol/types/index.js'
 
-/** Types and constants of the protocol that `etalon` exports. Programs do not need them. */
+/** Protocol types and constants that `etalon` still exports for backward compatibility. Programs do not need them. */
 
 export {
   /** @deprecated Import it from `etalon/contracts`. */
@@ -23,7 +23,7 @@ export {
   type Transaction,
 } from '../../protocol/types/index.js'
 
-/** @deprecated docs/reference/limits.md lists the bounds. `stopPendingMax` bounds nothing. @internal */
+/** @deprecated See docs/reference/limits.md for the limits. `stopPendingMax` no longer has any effect. @internal */
 export const LIMITS = { ...CURRENT_LIMITS, stopPendingMax: 64 } as const
 
 /** @deprecated Only replicas use it. @internal */

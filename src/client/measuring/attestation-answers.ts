@@ -47,7 +47,7 @@ export class Answers {
     return [...this.#groups.values()].reduce((most, group) => (weight(group) > weight(most) ? group : most), [])
   }
 
-  /** The signatures on any other result. */
+  /** The attestations whose result differs from that of the `agreeing` group. */
   get dissent(): readonly ReplicaAttestation[] {
     const { agreeing } = this
     return [...this.#groups.values()].filter((group) => group !== agreeing).flat()

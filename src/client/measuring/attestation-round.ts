@@ -9,7 +9,7 @@ import { Answers, type ReplicaAttestation } from './attestation-answers.js'
 /** Decides which voters see the raw data of one measurement, and how long to wait for them. */
 
 /**
- * Time after which the SDK stops relying on one replica's attestation, unless another voter is just as slow.
+ * Time after which the SDK treats a replica's attestation as overdue, unless other voters are just as slow.
  * @limit ms: It also asks the next replica.
  */
 export const PATIENCE_MS = 30_000
@@ -57,7 +57,7 @@ export class AttestationRound {
   readonly #open = new Set<OpenRequest>()
   readonly #hangUp = new AbortController()
   readonly #startMs: number
-  /** The URLs that have not been asked yet, in order of preference. */
+  /** The URLs that are still to be asked, in order of preference. A busy voter's URL is put back for a retry. */
   #unasked: readonly string[]
   /** Voters that were busy and have not been asked again, by address. */
   readonly #busy = new Map<string, Voter>()
@@ -91,7 +91,8 @@ export class AttestationRound {
   }
 
   /**
-   * Asks more voters only if the open requests could not settle the outcome. Returns false if nothing is left to do.
+   * Runs one step of the round. It asks more voters if the pending requests are too few or overdue, and otherwise waits
+   * for an answer. Returns false if nothing is left to do.
    */
   async #step(): Promise<boolean> {
     const { signatures, independent, demandsIndependent } = this.#needs
@@ -189,7 +190,10 @@ export class AttestationRound {
     this.#unasked = this.#unasked.filter((url) => url !== voter.url)
   }
 
-  /** Waits until one of the requests ends, or an awaited one becomes overdue. */
+  /**
+   * Waits until one of the `open` requests ends or one of the `awaited` requests becomes overdue. If the delay is due
+   * to a slow program, it sets no timer and waits only for a request to end.
+   */
   async #waitForAnswer(open: readonly OpenRequest[], awaited: readonly OpenRequest[]): Promise<true> {
     const left = awaited.map((it) => this.#msUntilOverdue(it))
     const waitMs = this.#isProgramToBlame(open) ? Infinity : Math.min(...left)
@@ -202,8 +206,8 @@ export class AttestationRound {
   }
 
   /**
-   * Waits for the busy voters that match `isWanted`, and moves them to the front of the queue. Returns false if there
-   * are none, or time has run out.
+   * Backs off before retrying the busy voters that match `isWanted`, then moves them to the front of the queue. Returns
+   * false if there are none, or time has run out.
    */
   async #waitForBusy(isWanted: (voter: Voter) => boolean, msMax: number): Promise<boolean> {
     const voters = [...this.#busy.values()].filter(isWanted)

@@ -40,7 +40,10 @@ interface Status {
  * the settings again.
  */
 const REUSED_MS = 10_000
-/** The highest time limit that a replica can set for a program, in ms. Release 0.6.0 does not report its limit. */
+/**
+ * The highest time limit that a replica can set for a program, in ms. It is assumed for replicas that do not report
+ * their limit, such as those on release 0.6.0.
+ */
 const PROGRAM_MS_MAX = 600_000
 /**
  * Longest time the SDK waits by default for one replica's attestation, regardless of that replica's program time limit

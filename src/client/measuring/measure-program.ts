@@ -25,8 +25,9 @@ export interface ProgramMeasurement {
   /** Arbitrary bytes, up to 8 MiB. */
   readonly rawData: Uint8Array
   /**
-   * A 32-byte salt, random by default. An instrument that signs its raw data chooses the salt itself. Pass a salt that
-   * you have already stored, because a call with an unknown outcome may still record the result.
+   * A 32-byte salt, random by default. An instrument that signs its raw data chooses the salt itself. Preferably store
+   * a salt first and pass it here: a call that fails with an unknown outcome returns no salt, but may still record the
+   * result.
    */
   readonly salt?: Uint8Array
   /** The instrument's counter, and its signature on {@link inputHashStatement} in base64. */
@@ -67,7 +68,10 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
   readonly attesters: Attesters
   readonly light: LightClient
   readonly suite: CryptoSuite
-  /** The height of the client's newest receipt, which may have registered the system. */
+  /**
+   * The height of the client's newest receipt. Reads use at least this height, in case the client has just registered
+   * the system.
+   */
   readonly ownHeight: Height
   refreshView(): Promise<void>
   newestHeight(): Promise<Height>

@@ -262,7 +262,7 @@ export function verifyDisclosure(
   const root = fromHex(record.root, 32)
   if (root === undefined || disclosure.format !== DISCLOSURE || disclosure.document !== record.document) return false
   return disclosure.fields.every((field) => {
-    // With a line break in the name, one leaf could be read as two different name-value pairs.
+    // Reject a line break in the name, because it would let one leaf be read as two different name-value pairs.
     if (field.name.includes('\n') || fromHex(field.salt, 32) === undefined) return false
     const path = field.path.map((hex) => fromHex(hex, 32) ?? new Uint8Array(0))
     return verifyInclusion(sha256, leafHash(sha256, leafOf(field)), field.index, record.fields, path, root)

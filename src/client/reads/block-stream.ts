@@ -31,12 +31,12 @@ export interface BlocksOptions {
 
 const AHEAD = 8
 /**
- * Blocks that `client.blocks` requests concurrently.
+ * Maximum number of blocks that `client.blocks` requests concurrently.
  * @limit blocks: `client/bad-arguments`
  */
 const AHEAD_MAX = 64
 /**
- * Time a block reader waits for the rate limit to admit a request.
+ * Maximum time that a block reader keeps retrying a rate-limited request, unless `wait` is set.
  * @limit ms: `api/too-many-requests`
  */
 export const LIMITED_MS_MAX = 30_000
@@ -49,7 +49,7 @@ const LOOK_EVERY = 64
 const mayPass = ({ error, elsewhere }: FailedAttempt): boolean =>
   isPassing(error) || error.code === 'replica/halted' || (elsewhere && error.code === 'client/unexpected-answer')
 
-/** One pass over consecutive blocks. */
+/** Iterates over consecutive verified blocks for `EtalonClient.blocks`, with prefetching and retries. */
 export class BlockStream {
   readonly #blocks: Blocks
   readonly #requests: Requests
@@ -60,9 +60,9 @@ export class BlockStream {
   #isInOutage = false
 
   /**
-   * @param isPositional keeps the original behaviour of `client.blocks(from)`. That form continues across a recovery.
-   * It also has no way to report an outage, so it throws if all other replicas have pruned a block, instead of waiting
-   * for one that is offline.
+   * @param isPositional whether the caller used the older form `client.blocks(from)`, which behaves differently. It
+   * continues across a recovery. And because it cannot report an outage, it does not wait for an offline replica if all
+   * the others (at least f + 1) have pruned a block, but throws.
    */
   constructor(blocks: Blocks, requests: Requests, options: BlocksOptions, isPositional = false) {
     this.#blocks = blocks
@@ -150,8 +150,8 @@ export class BlockStream {
       if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
         throw this.#requests.errorOf(attempts)
       limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0
-      // The block may be a future one, unless at least as many replicas report it as pruned as report being behind, or
-      // f + 1 report it as pruned. Among f + 1 replicas, at least one is correct.
+      // Assume that the block does not exist yet if more replicas report `read/behind` than `block/pruned`, unless
+      // f + 1 report it as pruned, because at least one of those is correct.
       const isFuture = pruned < Math.min(behind, witnesses)
       // A replica that is behind or cut off cannot tell whether the network is idle.
       const isIdle = attempts.some(({ error, stale }) => error.code === 'read/behind' && stale === undefined)

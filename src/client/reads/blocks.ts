@@ -31,9 +31,9 @@ export interface Tip {
 }
 
 /**
- * Time a client waits for a current replica when it needs the newest block.
+ * Maximum time that a client waits for an up-to-date replica when it needs the newest block.
  *
- * A replica that has just started needs a moment to hear from its peers.
+ * A replica that has just started counts as stale until it has received its peers' status.
  * @limit ms: `read/behind`
  */
 export const STALE_WAIT_MS_MAX = 3_000
@@ -72,7 +72,8 @@ export class Blocks {
   }
 
   /**
-   * Returns the first or last block that one replica claims to hold, or `undefined` if it claims to have none.
+   * Returns the first or last block of the unbroken range that one replica claims to hold up to its tip, or `undefined`
+   * if it claims to have no blocks.
    * @param onStatus receives the replica's status
    */
   async edgeOf(

@@ -91,7 +91,8 @@ export class QuorumReads {
       this.#requests.clock,
     )
     await refreshed
-    // The answers so far may be from before the new view, or from blocks that a recovery has left behind.
+    // Start over if the view has changed, because the answers so far may predate the new view, or come from blocks that
+    // a recovery abandoned.
     if (light.view !== view) return this.#round(key)
     const newest = newestOf(view, answers)
     if (newest.replicas.length >= votes) return { value: newest }

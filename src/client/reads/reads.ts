@@ -15,7 +15,10 @@ import type { StateFile } from './state-file.js'
 /** Options for a read. They are the same as for a query. */
 export interface ReadOptions extends QueryOptions {}
 
-/** Returns the error for a cancelled read. As on a node, a timeout names the guarantee that was not met in time. */
+/**
+ * Returns the error for a cancelled read. A timeout is reported as `client/no-quorum` with `fresh`, and as
+ * `read/behind` with `minHeight`, as it is on an embedded node.
+ */
 export function abandonedRead({ fresh, minHeight }: ReadOptions, why: Abandonment): EtalonError {
   if (!why.isTimeout || !(fresh || minHeight)) return cancelled('query', why)
   return new EtalonError(fresh ? 'client/no-quorum' : 'read/behind', `the query failed, because ${why.text}`)

@@ -40,7 +40,9 @@ interface StateDocument extends Omit<FinalityDocument, 'certificate'> {
   }
 }
 
-/** Thrown when a response is certified by a view that this client does not know yet. */
+/**
+ * Thrown when a response is certified by a view that this client does not know yet, or shows that such a view exists.
+ */
 export class UnknownView extends Error {
   override readonly name = 'UnknownView'
 }

@@ -68,7 +68,7 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
   }
 }
 
-/** Returns the time of the block of a state file that `readStateFile` has verified. */
+/** Returns the time of the block that a state file refers to. `readStateFile` must have verified the file first. */
 export function blockTimeOf(sha256: CryptoSuite['sha256'], text: string): TimeMs {
   const header = fromBase64(String(parse(text).answer?.header))
   const sealed = header && decodeHeader(sha256, header)

@@ -11,12 +11,12 @@ import type { TimeMs } from '../../protocol/types/index.js'
  */
 export const CLOSING_PAUSE_MS_MAX = 172_800_000
 /**
- * Ended archives per organization in `etalon status` and the dashboard.
+ * Maximum number of ended archives per organization that `etalon status` and the dashboard show.
  * @limit archives: The pki query `archive` returns older ones.
  */
 const ENDED_ARCHIVES_MAX = 8
 /**
- * Organizations whose archives `etalon status` and the dashboard show.
+ * Maximum number of organizations whose archives `etalon status` and the dashboard show.
  * @limit organizations: The pki query `archives` returns the rest.
  */
 const ARCHIVE_OWNERS_MAX = 1_000

@@ -47,7 +47,10 @@ export interface BatchRecordVerdict {
     /** Why the signature is malformed or not checked. */
     readonly problem?: string | undefined
   }
-  /** `null` if the file does not include the instrument's state. */
+  /**
+   * The verdict on the key's legal status, or `null` if no state of the instrument was given or the record is
+   * malformed.
+   */
   readonly legal: BatchLegalVerdict | null
   /** Height at which the instrument's state was read. The file does not reflect later events. */
   readonly knownAtHeight: Height | null
@@ -138,8 +141,8 @@ export interface ProvenKeys {
 }
 
 /**
- * Verifies state files of an instrument and returns the newest one, so that nobody can hide a later event by supplying
- * an older file.
+ * Verifies an instrument's state files and returns the newest state, so that an older file cannot hide an event that a
+ * newer one shows.
  */
 export function newestState(
   light: LightClient,

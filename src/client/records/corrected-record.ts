@@ -3,6 +3,7 @@ import { anyRecordReader } from '../../metrology/rules/pki/any-record.js'
 import type { RecordReader } from '../../metrology/rules/pki/signed-record.js'
 
 /**
- * Parses a record in any format with the corrected parsers. Use it only outside contracts, which need the frozen ones.
+ * Parses a record in any format, using the parsers that include later bug fixes. Do not use it in contracts, which must
+ * keep their frozen parsers so that old blocks replay with the same results.
  */
 export const readCorrectedRecord: RecordReader = anyRecordReader(readCorrected)

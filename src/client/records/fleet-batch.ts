@@ -13,7 +13,7 @@ import type { Digest } from '../../protocol/types/index.js'
 /** A record in a fleet batch, with the key that signed it. */
 export interface FleetEntry {
   readonly instrument: string
-  /** The key's number in the instrument's record, starting at 1. */
+  /** The key's number among the instrument's keys, starting at 1. */
   readonly key: number
   readonly record: BareRecord
 }
