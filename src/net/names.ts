@@ -3,7 +3,7 @@ import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lo
 
 /** How long a lookup's result is reused before the name is looked up again, in milliseconds. */
 const FRESH_MS = 1_000
-/** Like `FRESH_MS`, but for `hasAddresses`: how long it waits before it retries a name that did not resolve, in ms. */
+/** Minimum time before `hasAddresses` looks up a name again after it failed to resolve, in milliseconds. */
 const AVOIDED_MS = 10_000
 /**
  * Time to wait for a DNS lookup when there is a fallback, such as the name's last addresses, or another replica.
@@ -11,14 +11,14 @@ const AVOIDED_MS = 10_000
  */
 export const DETOUR_MS_MAX = 500
 /**
- * Time a connection to a replica waits for a name with no known addresses.
+ * Maximum time that a connection to a replica waits for the DNS lookup of a name with no known addresses.
  *
  * It is shorter than the SDK's default timeout, so the connection fails first, and the SDK knows that nothing was sent.
  * @limit ms: Connections to the name fail immediately until the lookup ends.
  */
 const UNKNOWN_NAME_MS_MAX = 7_000
 /**
- * Time an unresolvable name keeps its last addresses.
+ * How long a name's last known addresses stay in use after its last successful DNS lookup.
  * @limit ms: They are no longer dialled.
  */
 export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
@@ -64,7 +64,10 @@ export class Names {
     this.#nowMs = nowMs
   }
 
-  /** Returns a name's last known addresses, without a lookup. Returns `undefined` if it was never looked up. */
+  /**
+   * Returns a name's last known addresses, without a lookup. The list is empty if they are older than
+   * `LAST_ADDRESSES_MS_MAX`. Returns `undefined` if the name was never looked up.
+   */
   known(name: string): readonly string[] | undefined {
     const entry = this.#entries.get(name)
     if (entry === undefined) return undefined
@@ -151,7 +154,10 @@ export const ofFamily = (addresses: readonly string[], family: unknown): readonl
 export const unresolved = (name: string): Error =>
   Object.assign(new Error(`the name ${name} does not resolve`), { code: 'ENOTFOUND', hostname: name })
 
-/** Keeps the process alive until a promise settles. A lookup on its own does not. */
+/**
+ * Keeps the process alive until a promise settles, for at most `LOOKUP_MS_MAX`. A `getent` lookup on its own does not
+ * keep it alive.
+ */
 export function inForeground<T>(promise: Promise<T>): Promise<T> {
   const timer = setTimeout(() => undefined, LOOKUP_MS_MAX)
   return promise.finally(() => clearTimeout(timer))

@@ -1,7 +1,7 @@
 import { type ChildProcess, nodeProcess } from '../base/node-process.js'
 
 /**
- * Duration of one name lookup.
+ * Timeout for one DNS lookup with `getent`.
  * @limit ms: The lookup fails.
  */
 export const LOOKUP_MS_MAX = 60_000
@@ -61,7 +61,10 @@ function absolutePath(path = ''): string {
   return folders.length > 0 ? folders.join(':') : '/usr/bin:/bin'
 }
 
-/** Runs `getent ahosts`. Rejects if the program is missing or fails. The child does not keep this process alive. */
+/**
+ * Runs `getent ahosts`. Returns an empty list if the name is not found or the lookup times out, and rejects if the
+ * program is missing or fails in any other way. The child does not keep this process alive.
+ */
 function getent(name: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
     // Windows has no getent of its own, and would search the current folder for one.

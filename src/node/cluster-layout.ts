@@ -67,7 +67,10 @@ export interface ClusterLayout {
   readonly lease: Lease
 }
 
-/** The ports that a cluster has claimed. It keeps them after a stop, because it may start again. */
+/**
+ * The ports that a cluster has claimed. A stopped cluster may start again, so it keeps them until this process prepares
+ * another cluster.
+ */
 interface Lease {
   readonly folder: string
   readonly ports: readonly number[]

@@ -8,7 +8,7 @@ import { ProblemError } from './problems.js'
 import { RequestCounts } from './request-counts.js'
 
 /**
- * Default rate per client, identified by its bearer token or else its address.
+ * Default rate limit per client. A client is identified by its bearer token, or else by its address.
  * @limit requests per second: `api/too-many-requests`
  */
 export const REQUESTS_PER_SECOND_MAX = 2_000

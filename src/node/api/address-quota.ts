@@ -1,6 +1,6 @@
 /**
- * Shares a limited resource among client addresses. Each address may use at most half, so it cannot lock the others
- * out.
+ * Shares a limited resource among client addresses. An address may use at most half, so that it cannot lock the others
+ * out. Addresses that many clients share, such as a trusted proxy's, are exempt.
  */
 export class AddressQuota {
   readonly #max: number

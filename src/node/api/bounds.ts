@@ -6,17 +6,17 @@ import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
 /**
- * Request bodies being received or answered at once. One address may use half.
+ * Maximum total size of the bodies of all requests in progress. One address may use half.
  * @limit bytes: `replica/busy`
  */
 export const BODIES_BYTES_MAX = 64 * 1024 * 1024
 /**
- * Time to receive a request's headers.
+ * Timeout for receiving a request's headers.
  * @limit ms: Status 408, and the connection is closed.
  */
 export const HEADERS_MS_MAX = 10_000
 /**
- * Time to receive a whole request.
+ * Timeout for receiving a whole request.
  * @limit ms: `api/request-timeout`
  */
 export const REQUEST_MS_MAX = 30_000

@@ -118,8 +118,8 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
 }
 
 /**
- * Converts a refusal into an error. With an idempotency key, it warns that an earlier attempt may have executed,
- * because only `transaction/expired` rules that out.
+ * Converts a refusal into an error. If the call has an idempotency key, the error warns that an earlier attempt may
+ * have executed. The exception is `transaction/expired`, which proves that none did.
  */
 function refusedCall(refusal: Refusal, transaction: Digest, isKeyed: boolean): ProblemError {
   const problem = { ...refusal, transaction }

@@ -18,23 +18,23 @@ import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
 /**
- * Pending transactions per channel.
+ * Maximum number of pending transactions per WebSocket channel.
  * @limit transactions: `replica/busy`
  */
 export const CHANNEL_PENDING_MAX = 16_384
 /**
- * Responses that a channel's client has not read.
+ * Maximum total size of the responses buffered for a channel's client.
  * @limit bytes: The replica stops reading from the channel.
  */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024
 /**
- * Channels per address. The total across addresses is twice this.
+ * Maximum number of WebSocket channels per client address. The total across addresses is twice this.
  * @limit channels: Status 503.
  */
 export const CHANNELS_MAX = 256
 export const CHANNEL_PING_MS = 10_000
 /**
- * Consecutive unanswered pings on a channel.
+ * Number of consecutive unanswered pings after which a channel is considered dead.
  * @limit pings: The channel is closed.
  */
 export const MISSED_PINGS_MAX = 2

@@ -12,17 +12,17 @@ import type { BlockEvent } from './responses.js'
 import { StreamPlaces } from './stream-places.js'
 
 /**
- * Event streams per address. The total across addresses is twice this.
+ * Maximum number of event streams per client address. The total across addresses is twice this.
  * @limit streams: The oldest stream is closed. If all are too recent to evict, the request gets `replica/busy`.
  */
 export const EVENT_STREAMS_MAX = 256
 /**
- * Unread events per stream.
+ * Maximum size of the unread events buffered for one stream.
  * @limit bytes: The stream pauses, and is closed if its client stays stalled. It can resume with `Last-Event-ID`.
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**
- * Unread events across all streams.
+ * Maximum total size of the unread events buffered for all streams.
  * @limit bytes: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
@@ -138,7 +138,9 @@ interface Start {
   readonly notice?: string
 }
 
-/** Encodes every block once for all listeners with the same filter. */
+/**
+ * Encodes blocks as event messages. Recent messages are cached, so that listeners with the same filter can share them.
+ */
 class Messages {
   readonly #modules: ApiModules
   readonly #recent = new Map<string, Buffer>()

@@ -4,12 +4,12 @@ import type { Replica } from '../../replica/index.js'
 import { ProblemError } from './problems.js'
 
 /**
- * Reads waiting for a height.
+ * Maximum number of reads waiting for the ledger to reach a height.
  * @limit reads: `replica/busy`
  */
 export const WAITING_READS_MAX = 4_096
 /**
- * Time a read waits for a height.
+ * Maximum time that a read waits for the ledger to reach a height.
  * @limit ms: `read/behind` or `state/not-final`
  */
 const FINAL_WAIT_MS = 5_000
@@ -55,7 +55,7 @@ export class HeightGate {
   }
 
   /**
-   * Resolves when the height is final.
+   * Resolves when the block at this height is final and has been written to the ledger.
    * @param code the error code to throw on timeout
    * @throws ProblemError with that code, or `replica/busy`
    */
@@ -64,8 +64,9 @@ export class HeightGate {
   }
 
   /**
-   * Resolves once every block that is final now has been written to the ledger. Receipts are sent slightly before that.
-   * @throws ProblemError as `reached`
+   * Resolves once every block that is final now has been written to the ledger. Receipts are sent slightly before that
+   * write, so a read that did not wait could miss a transaction whose receipt the client already has.
+   * @throws ProblemError `read/behind` on timeout, or `replica/busy`
    */
   async written(): Promise<void> {
     await this.#wait(this.#replica.status().finalized, 'read/behind', false)

@@ -22,7 +22,7 @@ const RELOAD_CHECK_MS = 1_000
  * choose between its `request` and `upgrade` events.
  */
 class Request extends IncomingMessage {
-  // The base class sets `upgrade` before the fields of this class exist.
+  // Use `declare`, because the base constructor already sets `upgrade`, and a real field would then reset the value.
   declare isOffered: boolean
 
   get upgrade(): boolean {

@@ -7,7 +7,10 @@ import { requireReader } from './readers.js'
 /** Routes whose responses can include free-text problem descriptions. */
 const REPORTS = [...PROBES, '/v1/status']
 
-/** Routes that expose no user data. All others are restricted to members. */
+/**
+ * API routes that need no read permission, because they expose no data of other users. All others are restricted to
+ * members and token holders.
+ */
 const OPEN_ROUTES = [
   ...REPORTS,
   ...['/metrics', '/v1/snapshots'],

@@ -70,7 +70,7 @@ export interface ApiOptions {
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
-  /** Maximum number of client connections. One address may use at most half. */
+  /** Maximum number of client connections. One address may use at most half, unless it is a trusted proxy. */
   readonly connectionsMax?: number
   /** Serves HTTPS with these files. */
   readonly tls?: TlsFiles | undefined
@@ -116,7 +116,8 @@ export interface MinHeightQuery {
 
 /**
  * Waits until all final blocks are written and `minHeight` is reached, so that a client can read its own writes, even
- * those made at another replica. @throws ProblemError `read/behind`
+ * those made at another replica.
+ * @throws ProblemError `read/behind` on timeout, or `replica/busy` if too many reads are waiting
  */
 export async function atLeast({ gate }: RouteModules, { minHeight }: MinHeightQuery): Promise<void> {
   await gate.written()

@@ -6,7 +6,8 @@ import type { NodeStatus } from './responses.js'
 export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'reads' | 'replica' | 'runtime'>
 
 /**
- * Returns the status for HTTP clients and embedding programs. It reads the state, so hot paths use `Replica.status`.
+ * Returns the full status for HTTP clients and embedding programs. It reads the ledger state, so hot paths should call
+ * the cheaper `Replica.status` instead.
  */
 export function nodeStatus({ added, attester, context, reads = 'open', replica, runtime }: StatusModules): NodeStatus {
   const { needed: votesNeeded, silent: silentMembers, ...quorum } = replica.network()

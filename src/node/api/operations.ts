@@ -4,7 +4,7 @@ import type { RouteModules } from './modules.js'
 import { nodeStatus } from './node-status.js'
 import type { Snapshots } from './responses.js'
 
-/** Status and metrics for operators. */
+/** Registers the routes for operators: status, snapshots and metrics. */
 export function operationRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { replica } = modules
 

@@ -8,16 +8,16 @@ import { atLeast, clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 
 /**
- * Validity of a read signature.
+ * Maximum time for which the signature on a read request may remain valid.
  * @limit ms: `api/unauthorized`
  */
 export const SIGNED_READ_MS_MAX = 120_000
 
 /**
  * Identifies a reader by its bearer token, or by its signature of the request.
- * @param paths what the reader may have signed
- * @returns the organization of the reader
- * @throws ProblemError `api/unauthorized`, or `read/behind`
+ * @param paths the request paths over which a signature is accepted
+ * @returns the reader's organization
+ * @throws ProblemError `api/unauthorized`, `read/behind` or `replica/busy`
  */
 export async function requireReader(
   modules: RouteModules,

@@ -14,12 +14,12 @@ import { clientHas, markUnchanging } from './unchanged.js'
 import { viewsAnswer } from './views.js'
 
 /**
- * State entries per response.
+ * Maximum number of state entries per response.
  * @limit entries: Request the rest with `after`.
  */
 const ENTRIES_MAX = 100
 /**
- * State key in a request.
+ * Maximum length of a state key in a request.
  * @limit characters: `api/invalid-request`
  */
 const KEY_LENGTH_MAX = 512
@@ -193,9 +193,7 @@ const EntriesQuerySchema = Type.Object({
   ),
 })
 
-/**
- * Registers the route that lists state entries. It returns no proofs, which `/v1/state/{key}` provides for each key.
- */
+/** Registers the route that lists state entries without proofs. Use `/v1/state/{key}` to get the proof for a key. */
 function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
   const { ledger } = modules
   app.get<{ Querystring: EntriesQuery }>(

@@ -14,8 +14,8 @@ import { readRoutes } from './reads.js'
 import { transactionRoutes } from './transactions.js'
 
 /**
- * Registers all routes, and their OpenAPI description at `/openapi.json`. The modules are not used until the first
- * request.
+ * Registers all routes, and their OpenAPI description at `/openapi.json`. The replica and the ledger are not called
+ * until the first request.
  */
 export async function registerRoutes(app: FastifyInstance, modules: RouteModules): Promise<void> {
   await app.register(swagger, {

@@ -19,13 +19,13 @@ import { markStaleAnswers, markStaleProblem } from './stale-answers.js'
 import { TlsCertificate } from './tls-certificate.js'
 
 export interface Api {
-  /** `http://host:port` with the actual port. */
+  /** The API's base URL with the actual port: `http://host:port`, or `https://host:port` with TLS. */
   readonly url: string
   close(): Promise<void>
 }
 
 /**
- * Request body, unless the route sets its own limit.
+ * Maximum size of a request body, unless the route sets its own limit.
  * @limit bytes: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024

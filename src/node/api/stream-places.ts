@@ -8,8 +8,8 @@ interface Place {
 
 /**
  * Allocates the limited slots for event streams. Listeners never send anything, so a vanished one looks the same as a
- * live one. When all slots are taken, the oldest stream is therefore evicted. If its listener is still there, it
- * reconnects with its last event id.
+ * live one. When all slots are taken, the oldest eligible stream is therefore evicted (see `allowReplacing`). If its
+ * listener is still there, it reconnects with its last event id.
  */
 export class StreamPlaces {
   readonly #quota: AddressQuota

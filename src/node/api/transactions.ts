@@ -22,7 +22,7 @@ import type { BatchResults, Problem, TransactionContent } from './responses.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
- * Transactions in one request.
+ * Maximum number of transactions in one batch request.
  * @limit transactions: `api/invalid-request`
  */
 export const BATCH_MAX = 500
@@ -183,8 +183,8 @@ function openOutcome({ context }: RouteModules, bytes: Uint8Array, { code }: Ref
 }
 
 /**
- * Recognizes the Python client up to 0.5.0, which counts matching refusal codes per address, regardless of the HTTP
- * status.
+ * Returns whether a request comes from the Python client up to 0.5.0. That client counts matching refusal codes from
+ * different addresses regardless of the HTTP status, so it would count an observer's refusal as a voter's.
  */
 const isOldPython = ({ headers }: FastifyRequest): boolean =>
   /^python-httpx\//.test(headers['user-agent'] ?? '') &&

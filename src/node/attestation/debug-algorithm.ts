@@ -4,7 +4,10 @@ import { parseSourceMap, stackText } from '../../contracts/debug/stack-trace.js'
 import { type Code, LOAD_FUEL_MAX } from '../../contracts/sandbox/sandbox.js'
 import { algorithmRequest, PROGRAM_FUEL, type ProgramInput, type ProgramOutcome } from './program.js'
 
-/** Repeats the run of a JavaScript program with a console, and returns its logs and its stack trace. */
+/**
+ * Reruns a JavaScript program with a console, and returns its logs and its stack trace. Skips the rerun unless the
+ * program failed or its source mentions `console`.
+ */
 export function debugAlgorithm(
   key: string,
   file: Uint8Array,

@@ -79,7 +79,10 @@ function featureOf(op: number): string {
   return op === 0xfe ? THREADS : `the instruction 0x${op.toString(16)}`
 }
 
-/** Reads an instruction with its immediate operands, and returns its opcode. @throws Error outside the profile */
+/**
+ * Reads an instruction with its immediate operands, and returns its opcode.
+ * @throws Error if profile 1 does not allow the instruction
+ */
 export function readInstruction(reader: Reader): number {
   const op = reader.byte()
   if (isBetween(op, 0x45, 0xc4)) return op

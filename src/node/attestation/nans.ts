@@ -3,9 +3,9 @@ import { eachSection, HEADER_BYTES, type Reader, SECTION } from './wasm-reader.j
 
 /**
  * Makes NaNs deterministic. WebAssembly does not specify the sign or payload of a computed NaN, and V8 changes them
- * when it optimizes a function. This file inserts a guard after each instruction that can produce one, the same set
- * that wasmtime's `nan-canonicalization` covers. Other instructions, such as `neg`, `copysign` and `pmin`, only move
- * bits.
+ * when it optimizes a function. This file inserts guards after the instructions that can produce a NaN, the same set
+ * that wasmtime's `nan-canonicalization` covers, but omits redundant guards (see `resultsIn`). Other instructions, such
+ * as `neg`, `copysign` and `pmin`, only move bits.
  */
 
 type Bytes = readonly number[]

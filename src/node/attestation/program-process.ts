@@ -20,7 +20,7 @@ const OUT_OF_MEMORY = 'etalon: out of memory'
 export interface ProgramLimits {
   /** Time limit for compiling and running a program, excluding process startup. */
   readonly timeMsMax: number
-  /** Resident memory of the whole process. */
+  /** Limit on the resident memory of the whole child process. */
   readonly memoryBytesMax: number
 }
 

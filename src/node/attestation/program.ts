@@ -19,12 +19,12 @@ import { type Ended, moduleProblem, runCommand, SURROUNDINGS } from './wasi.js'
  */
 
 /**
- * Fuel for a JavaScript algorithm that runs as a program. The sandbox's other limits still apply.
+ * Fuel limit for a JavaScript algorithm that runs as a measuring program. The sandbox's other limits still apply.
  * @limit fuel: `measure/program-failed`
  */
 export const PROGRAM_FUEL = 2_000_000_000
 /**
- * A program's reason for rejecting its input.
+ * Maximum length of a measuring program's reason for rejecting its input.
  * @limit characters: The rest is truncated.
  */
 const REASON_LENGTH_MAX = 400
@@ -124,7 +124,7 @@ function diagnosisOf(ended: Ended): Pick<ProgramOutcome, 'backtrace' | 'stdout'>
 
 /**
  * Detects whether a WASI program without a profile computed a NaN, by running a copy that traps at the first one.
- * Returns no verdict for a module that uses features outside the profile.
+ * Returns no verdict if the module cannot be rewritten, for example because it uses instructions outside profile 1.
  */
 export function findNaN(file: Uint8Array, input: ProgramInput, outcome: ProgramOutcome): { readonly sawNaN?: boolean } {
   try {

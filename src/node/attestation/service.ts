@@ -36,12 +36,12 @@ export const ATTESTATION_DEFAULTS: AttestationOptions = {
   enabled: true,
   processes: 2,
   /**
-   * Default time to compile and run a measuring program.
+   * Default time limit for compiling and running a measuring program.
    * @limit ms: `measure/program-failed`
    */
   timeMsMax: 10_000,
   /**
-   * Default memory of a process that runs measuring programs, on a replica with at least 2 GiB.
+   * Default memory limit for a process that runs measuring programs, on a replica with at least 2 GiB.
    * @limit bytes: `measure/program-failed`
    */
   memoryBytesMax: 512 * MIB,
@@ -65,7 +65,7 @@ export class AttestationService implements Attester {
   readonly #turns: Turns
   readonly #timeMsMax: number
   readonly #whyOff: string | undefined
-  /** The `measuring` contract's state as of the newest final block. */
+  /** The `measuring` contract's state as of the newest block written to the ledger. */
   readonly #state: StateView
 
   constructor(options: AttestationOptions, context: ReplicaContext, modules: Modules) {

@@ -3,19 +3,19 @@ import { ProblemError } from '../api/problems.js'
 import { type ProgramLimits, ProgramProcess } from './program-process.js'
 
 /**
- * Open attestation requests per organization.
+ * Maximum number of attestation requests in progress per organization.
  * @limit requests: `replica/busy`
  */
 const OPEN_REQUESTS_MAX = 32
 /**
- * Raw data in one organization's open attestation requests.
+ * Maximum total size of the raw data in one organization's pending attestation requests.
  * @limit bytes: `replica/busy`
  */
 const OPEN_BYTES_MAX = 9 * MIB
 /**
- * Raw data in all open attestation requests.
+ * Maximum total size of the raw data in all pending attestation requests.
  *
- * The rest of the API's memory stays free for transactions.
+ * It is below the API's limit for request bodies, which leaves room for transactions.
  * @limit bytes: `replica/busy`
  */
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX

@@ -2,12 +2,13 @@ import { concatBytes, utf8 } from '../../base/bytes.js'
 import { KIB } from '../../base/units.js'
 
 /**
- * A WASI preview 1 host with arguments and the three standard streams, and nothing else. It is deterministic, and also
- * runs in browsers. `node:wasi` is neither, and is no security boundary.
+ * A WASI preview 1 host that provides only arguments, the three standard streams, and a simulated clock and random
+ * source. It is deterministic, and also runs in browsers. `node:wasi` has neither property, and is not a security
+ * boundary.
  */
 
 /**
- * Output of a measuring program.
+ * Maximum size of a measuring program's standard output.
  * @limit bytes: `measure/program-failed`
  */
 const STDOUT_BYTES_MAX = 48 * KIB
@@ -313,7 +314,10 @@ class Host {
     return bytes.length
   }
 
-  /** Streams are always ready, and sleeping only advances the clock. */
+  /**
+   * Decodes one `poll_oneoff` subscription, and computes when it is ready on the simulated clock. Streams are always
+   * ready immediately.
+   */
   #subscription(listAt: number, index: number): Subscription {
     const view = this.#view(listAt + index * BYTES_OF.subscription, BYTES_OF.subscription)
     const type = view.getUint8(8)

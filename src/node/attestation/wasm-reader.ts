@@ -33,7 +33,10 @@ export class Reader {
     return this.bytes[this.at - 1] as number
   }
 
-  /** Reads an unsigned LEB128, or skips a signed one. */
+  /**
+   * Reads an unsigned LEB128 integer. It can also be used to skip a signed one, whose returned value must then be
+   * ignored.
+   */
   number(): number {
     let value = 0
     for (let scale = 1; ; scale *= 128) {

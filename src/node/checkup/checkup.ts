@@ -83,7 +83,7 @@ interface LedgerCheck {
   readonly hasCode?: boolean
 }
 
-/** Reads the current view from the ledger, and so checks that the ledger belongs to the genesis. */
+/** Opens the ledger, which checks that it belongs to the genesis, and loads its views. */
 async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
   const views = new ViewSchedule(nativeSuite.sha256, config.genesisDocument)
   const folder = join(config.data, 'ledger')

@@ -6,7 +6,8 @@ import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.js
 import type { Finding } from './finding.js'
 
 /**
- * Warn if `firstStartBefore` is further in the future than this, because it gives no protection until it has passed.
+ * How far in the future `firstStartBefore` may be without a warning. The option does not protect against double voting
+ * until that time has passed.
  */
 const FIRST_START_AHEAD_MS_MAX = 7 * 24 * HOUR_MS
 

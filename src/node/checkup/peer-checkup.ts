@@ -29,7 +29,10 @@ export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promi
   return [await countPeers(config, views, working), ...findings]
 }
 
-/** Checks the voters' reachability and network. @param working the WebSocket addresses that `checkLinks` reached */
+/**
+ * Checks that enough voters are reachable, and that they belong to this network.
+ * @param working the WebSocket addresses that `checkLinks` reached
+ */
 async function countPeers(config: NodeConfig, views: ViewSchedule, working: readonly string[]): Promise<Finding> {
   const { replicas } = views.current.view
   const others = replicas

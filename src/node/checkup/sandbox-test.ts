@@ -12,7 +12,7 @@ const KNOWN = {
   answer: '["ZÄHLER",0.30000000000000004,"1180591620717411303424"]',
   fuel: 2_475,
 }
-/** Far more fuel than the test needs. */
+/** Fuel limit for the known-answer test, far above what it needs. */
 const FUEL_MAX = 1_000_000
 
 const MEMORY_PROBLEM =

@@ -29,8 +29,9 @@ export const verifyWorkersDefault = (replicas = 1, cores = usableCores(), memory
   Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
 /**
- * Returns the attestation options with defaults filled in. By default, measuring programs together may use half of the
- * memory, because Kubernetes kills the whole container if it exceeds its limit.
+ * Returns the attestation options with defaults filled in. By default, measuring programs together may use at most half
+ * of the memory, because Kubernetes kills the whole container if it exceeds its limit. However, each process is allowed
+ * at least `PROGRAM_MEMORY_BYTES_MIN`.
  */
 export function attestationOptions(
   given: NodeConfigFile['attestation'],

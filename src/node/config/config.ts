@@ -22,7 +22,7 @@ const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 export const isPeerAddress = (value: unknown): value is string =>
   typeof value === 'string' && value.length <= 300 && new RegExp(PEER_ADDRESS).test(value)
 /**
- * Addresses to which an observer forwards transactions.
+ * Maximum number of voter addresses to which an observer forwards transactions.
  * @limit addresses: `config/invalid`
  */
 export const FORWARD_URLS_MAX = 100
@@ -73,7 +73,7 @@ export interface NodeConfigFile {
   }
   /** Multiaddrs on which to listen for peers. A replica that only dials out needs none. */
   readonly listen: readonly string[]
-  /** Peer addresses by replica id, if they differ from those in the genesis. */
+  /** Peer addresses by replica id. They override the addresses in the genesis or in a later view. */
   readonly peers?: Readonly<Record<string, readonly string[]>>
   /** Encryption protocol for peer connections. Default: `both`. */
   readonly security?: 'tls' | 'noise' | 'both'
@@ -126,7 +126,10 @@ export interface NodeConfigFile {
   readonly retainBlocks?: number
   /** How long pruning keeps blocks that a replica without `retainBlocks` still lacks, in ms. 0 disables the wait. */
   readonly pruneWaitMs?: number
-  /** Snapshot interval in blocks. A snapshot is kept at every height that is a multiple of it. */
+  /**
+   * Snapshot interval in blocks. A snapshot is taken at every height that is a multiple of it, and only recent ones are
+   * kept.
+   */
   readonly snapshotEveryBlocks?: number
   /** Minimum free space on the data folder's disk, in bytes. Below it, clients are refused. */
   readonly diskFreeBytesMin?: number
@@ -296,8 +299,8 @@ export function readStoredConfig(path: string): NodeConfig {
 }
 
 /**
- * Drops `peers` from an invalid format-2 config. That release accepted any text as a peer address, and the addresses
- * are not needed because its replicas can no longer start.
+ * Drops `peers` from an invalid config whose genesis has format 2. Releases that used this format accepted any text as
+ * a peer address, and the addresses are not needed because such a network can no longer start.
  */
 function withoutOldPeers(path: string, document: unknown): unknown {
   if (check.Check(document)) return document

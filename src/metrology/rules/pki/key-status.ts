@@ -59,7 +59,10 @@ export type HistoryEntry = {
   /** For `corrected` without a key, the new and the previous serial number. */
   readonly serial?: string
   readonly previousSerial?: string | null
-  /** For `corrected` with a key, the previous time in the endorsement from `by`. `sinceMs` is the new one. */
+  /**
+   * For `corrected` with a key, when the endorsement by the organization `by` took effect before the correction.
+   * `sinceMs` is the corrected time.
+   */
   readonly previousSinceMs?: TimeMs
   /** For `corrected` with an active key, the time from which it was active before the correction. */
   readonly previousActiveMs?: TimeMs

@@ -39,7 +39,7 @@ export const operatesSince = ({ history, operator }: InstrumentRecord, organizat
 export const endorsementBy = ({ history }: InstrumentRecord, by: string, key?: number): HistoryEntry | undefined =>
   history.findLast((it) => it.event === 'endorsed' && it.by === by && it.key === (key ?? it.key))
 
-/** Returns whether the history has this exchange. */
+/** Returns whether the history records that `successor` replaced the instrument at `sinceMs`. */
 export const isExchanged = ({ history }: InstrumentRecord, successor: string, sinceMs: TimeMs): boolean =>
   history.some((it) => it.event === 'exchanged' && it.successor === successor && it.sinceMs === sinceMs)
 

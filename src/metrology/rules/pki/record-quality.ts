@@ -46,7 +46,7 @@ export type QualityFinding = keyof typeof QUALITY_FINDINGS
 /** The state kept from the anchored records in one counter stream. */
 export interface LastKnown extends SessionBefore {
   readonly counter: number
-  /** Time of the last record, if its clock was set. */
+  /** Time of the last record whose clock was set and whose time was not in the future, or `null` if there is none. */
   readonly recordTimeMs: number | null
   /**
    * The latest time from a synchronized clock, excluding times that were in the future. pki 2.0.0 also counts times

@@ -54,7 +54,7 @@ export interface RecordQuestion {
   readonly timeMs?: TimeMs | undefined
   /** Time of the block that contains the record. */
   readonly anchoredMs?: TimeMs | undefined
-  /** Height up to which events count. */
+  /** Only events recorded up to this block height are considered. */
   readonly knownAtHeight?: Height | undefined
 }
 
@@ -64,7 +64,8 @@ export function judgedTime({ timeMs, clock }: SignedRecord): TimeMs | undefined 
 }
 
 /**
- * Judges a record against its instrument's keys. Uses the key that made the signature, or else the default key.
+ * Judges a record against its instrument's keys. Unless `question` names a key, uses the key that made the signature,
+ * or the default key if none did.
  * @param read the parser, which determines the accepted formats
  * @returns a problem if the record cannot be parsed, or if the instrument has no such key
  */

@@ -22,7 +22,7 @@ export interface SessionBefore {
 export const NOTHING_BEFORE: SessionBefore = { registers: [], isOpen: false }
 
 /**
- * Registers whose last values are compared with later records.
+ * Maximum number of registers whose last values are kept for comparison with later records.
  * @limit registers: The oldest are forgotten.
  */
 export const REGISTERS_MAX = 8
@@ -32,7 +32,9 @@ export const REGISTERS_MAX = 8
  */
 const ENDS = /^[ELRAP]$/
 
-/** Powers of ten of energy units. Values in different units of energy are comparable. */
+/**
+ * Maps each energy unit to the power of ten that converts it to Wh, so that values in different units can be compared.
+ */
 const ENERGY: Readonly<Record<string, number>> = { '\\watt\\hour': 0, '\\kilo\\watt\\hour': 3 }
 
 export const isEnergy = (unit: string | null | undefined): boolean => unit != null && Object.hasOwn(ENERGY, unit)

@@ -100,7 +100,7 @@ export const readRecord: RecordReader = (curve, input) => {
   }
 }
 
-/** Fields of formats without readings. */
+/** Default field values for a record whose format has no readings. */
 const NO_READINGS = { ...PLAIN_RECORD, publicKey: undefined, serials: undefined, readings: [] } as const
 
 function readPlain(curve: SigningCurve, input: RecordInput): SignedRecord | Problem {

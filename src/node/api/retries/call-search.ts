@@ -32,9 +32,9 @@ function sortedText(args: Uint8Array): string | undefined {
 }
 
 /**
- * Yields the vouched calls of this organization in the blocks of a period, including any that execution skipped. It
- * passes over gaps, and lets the event loop run between blocks.
- * @param nonce skips blocks that do not contain these bytes, without decoding them
+ * Yields this organization's vouched calls from the blocks of a period, including calls that execution skipped. It
+ * ignores blocks that this replica does not hold, and lets the event loop run between blocks.
+ * @param nonce if given, blocks that do not contain these bytes are skipped without being decoded
  * @throws EtalonError `ledger/corrupt`
  */
 export async function* vouchedCalls(

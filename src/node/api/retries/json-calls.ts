@@ -5,7 +5,10 @@ import type { ApiModules } from '../modules.js'
 import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.js'
 import { settleExpired } from './settlement.js'
 
-/** How long `wait=accepted` waits for a restarted replica to find earlier attempts of a keyed call, in ms. */
+/**
+ * How long a `wait=accepted` call with an idempotency key waits for a restarted replica to find earlier attempts of it,
+ * in ms.
+ */
 const ACCEPT_WAIT_MS = 3_000
 
 interface JsonCall {

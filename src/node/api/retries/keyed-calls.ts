@@ -12,7 +12,7 @@ import { fingerprintOf, vouchedCalls } from './call-search.js'
 import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './settlement.js'
 
 /**
- * Memory for HTTP calls with an `Idempotency-Key` that have not expired. A final call takes 256 bytes.
+ * Maximum memory for remembering unexpired HTTP calls that have an `Idempotency-Key`. A final call takes 256 bytes.
  * @limit bytes: `replica/busy`
  */
 export const KEYED_CALL_BYTES_MAX = 256 * 1024 * 1024
@@ -62,7 +62,10 @@ export class KeyedCalls {
     this.#modules = modules
   }
 
-  /** Returns the transaction to submit for a call, or the outcome if nothing must be submitted. */
+  /**
+   * Returns the transaction to submit for a call. If the call must not be submitted, for example because it has already
+   * executed, returns its outcome instead.
+   */
   async resolve(fields: TransactionFields, own: EncodedCall): Promise<EncodedCall | Outcome> {
     const { context, ledger, replica } = this.#modules
     const { validUntilMs } = fields
@@ -104,8 +107,8 @@ export class KeyedCalls {
   }
 
   /**
-   * How far ahead a deadline may be, in ms. No replica accepts a later one. It includes a margin for time spent in the
-   * queue.
+   * How far in the future a call's deadline may be for the call to be remembered, in ms. No replica accepts a later
+   * deadline. The value includes a margin for time spent in the queue.
    */
   get #horizonMs(): number {
     const { dedupWindowMs, clockDriftMsMax } = this.#modules.context.genesis.parameters
@@ -140,7 +143,10 @@ export class KeyedCalls {
     assert(this.#attempts.size > 0 || this.#bytes === 0, 'no memory may be counted without attempts')
   }
 
-  /** Loads the calls that earlier processes submitted. All concurrent callers share one attempt. */
+  /**
+   * Loads the executed calls that this replica may have submitted before its last restart. Concurrent callers share one
+   * load.
+   */
   #loadInherited(): Promise<void> {
     this.#loading ??= this.#load().finally(() => {
       this.#loading = undefined

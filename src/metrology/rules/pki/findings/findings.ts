@@ -31,7 +31,10 @@ export interface SeriesState extends LastKnown {
   readonly registers: readonly KnownRegister[]
   /** Signed time at which the open transaction began. */
   readonly beginMs?: number
-  /** Counter of the record that the other fields describe. A batch advances only `counter`. */
+  /**
+   * Counter of the record that the other fields describe. It can lag behind `counter`, because anchoring a batch of
+   * records advances only `counter`.
+   */
   readonly readCounter?: number
 }
 
@@ -47,8 +50,8 @@ export interface Assessment {
 const NO_RECORD = { registers: [], isOpen: false, recordTimeMs: null, trustedTimeMs: null } as const
 
 /**
- * Returns whether a record comes after the last one. If the counter counts transactions, the record that ends the open
- * transaction may repeat its counter.
+ * Returns whether a record comes after the last one. If the instrument numbers transactions rather than records, the
+ * record that ends the open transaction may have the same counter as the last one.
  */
 export function isNew({ counter, countsTransactions, readings }: SignedRecord, last: SeriesState | undefined): boolean {
   if (counter === undefined || last === undefined || counter > last.counter) return true

@@ -18,7 +18,7 @@ function isEarlier(a: Reading, b: Reading): boolean {
   return first !== undefined && second !== undefined && first < second
 }
 
-/** Moves a start reading to the front if the record lists it after the end reading. */
+/** Moves start readings to the front if the record lists them after an end reading although their time is earlier. */
 export function beginFirst(readings: readonly Reading[]): readonly Reading[] {
   const first = readings.find((it) => isBegin(it) || isEnd(it))
   if (first === undefined || isBegin(first)) return readings
