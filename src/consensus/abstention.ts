@@ -30,8 +30,8 @@ function isBeyond(state: CoreState, height: Height, reached: Height = state.heig
 }
 
 /**
- * Returns whether this replica is barred from voting in `regency`, because it may have sent WRITEs above `reached` and
- * forgotten them in a crash (rule D3).
+ * Returns whether this replica is barred from voting in `regency`, because it may have sent WRITEs in it and forgotten
+ * them in a crash (rule D3). The bar is lifted once the height `reached` is above all such WRITEs (see `isBeyond`).
  */
 export function isBarred(state: CoreState, regency: Regency, reached?: Height): boolean {
   const { barredIn, barHeight } = state.abstaining
@@ -100,8 +100,8 @@ export function abstainsUntil(state: CoreState): Height {
   const abstention = abstentionOf(state)
   if (abstention === 'asking' || abstention === 'following' || abstention === 'twin') return 0
   if (state.abstaining.lacksBounds()) return 0
-  // A bar caused by changed execution has no target height. It ends with the regency, or once the disputed height is
-  // final.
+  // If this replica is barred because re-executing a block gave a different header, there is no target height to
+  // report. That bar ends with the regency, or once the disputed height is final.
   if (changedIn === state.regency.number) return 0
   return Math.max(lost?.bounds?.height ?? 0, barHeight ?? 0) + 2 * state.options.window
 }
@@ -116,15 +116,16 @@ export function requestedRegency({ requests, regency, abstaining }: CoreState): 
 }
 
 /**
- * Uses a member's status to bound this replica's forgotten votes. The reported final height counts only if a
- * certificate proves it.
+ * Uses a member's status to bound this replica's forgotten votes. The status counts only if its final height is proven
+ * by a certificate, or is the height just below the view's first block.
  */
 export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status, finality } = input
   const { abstaining, members, options } = state
   if (!abstaining.lacksBounds() || status.view !== options.view.id || !members.has(from) || from === options.self)
     return
-  // A member that lost its own disk may report values that are too low, and several disks can fail in a row.
+  // Ignore members that may have lost their own disk, because they may report values that are too low. Several disks
+  // can fail in a row.
   if (DISK_LOSS_REASONS.includes(status.abstention)) return
   const height = finality?.cid ?? 0
   if (status.final !== height && status.final !== baseOf(options)) return

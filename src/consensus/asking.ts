@@ -59,8 +59,8 @@ export function noteOwn(state: CoreState, message: Accept | StopData, out: Effec
   const { abstaining } = state
   if (!isUnknown(state, message)) return
   out.push({ kind: 'unknown-vote', message })
-  // The message is newer than any vote that was lost with the disk, so no earlier run can have sent it. A second
-  // process must be running with this key.
+  // If the disk already counts as lost and the startup check is over, the message is newer than any lost vote, so no
+  // earlier run can have sent it. A second process must then be running with this key.
   if (abstaining.lost !== undefined && abstaining.asking === undefined) noteTwin(state, out)
   else treatDiskAsLost(state, out)
 }

@@ -20,7 +20,10 @@ const BATCH_WAIT_MS = 2_000
  */
 const BATCHES_WAIT_MS_MAX = 10_000
 
-/** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
+/**
+ * Handles a status from a peer in any view. Resends the current regency's STOPs and SYNC to a member that lacks them,
+ * and fetches blocks if this replica is behind.
+ */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
   state.peers.hear(from, status, input.votesLater)
@@ -79,7 +82,8 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   // resolve that.
   if (options.observes === true || heights.contradicted) return true
   const top = heights.executedFinal + options.window
-  // Continue a download that is under way. This also applies right after startup.
+  // If this replica is already catching up by download, or has just started, fetch as soon as any peer claims to be
+  // more than a window ahead.
   if (!heights.followsVotes && claimed > top) return true
   if (heights.followsVotes && awaitsBatches(state)) return false
   if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true

@@ -20,17 +20,18 @@ const scaled = (state: CoreState, ms: number): number =>
 const turnTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.turnMs, 4 * state.peers.roundTripMs))
 
-/** T_finish: time in which the lowest open height must become final, in ms. */
+/** Returns T_finish, the timeout for finalizing the lowest proposed height that is not final yet, in ms. */
 export const finishTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
 
 /**
- * Returns how long a new leader has to send its SYNC, in ms. A SYNC needs no execution, so the proposal cost is not
- * included.
+ * Returns how long to wait for a new leader's SYNC, in ms. A SYNC needs no execution, so the other replicas allow no
+ * time for that. The leader itself waits for the full T_finish, and nobody waits for a leader that appears to be
+ * offline.
  *
- * Extra time would not help an offline leader, so backoff applies only if this replica has received a status from the
- * leader. Even a very slow correct leader's status arrives eventually, and it then gets the longer timeout on a later
- * turn.
+ * Extra time would not help an unreachable leader, so backoff applies only if this replica has received a status from
+ * it. Even a very slow correct leader's status arrives eventually, and it then gets the longer timeout the next time it
+ * leads.
  */
 function syncTimeoutMs(state: CoreState): number {
   if (leads(state)) return finishTimeoutMs(state)
@@ -81,7 +82,8 @@ function lowestOpen(state: CoreState): number | undefined {
   const height = state.heights.final + 1
   const instance = state.instances.get(height)
   if (state.regency.phase !== 'normal' || instance === undefined) return undefined
-  // After a graceful restart, a leader knows its last proposals only by the digests in its own WRITEs (rule D4).
+  // Count the leader's own WRITE as a proposal. After a graceful restart, the digests in its WRITEs are all that it
+  // knows of its last proposals (rule D4).
   const isOwn = leads(state) && instance.ownWrite?.regency === state.regency.number
   return isOwn || eligibleDigest(state, instance) !== undefined ? height : undefined
 }
@@ -103,8 +105,8 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
   const { phaseSinceMs } = state.regency
   if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= syncTimeoutMs(state) ? 'sync' : undefined
   const cause = expiredClock(state)
-  // If replicas compute different headers, a new leader could not finalize this height or any later one either (rule
-  // N8).
+  // Ignore all timeouts except `turn` while replicas compute different headers, because a new leader could not finalize
+  // this height or any later one either (rule N8).
   return cause !== undefined && cause !== 'turn' && doHeadersDiffer(state) ? undefined : cause
 }
 

@@ -28,9 +28,9 @@ function codeCostAt(state: CoreState, height: Height): number {
 export const codeTimeMs = (state: CoreState, height: Height): number => codeCostAt(state, height) * UNIT_MS
 
 /**
- * Returns whether the deployed-code calls in the open heights cost more than half of a block's limit. If so, the leader
- * stops proposing and its turn clock is paused. Without this limit, all other calls would queue behind a full window of
- * slow blocks.
+ * Returns whether the deployed-code calls in all non-final heights together cost more than half of one block's limit.
+ * If so, the leader stops proposing and its turn clock is paused. Without this limit, all other calls would queue
+ * behind a full window of slow blocks.
  */
 export function isFullOfCode(state: CoreState): boolean {
   if (!state.pool.hasSeenCode) return false

@@ -17,7 +17,7 @@ export interface CoreStatus {
   readonly leader: ReplicaId
   /** Highest height that was executed speculatively, or accepted before a restart. */
   readonly executed: Height
-  /** Highest final height. */
+  /** Highest final height that this replica has executed. */
   readonly finalized: Height
   /** Why the replica abstains. Absent while it votes. */
   readonly silent?: Abstention
@@ -25,7 +25,7 @@ export interface CoreStatus {
   readonly silentUntil: Height
   /** Number of batches that wait to be ordered. */
   readonly pendingBatches: number
-  /** Number of heights on which consensus is under way. */
+  /** Number of consensus instances in memory, including final ones whose blocks are not in the ledger yet. */
   readonly openInstances: number
   /** Replicas computed different headers for the next height, so it cannot become final. */
   readonly headersDiffer: boolean

@@ -36,7 +36,7 @@ export function countServed(state: CoreState, { height, heads }: ExecutedHeight)
 
 /**
  * Returns whether the leader has starved a lane for more than n + W proposals (W is the window), or for a third of the
- * deduplication window. Only proposals that the leader was free to choose count.
+ * deduplication window. Proposals that the SYNC binds do not count, because the leader could not choose their batches.
  */
 export function isDutyNeglected({ options, quorum, time, watch }: CoreState): boolean {
   const proposalsMax = quorum.n + options.window

@@ -21,8 +21,8 @@ const samePlace = (
 ): boolean => a.height === b.height && a.regency === b.regency
 
 /**
- * Reports an equivocating replica. If it is the current leader, also broadcasts the evidence and marks the leader for
- * replacement.
+ * Reports an equivocating replica. If it is the leader and equivocated in the current regency, also broadcasts the
+ * evidence and marks the leader for replacement.
  */
 export function accuse(
   state: CoreState,

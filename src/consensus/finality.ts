@@ -34,8 +34,8 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
     run.push(instance.executed)
     if (instance.certificate === undefined) continue
     if (instance.certificate.header !== instance.executed.header) {
-      // The certificate has the same value but a different header, so an earlier block must differ from the one
-      // executed here. Only downloading the certified blocks can show which.
+      // The certificate has the same value but a different header. Either an earlier block differs from the one
+      // executed here, or this replica's execution has diverged. Only downloading the certified blocks can tell which.
       if (instance.certificate.digest === instance.executed.digest) state.heights.contradict()
       break
     }

@@ -192,8 +192,8 @@ function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { k
 }
 
 /**
- * Returns the newest regency in which a proposal or the SYNC includes the batch, or 0 if there is none. A proposal from
- * a past regency will not get the batch ordered.
+ * Returns the newest regency in which a proposal or the SYNC includes the batch, or 0 if there is none. The regency
+ * matters because a batch that was only proposed in a past regency still has to be proposed again.
  */
 function namedIn(state: CoreState, batch: Digest): Regency {
   let newest: Regency = 0

@@ -35,7 +35,8 @@ export function isHeld(state: CoreState, value: Value | undefined): value is Val
 }
 
 /**
- * Returns whether a value in an open instance refers to the batch. Such a batch must be kept even if its lane is full.
+ * Returns whether a value in an open instance refers to the batch, ignoring values that are rejected as oversized. Such
+ * a batch must be kept even if its lane is full.
  */
 export function isNamed(state: CoreState, digest: Digest): boolean {
   for (const instance of state.instances.values()) {

@@ -242,7 +242,10 @@ export interface CoreTimings {
   readonly timeoutMsMax: number
   /** Minimum time after which missing batches of a proposal are fetched, in ms. */
   readonly fetchAfterMs: number
-  /** Time that a leader with open instances waits for a fuller proposal, in ms. */
+  /**
+   * Time that a leader with open instances waits for a fuller proposal under light load, in ms. See `gatherMs` for the
+   * wait under heavy load or congestion.
+   */
   readonly proposeAfterMs: number
 }
 
@@ -315,7 +318,10 @@ export interface CoreOptions {
   /** Number of pending transactions at which the leader proposes immediately instead of waiting for more. */
   readonly proposalTransactions: number
   readonly bounds: ProposalBounds
-  /** Maximum number of batches per lane in the pool. */
+  /**
+   * Maximum number of batches per lane in the pool. This replica's own batches, and those that a proposal refers to,
+   * are kept even beyond it.
+   */
   readonly laneBatchesMax: number
   /** Encodes and hashes a value. Passed in, because the core has no cryptography. */
   readonly makeValue: (timestampMs: TimeMs, batches: readonly Digest[]) => Value

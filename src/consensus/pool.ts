@@ -17,7 +17,10 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
    * (rule L5, see standing.ts).
    */
   forwardedMs: number | undefined
-  /** How many times this replica has resent the batch, and when it last did. */
+  /**
+   * How many times this replica has resent the batch, and when it last did. Until the first resend, `handedMs` is the
+   * batch's arrival time.
+   */
   handed: number
   handedMs: number
   /** Members that had to fetch the batch after this replica proposed it as leader (rule L5). */
@@ -75,9 +78,10 @@ export class BatchPool {
   /**
    * Adds a batch.
    * @param head the current head of the batch's lane
-   * @param wanted returns whether an open instance refers to a batch. Such a batch is accepted even if its lane is
-   * full, and is never evicted
-   * @returns false if the lane is full, or the batch is at or below the head
+   * @param wanted returns whether a batch must be kept, for example because an open instance refers to it. Such a batch
+   * is always accepted, and is never evicted
+   * @returns false if the batch is rejected, because it is at or below the head, or its lane is full and no room can be
+   * made
    */
   add(batch: Batch, costs: BatchCosts, nowMs: number, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
     if (this.#batches.has(batch.digest)) return true

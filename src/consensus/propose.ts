@@ -49,8 +49,8 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
 }
 
 /**
- * Returns whether enough work is pending to fill a proposal. Batches that cannot be proposed yet are excluded, or an
- * author could use them to make the leader skip every wait.
+ * Returns whether enough work is pending to fill a proposal. Batches that cannot be proposed yet do not count, because
+ * an author could otherwise use them to stop the leader from ever waiting for a fuller proposal.
  */
 function canFillProposal(state: CoreState): boolean {
   const { options, pool, regency } = state
@@ -93,7 +93,7 @@ function isEmptyBlockDue(state: CoreState): boolean {
 }
 
 /**
- * Records that a peer abstains until height `until` is final, so that the leader can advance the chain to that height
+ * Records that a peer abstains until a height above `until` is final, so that the leader can advance the chain that far
  * with empty blocks. The number of such blocks per peer is limited.
  */
 export function noteAbstainingPeer(state: CoreState, from: ReplicaId, until: number): void {
@@ -149,9 +149,10 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
 /**
  * Returns how long to wait for a fuller proposal, in ms.
  *
- * Under load, the leader first waits for the previous proposal to become final, because its clients will then submit
- * again. After that, it waits for a fraction of the current latency. On congested links, votes compete with batches for
- * bandwidth, so the wait grows to the one-way queueing delay.
+ * Under load, the leader first waits up to `GATHER_MS_MAX` for the previous proposal to become final, because the
+ * clients whose transactions it contains will then submit more. After that, it waits for a fraction of the current
+ * latency. On congested links, votes compete with batches for bandwidth, so the wait grows to the one-way queueing
+ * delay.
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings

@@ -33,7 +33,9 @@ export const instrumentStateKey = (instrument: string): string => PREFIX + instr
 /** Whether a key was entitled to sign at a given time, with the supporting facts. */
 export interface Entitlement {
   readonly instrument: string
-  /** The key number, or 0 if the instrument was never registered. */
+  /**
+   * The number of the key that was checked. It is 0 if no key was specified and the instrument was never registered.
+   */
   readonly key: number
   readonly curve: KeyCurve | null
   /** An uncompressed point or an Ed25519 key, in hexadecimal. */
@@ -56,7 +58,7 @@ export interface Entitlement {
  * Determines from a proven instrument record whether a key was entitled to sign at a given time.
  * @param state the proven value of `instrumentStateKey`, or its proven absence
  * @param number the key to check. Defaults to the one that the contract would use.
- * @throws EtalonError `proof/not-a-proof` if the state belongs to another key
+ * @throws EtalonError `proof/not-a-proof` if the state key is not that of an instrument
  * @example
  * const state = { key: instrumentStateKey('meter-7'), ...(await client.state(instrumentStateKey('meter-7'))) }
  * const { entitled, status } = entitlementOf(state, { timeMs: Date.parse('2026-01-31') })
@@ -106,7 +108,7 @@ export interface RecordBatch {
 }
 
 /**
- * Builds a Merkle tree over individually signed records, in counter order.
+ * Builds a Merkle tree over individually signed records. They must already be in ascending counter order.
  * @throws EtalonError `records/invalid`
  * @example
  * const { statement } = batchOf(sha256, 'meter-7', records)

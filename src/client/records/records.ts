@@ -3,7 +3,9 @@ import { type ChainedEvent, type EventChain, eventsOfChain } from '../reads/even
 
 const EVENTS = ['pki/anchored', 'pki/batch-anchored']
 
-/** The chain of all records and batches that were anchored for an instrument. */
+/**
+ * Returns the chain of an instrument's individually anchored records and its batches. Fleet batches are not part of it.
+ */
 export function recordChain(instrument: string): EventChain {
   return {
     key: `pki/records/${instrument}`,

@@ -17,21 +17,23 @@ import { exactDecimal, exactText, sumOf } from './values.js'
 export interface BillVerdict {
   readonly billedKWh: string
   /**
-   * The value of an amount such as `3.900` if its point is a thousands separator. Present only if that reading seems to
-   * be the intended one.
+   * The value of an amount such as `3.900` if its point is a thousands separator. Present only if that interpretation
+   * seems to be the intended one.
    */
   readonly asThousandsKWh?: string
   /**
-   * `matches` if the billed amount equals, at its own number of decimal places, the signed energy rounded half up, the
-   * sum of the charges rounded that way, or the difference of the readings, both truncated or both rounded (for one
-   * charge, to whole Wh).
-   * `differs` if no energy in the range yields the billed amount, so neither a missing record nor rounding can
-   * explain it.
+   * `matches` if the billed amount equals one of the following, at the bill's number of decimal places:
+   * - the signed energy, rounded half up
+   * - the sum of the charges, each rounded half up
+   * - the difference of the two readings, both truncated or both rounded (for a single charge, to whole Wh)
+   *
+   * `differs` if no energy between `leastKWh` and `mostKWh` yields the billed amount, so that neither a missing record
+   * nor rounding can explain it.
    */
   readonly verdict: 'matches' | 'differs' | 'undecided'
   /**
-   * Billed minus signed energy. Without a signed energy, the nearer end of the range is used. `null` if the bill is
-   * undecided.
+   * Billed minus signed energy. If there is no signed energy, the nearer of `leastKWh` and `mostKWh` is used instead.
+   * `null` if the verdict is `undecided`.
    */
   readonly differenceKWh: string | null
   /** Bounds on the energy over the whole period. A bound is `null` if the records do not establish it. */
@@ -90,7 +92,10 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
     // Ignore digits that are finer than both one watt hour and the precision of the signed energy.
     const places = Math.min(stated.places, Math.max(3, signed?.places ?? stated.places))
     const rounded = (value: Decimal): Decimal => roundDecimal(value, places, 'half-up')
-    /** Compares the amount with each way in which an honest bill gets a total: exactly, or from rounded parts. */
+    /**
+     * Compares the billed amount with each total that a correct bill could state: the exact one, and those computed
+     * from rounded parts.
+     */
     const compare = (exact: Decimal, figure: Figure): number[] => {
       const ofParts = READING_ROUNDINGS.map((rounding) =>
         sumOf(energies.map((it) => fromRoundedParts(it as SeriesEnergy, figure, places, rounding))),

@@ -61,8 +61,8 @@ function named(energies: readonly SeriesEnergy[], wanted: string): SeriesEnergy 
 }
 
 /**
- * Returns the candidate registers for a bill that names none: the import totals, or otherwise the only register that is
- * not an export.
+ * Returns the candidate registers for a bill that names none. If there is just one register, that is the candidate.
+ * Otherwise they are the import totals or, failing that, the only register that is not an export.
  */
 function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnergy[] {
   if (energies.length === 1) return energies

@@ -29,8 +29,8 @@ export interface Charge {
 }
 
 /**
- * Charges on one meter that are open at once, or that share a reading.
- * @limit charges: The oldest one gets no further readings.
+ * Maximum number of charges tracked per meter that are in progress at once, or that share a reading.
+ * @limit charges: No further readings are assigned to the oldest one.
  */
 const PARALLEL_CHARGES_MAX = 16
 

@@ -46,8 +46,8 @@ export function legalStatusFindings(
 }
 
 /**
- * Reports hidden entries that could be records of the period, or conflicting versions of the records that an energy is
- * based on.
+ * Reports undisclosed chain entries whose times suggest that they could be records of the period, or could conflict
+ * with the records from which the energy is computed.
  * @param counters `undefined` when judging a single session. Entries without a time are then assumed to belong to other
  * customers
  */
@@ -73,7 +73,7 @@ export function rangeFindings(
 ): readonly SeriesFinding[] {
   const findings: SeriesFinding[] = []
   const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
-  // A closing may contain records that are dated up to an hour after the closing itself.
+  // Allow an extra hour, because a closing may contain records that are dated up to an hour after the closing itself.
   if (startMs !== undefined && startMs + HOUR_MS >= earliestMs) {
     findings.push({ code: 'closings-missing', timeMs: startMs })
   }
@@ -88,7 +88,8 @@ export function rangeFindings(
 }
 
 /**
- * Reports a bill that names another meter, and transactions by several users, which no single bill should cover.
+ * Reports a finding if the bill names a different meter, or if the charges belong to several users, because one bill
+ * should cover only one user.
  * @param names the instrument's id and serial number on the ledger
  */
 export function partyFindings(
@@ -111,15 +112,18 @@ export const usersOf = (energies: readonly Pick<Register, 'charges'>[]): readonl
   ...new Set(energies.flatMap(({ charges }) => charges).flatMap(({ kWh, user }) => (kWh && user) ?? [])),
 ]
 
-/** Returns the period from the start to the end of the registers' session. It is empty if they have no session. */
+/**
+ * Returns the period from the earliest to the latest reading in the registers' steps. For a single charging session,
+ * that is its duration. Both ends are 0 if there are no steps.
+ */
 export function spanOf(registers: readonly Register[]): Period {
   const times = registers.flatMap(({ steps }) => steps.flat().map(({ timeMs }) => timeMs)).sort((a, b) => a - b)
   return { fromMs: times[0] ?? 0, toMs: times.at(-1) ?? 0 }
 }
 
 /**
- * Findings that do not matter for a single session. They mean that other records may exist, or that the meter was
- * exchanged.
+ * Findings that do not matter for a single session. They mean that other records may exist, that a record was repeated,
+ * or that the meter was installed or exchanged.
  */
 const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
   'begin-unproven',

@@ -32,7 +32,7 @@ export interface SeriesSegment {
   readonly lastMs: TimeMs
 }
 
-/** The records of one stream, sorted by key and counter, without duplicates. */
+/** The records of one stream (one counter sequence of an instrument), sorted by key and counter, without duplicates. */
 export type Stream = readonly Counted[]
 
 export interface Counters {
@@ -40,8 +40,8 @@ export interface Counters {
   readonly streams: readonly Stream[]
   readonly segments: readonly SeriesSegment[]
   /**
-   * The inclusive range that every stream covers. It runs from the latest of the records that enclose the period's
-   * start to the earliest of those that enclose its end.
+   * The inclusive time range that all streams cover. In each stream, two records enclose the period. `firstMs` is the
+   * latest time among those at its start, and `lastMs` the earliest among those at its end.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -112,7 +112,10 @@ export function judgeCounters(counted: readonly Counted[], period: Period): Coun
   return { streams, segments, firstMs: Math.max(...begins), lastMs: Math.min(...ends), findings }
 }
 
-/** Sorts the records of a stream and drops repetitions. Reports each counter that occurs twice. */
+/**
+ * Sorts a stream's records and drops exact duplicates. Reports each duplicate, and each counter that different records
+ * share, unless the meter counts transactions or uses a constant counter.
+ */
 function distinct(records: readonly Counted[], findings: SeriesFinding[]): Stream {
   const stream: Counted[] = []
   const isConstant = records.every(({ counter }) => counter === records[0]?.counter)

@@ -41,7 +41,8 @@ export interface SeriesEnergy {
   /** The full OBIS code. Empty if the meter does not name the register. */
   readonly register: string
   /**
-   * `transactions` sums the transactions that end in the period. `register` takes the increase in the register's value.
+   * How the energy is computed. `transactions` sums the charging transactions that end in the period. `register` takes
+   * the increase in the register's value.
    */
   readonly basis: 'register' | 'transactions'
   /** The signed energy, or `null` if the series does not determine it. */
@@ -57,8 +58,8 @@ export interface SeriesEnergy {
    */
   readonly range: { readonly leastKWh: string; readonly mostKWh: string | null } | null
   /**
-   * The energy in increments. Each is what was measured up to its time, since the previous value or the start of its
-   * transaction.
+   * The energy split into increments. Each entry holds a reading's time, and the energy measured since the previous
+   * reading or the start of its transaction.
    */
   readonly steps: readonly (readonly [timeMs: TimeMs, kWh: string])[]
   readonly charges: readonly SeriesCharge[]
@@ -102,7 +103,7 @@ export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
 /** The result for one register's values, before the findings on the whole series are applied. */
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'charges'> {
   readonly steps: readonly Step[]
-  /** The final end value of each of the register's charges that has ended. */
+  /** The last end reading of each completed charge on this register. */
   readonly ends: readonly Value[]
   /** The reason why no value was found for one of the period's boundaries. */
   readonly lack?: SeriesFindingCode
@@ -177,7 +178,8 @@ function ofCharges(
     const isBetweenCharges = all.some(({ first }, at) => first.breaks !== (all[at - 1]?.last ?? first).breaks)
     const mayLackCharges = hasGaps && (scope === 'series' || (scope === 'file' && isBetweenCharges))
     const bounds = [mayLackCharges ? mostAcrossGaps(all, question) : sumOfAll(charges.map(({ most }) => most))]
-    // A household meter may also sign transactions, but its bill still covers the register's whole increase.
+    // Also allow for the register's whole increase in the upper bound. A household meter may sign transactions too, but
+    // its bill still covers all of its consumption.
     if (plain !== undefined && scope === 'series' && session === undefined) {
       bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
     }

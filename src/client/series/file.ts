@@ -10,26 +10,28 @@ import { entryProblem } from '../records/fleet-batch.js'
 /** The series file format: an instrument's records for a period, with the proof that none is omitted. */
 
 /**
- * Length of a series. A year of 15-minute readings takes about half of this.
+ * Maximum length of a series file. A year of 15-minute readings takes about half of this.
  * @limit characters: `proof/too-large`
  */
 export const SERIES_LENGTH_MAX = 33_554_432
 /**
- * Entries in a series, shown or hidden.
+ * Maximum number of entries in a series, whether disclosed or hidden.
  * @limit entries: `proof/too-large`
  */
 export const SERIES_ENTRIES_MAX = 131_072
 /**
- * Closings in a series.
+ * Maximum number of closings in a series.
  * @limit closings: `proof/too-large`
  */
 export const SERIES_CLOSINGS_MAX = 8_192
-/** The last millisecond of the year 9999. */
+/** The latest time that a series can contain: the last millisecond of the year 9999. */
 export const SERIES_TIME_MS_MAX = 253_402_300_799_999
 
 /**
- * A chain entry, in one of three forms. A disclosed entry has the time, the key number and the record, where a string
- * is an OCMF record. A hidden entry has either the time and the record's leaf hash, or only the hash of the two.
+ * A chain entry, in one of three forms:
+ * - disclosed: the time, the key number and the record. A record given as a string is in OCMF.
+ * - hidden: the time and the record's leaf hash
+ * - hidden along with its time: only the entry's hash
  */
 export type SeriesEntry =
   | readonly [timeMs: TimeMs, key: number, record: BareRecord | string]

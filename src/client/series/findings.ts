@@ -72,7 +72,8 @@ export interface SeriesFinding {
   /** For `installed` and `exchanged`, the other instrument. */
   readonly instrument?: string
   /**
-   * For `serial-differs` on records, the serial number in the first of them. For `other-meter`, the one on the bill.
+   * For `serial-differs`, the serial number in the first record that names a different meter. For `other-meter`, the
+   * serial number on the bill.
    */
   readonly serial?: string
 }

@@ -11,7 +11,10 @@ import { sumOf } from './values.js'
 
 /** A bill may show just the end of a serial number or outlet id, provided that it has at least this many characters. */
 const NAME_END_LENGTH_MIN = 6
-/** The tolerance for matching a session's times. A receipt shows the station's clock, often without seconds. */
+/**
+ * The tolerance for matching a bill's session times with the signed times. The bill uses the charging station's clock
+ * instead of the meter's, and often omits the seconds.
+ */
 export const SESSION_APART_MS = 300_000
 
 const plain = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toUpperCase()
@@ -48,8 +51,8 @@ const earliestMs = ({ low }: Charge): TimeMs => low?.timeMs ?? 0
 const latestMs = ({ high }: Charge): TimeMs => high?.timeMs ?? SERIES_TIME_MS_MAX - 1
 
 /**
- * Returns whether a charge that ends at this time belongs to the period. One that ends exactly when the meter is
- * removed does, because the meter has no later period.
+ * Returns whether a charge that ends at this time belongs to the period. The period's end is exclusive, unless the
+ * meter was removed at that time, because there is then no later period to which the charge could belong.
  */
 export const isDue = (timeMs: TimeMs, { asked, inPlace }: EnergyQuestion): boolean =>
   isWithin(timeMs, inPlace) && timeMs < asked.toMs
@@ -101,8 +104,8 @@ export function stepsOf({ first, ends, isConnected }: Charge, question: EnergyQu
 }
 
 /**
- * Returns the least energy that a charge must contribute. That is 0 if it may cross a period boundary, because an
- * honest bill can assign it to either period, or split it.
+ * Returns the least energy that a charge must contribute. When billing a period, that is 0 if the charge may cross a
+ * period boundary, because a correct bill can assign it to either period, or split it.
  */
 export function leastOf(charge: Charge, question: EnergyQuestion): Decimal {
   const isInside = earliestMs(charge) >= question.inPlace.fromMs && isDue(latestMs(charge), question)
@@ -110,8 +113,9 @@ export function leastOf(charge: Charge, question: EnergyQuestion): Decimal {
 }
 
 /**
- * Returns an upper bound on a period's energy when charges are missing: the increase between the nearest firm values
- * around the period.
+ * Returns an upper bound on the energy when charges are missing, or `undefined` if there is none. It is the increase
+ * between the nearest firm values (see `isFirm`) around the period or, for the scope `file`, between the file's first
+ * and last values.
  */
 export function mostAcrossGaps(charges: readonly Charge[], { inPlace, scope }: EnergyQuestion): Decimal | undefined {
   const values = charges.flatMap(({ first, last }) => [first, last])
@@ -122,7 +126,8 @@ export function mostAcrossGaps(charges: readonly Charge[], { inPlace, scope }: E
   const last = values[high]
   if (first === undefined || last === undefined || first.kWh.unscaled === 0n) return undefined
   if (scope === 'file' && (first !== charges[0]?.low || last !== charges.at(-1)?.high)) return undefined
-  // One key can sign for several meters or outlets, and the missing records may be of another one.
+  // There is no bound if the key may also sign for other meters or outlets, because the missing records could belong to
+  // one of those.
   const onlyOutlet = scope === 'file' ? first.outlet : undefined
   const mayHaveOthers = values.some(
     ({ meter, outlet, counted }) =>

@@ -9,8 +9,8 @@ import { exactDecimal, exactText } from './values.js'
  */
 
 /**
- * Maximum number of decimal places in an amount in kWh. No bill is meant to be more precise than a tenth of a watt
- * hour.
+ * Number of decimal places in kWh beyond which digits may be floating-point noise. No bill is meant to be more precise
+ * than a tenth of a watt hour.
  */
 const STATED_PLACES_MAX = 4
 /** Relative error of a single-precision float, with room for the rounding of its last printed digit. */

@@ -24,7 +24,10 @@ export interface SignatureCheck {
   readonly signed: SignedRecord
 }
 
-/** The threshold for `closed-late`. Daily closings include an online meter's records within half of this time. */
+/**
+ * How long after its signed time a record may be closed before it is reported as `closed-late`. With daily closings, an
+ * online meter's records take at most half as long.
+ */
 const LATE_MS = 48 * HOUR_MS
 
 /**
@@ -44,7 +47,8 @@ export function readShown({ keys, shown }: ProvenChain): readonly (SignatureChec
 }
 
 /**
- * Returns the records that count, and one finding for each kind of fault.
+ * Returns the records that are valid for checking counters and computing energy, and one finding for each kind of
+ * fault.
  * @param verdicts the verdicts on the signatures of the readable records, in the same order
  * @param file the end of the file's period, and the time zone that the user specified
  */

@@ -40,7 +40,10 @@ export interface EnergyQuestion extends BillLine {
   readonly scope: 'series' | 'file' | 'detail'
 }
 
-/** Records that report an error, sorted by a position or a time. */
+/**
+ * Records that report a meter error, sorted by `at`, which is either the record's index in its stream or the time of
+ * the error.
+ */
 type Errors = (readonly [at: number, record: Counted])[]
 
 export interface Value extends EnergyValue {
@@ -113,8 +116,8 @@ export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyM
   const errorsByMeter: Errors[] = []
   for (const stream of streams) {
     for (const [register, values] of valuesByRegister(stream, period, meterOf, errorsByMeter)) {
-      // Choose the stream and the basis by the records within the period, since even a complete series may hide all
-      // others.
+      // Use the records within the period to choose the stream, and to decide whether the register has transactions,
+      // because even a complete series may hide the records outside the period.
       const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
       const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
       const rank = (within.length > 0 ? 2 : 0) + (hasTransactions ? 1 : 0)

@@ -17,7 +17,10 @@ export interface SeriesSum extends Period {
   readonly series: readonly SeriesVerdict[]
   /** Predecessors or successors of these meters whose series are missing. */
   readonly missing: readonly string[]
-  /** Sum of the signed energies. `null` if any is undecided, or if they mix import and export. */
+  /**
+   * Sum of the signed energies. `null` if any is undecided or they mix import and export, and also if no register was
+   * specified and a series with gaps shows only an export register.
+   */
   readonly kWh: string | null
   /** `null` unless the `billed` option was given. */
   readonly bill: BillVerdict | null

@@ -21,7 +21,10 @@ const PLAUSIBLE_MS_MIN = Date.UTC(2010, 0, 1)
 export const isPlausible = (timeMs: TimeMs, knownMs: TimeMs): boolean =>
   timeMs >= PLAUSIBLE_MS_MIN && timeMs <= knownMs + HOUR_MS
 
-/** Returns the time of the last value of a record whose clock was not set, if it is plausible. */
+/**
+ * For a record whose clock is marked as not set, returns the time stated for its last value, or `undefined` if that
+ * time is implausible.
+ */
 export function statedTimeOf(record: BareRecord, signed: SignedRecord, knownMs: TimeMs): TimeMs | undefined {
   const timeMs = energyValuesOf(record, signed).values.at(-1)?.timeMs
   return timeMs !== undefined && isPlausible(timeMs, knownMs) ? timeMs : undefined

@@ -58,7 +58,7 @@ export function energyValuesOf(
     const places = UNITS.get(unit)
     if (decimal === undefined || places === undefined || timeMs === undefined) continue
     if (obis !== undefined && !accumulating) continue
-    // A reading with an energy value must state the meter's status.
+    // Treat an energy value without a meter status as faulty, because such a reading is required to state one.
     if (meter === '') faulty.push(reading)
     const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
     const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined
@@ -104,7 +104,10 @@ function withShortCodes({ stream, seals, readings }: SignedRecord): readonly Rea
   return isProblem(named) ? readings : named.readings
 }
 
-/** Reads a message of `etalon-2` or a JWS, such as `{"obis": "1-0:1.8.0", "value": 12, "unit": "\\watt\\hour"}`. */
+/**
+ * Extracts the reading from an `etalon-2` message or a JWS payload, such as `{"obis": "1-0:1.8.0", "value": 12, "unit":
+ * "\\watt\\hour"}`.
+ */
 function statedReading(
   { format, message }: BareRecord,
   { timeMs, clock = 'unknown' }: SignedRecord,

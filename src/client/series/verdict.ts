@@ -83,8 +83,8 @@ export interface SeriesVerdict extends Period {
 
 /**
  * Verifies a series offline, and reports whether it is complete and how much energy its records add up to. This does
- * not prove that the meter measured correctly, and cannot rule out a single consistent forgery by someone who holds its
- * key.
+ * not prove that the meter measured correctly. Nor can it detect records forged with the meter's key, unless they
+ * conflict with other records in the archive.
  * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `proof/too-large`,
  * `release/newer`, `verify/bad-option`
  * @example

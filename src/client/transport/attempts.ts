@@ -44,7 +44,7 @@ const NEVER_SENT = new Set([
   'UND_ERR_CONNECT_TIMEOUT',
 ])
 
-/** Errors that a replica may return even though it has already forwarded the transaction. */
+/** Errors that can occur even though the replica has already accepted the transaction for ordering. */
 const AFTER_INTAKE = new Set([
   'api/internal',
   'client/unproven',

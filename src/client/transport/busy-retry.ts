@@ -5,7 +5,7 @@ import { type ClientClock, machineClock } from './environment.js'
 
 /** The default minimum pause in ms, even if a replica asks for a shorter one. */
 const PAUSE_MS_MIN = 50
-/** The upper bound of the exponential backoff, in ms. */
+/** The cap on the exponential backoff, in ms. Jitter is applied afterwards, and can add up to 50 %. */
 const BACKOFF_MS_MAX = 1_000
 
 /** Limits on retrying one request. */

@@ -19,7 +19,7 @@ import type { LightClient } from '../light-client.js'
 import { shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environment.js'
 
-/** Outcome of a submitted transaction: a verified receipt, or the replica's refusal. */
+/** Outcome of a submitted transaction: a verified receipt, a refusal, or a lost connection. */
 export type Submitted =
   | { readonly kind: 'final'; readonly proven: ProvenReceipt }
   /**
@@ -28,8 +28,8 @@ export type Submitted =
    */
   | { readonly kind: 'refused'; readonly code: string; readonly detail: string; readonly retryAfterMs: number }
   /**
-   * The connection closed or fell silent first. Whether the transaction was ordered is unknown; the same bytes may be
-   * sent to another replica.
+   * The connection closed or timed out before an answer arrived. Whether the transaction was ordered is unknown; the
+   * same bytes may be sent to another replica.
    */
   | { readonly kind: 'lost' }
 
@@ -69,7 +69,10 @@ export const CHANNEL_ANSWER_MS_MAX = 30_000
 
 interface Pending {
   readonly id: Digest
-  /** The channel's check count when the transaction was submitted. */
+  /**
+   * The number of liveness checks that the channel had made when the transaction was submitted. Used to measure how
+   * long it has been waiting.
+   */
   readonly checks: number
   readonly onSubmitted: (submitted: Submitted) => void
 }
@@ -126,8 +129,8 @@ export class Channel {
   }
 
   /**
-   * Opens a channel.
-   * @param url `ws://host:port/v1/channel`
+   * Opens a channel on a socket that is connecting.
+   * @param url the socket's `ws://` or `wss://` URL, used only in error messages
    * @throws EtalonError `client/unreachable`
    */
   static connect(
@@ -176,7 +179,8 @@ export class Channel {
       onSubmitted({ kind: 'lost' })
       return
     }
-    // A replica would close the channel for a very large message, and the other transactions would be lost with it.
+    // Refuse an oversized transaction locally. The replica would close the channel on receiving a very large message,
+    // and the other transactions in flight would be lost.
     const oversize = oversized(transaction.bytes)
     if (oversize !== undefined) {
       afterTurn(() =>

@@ -19,7 +19,10 @@ const replacements = new WeakMap<Dispatcher, Dispatcher | undefined>()
 
 export const socketOptions = (): object => names.socketOptions()
 
-/** Returns a URL's DNS name, or `undefined` if its host is this machine or an IP address. */
+/**
+ * Returns a URL's DNS name. Returns `undefined` in a browser, or if the URL is invalid or its host is `localhost` or an
+ * IP address.
+ */
 function nameOf(url: string): string | undefined {
   if (nodeProcess === undefined || !URL.canParse(url)) return undefined
   const { hostname } = new URL(url)

@@ -93,8 +93,8 @@ export class NetworkClock {
     }
     const askAll = (): Promise<readonly Reading[]> => gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
     let answers = await askAll()
-    // Only refresh the view if the offset would change. Keeping the current offset needs no trust in the replicas, so
-    // most clients never wait here.
+    // Refresh the view, to learn how many replicas must agree, only if the offset would change. Keeping the current
+    // offset requires no trust in the replicas, so most clients skip this wait.
     const changeMs = (this.#agreed(answers) ?? this.#aheadMs) - this.#aheadMs
     if (this.#urls.length > 1 && Math.abs(changeMs) >= TOLERANCE_MS) {
       await this.#refreshView()

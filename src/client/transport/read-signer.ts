@@ -10,7 +10,7 @@ const REUSED_MS = 30_000
 
 const isRecent = (sinceMs: TimeMs, nowMs: TimeMs): boolean => Math.abs(nowMs - sinceMs) < REUSED_MS
 
-/** Signs one client's read requests, and calls the signer as rarely as possible. */
+/** Signs one client's read requests. All block reads can share one cached signature, to save calls to the signer. */
 export class ReadSigner {
   readonly #networkId: Uint8Array
   #allBlocks: { readonly header: Promise<string>; readonly sinceMs: TimeMs } | undefined

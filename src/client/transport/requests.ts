@@ -40,7 +40,10 @@ export interface Question extends RequestInit {
   readonly as?: 'token' | 'member' | 'nobody'
   /** Overrides the client's timeout, in ms. */
   readonly timeoutMs?: number
-  /** Lifts the usual limit on the size of the response. That is the default for a client with one address. */
+  /**
+   * Raises the limit on the response's size to `LONG_RESPONSE_BYTES_MAX`. That is the default for a client with one
+   * address.
+   */
   readonly mayBeLong?: boolean
 }
 
@@ -98,7 +101,9 @@ export class Requests {
     return this.#options.fetch === undefined ? resolvedFirst(this.urls) : this.urls
   }
 
-  /** The addresses that may see the token with a submission. Their order never changes. */
+  /**
+   * The URLs to which the token may be sent with a submission. Unlike `urls`, they are not reordered after failures.
+   */
   get tokenUrls(): readonly string[] {
     return this.#tokenUrls ?? this.#urls
   }
@@ -111,7 +116,10 @@ export class Requests {
     return quorumOf(this.#light.view.replicas.length).join
   }
 
-  /** How many matching refusals end a request: f + 1, or the number of URLs if that is smaller. */
+  /**
+   * How many replicas must give the same answer for this client to rely on it: f + 1, or the number of URLs if that is
+   * smaller.
+   */
   get confirmations(): number {
     return Math.min(this.witnesses, this.#urls.length)
   }
@@ -198,7 +206,10 @@ export class Requests {
       this.#options.onStale?.(staleError(first.url, first.stale))
   }
 
-  /** Records that `url` succeeded after the given attempts failed. The failed URLs are tried last for a while. */
+  /**
+   * Records that `url` succeeded after the given attempts failed. The failed URLs are tried last for a while, unless
+   * their error is in `PASSING`.
+   */
   prefer(url: string, attempts: readonly FailedAttempt[]): void {
     const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
     for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)

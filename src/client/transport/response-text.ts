@@ -1,7 +1,7 @@
 import { MIB } from '../../base/units.js'
 
 /**
- * A replica's response to a client that has several addresses.
+ * Maximum size of a replica's response, for a client that has several addresses.
  *
  * Parsing it must not exhaust the client's memory, whatever a faulty replica puts in it.
  * @limit bytes: It tries the next replica, and reads up to 500 MiB only if the others suggest that the answer is that
@@ -17,10 +17,11 @@ export const LONG_RESPONSE_BYTES_MAX = 500 * MIB
  */
 const SHORT_LENGTH_MAX = 1_100_000
 /**
- * JSON values in such a response, if it has more than 1.1 million characters.
+ * Maximum number of JSON values in a response of more than 1.1 million characters, for a client that has several
+ * addresses.
  *
  * Parsing takes time per value, so millions of empty objects would cost seconds.
- * @limit values: It counts as too long.
+ * @limit values: The response is treated as too long.
  */
 const VALUES_MAX = 262_144
 

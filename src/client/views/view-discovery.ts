@@ -14,13 +14,13 @@ const LAST_VIEW_ID = 999_999_999
 /** How long one replica gets to deliver the links before the next one is asked too, in ms. */
 const HEAD_START_MS = 1_000
 /**
- * A download's deadline is extended by one timeout each time this many links have arrived. A full page holds more links
- * than this.
+ * The number of view links that extends a download's deadline by one timeout. A full page holds more than this, so a
+ * replica that sends each full page within the timeout never misses the deadline.
  */
 const LINKS_PER_TIMEOUT = 32
 /**
- * Time a client waits for the view of an address that timed out within the last minute.
- * @limit ms: It relies on the other addresses.
+ * Timeout for requesting the current view from a replica that has already timed out within the last minute.
+ * @limit ms: The client relies on the other replicas.
  */
 const SILENT_WAIT_MS_MAX = 500
 const SILENT_FOR_MS = 60_000
@@ -47,7 +47,7 @@ export class ViewDiscovery {
   readonly #sha256: Sha256
   readonly #clock: ClientClock
   readonly #timeoutMs: number
-  /** Monotonic time until which an address gets only a short wait. */
+  /** For each URL that has timed out, the monotonic time until which its timeout is cut to `SILENT_WAIT_MS_MAX`. */
   readonly #silentUntilMs = new Map<string, number>()
 
   /** Asks all addresses, and resolves when enough have answered, or the rest have failed. Never rejects. */
