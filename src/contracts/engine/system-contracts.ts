@@ -63,7 +63,7 @@ export interface GovernanceTables {
 /** An approved contract version. */
 export type VersionEntry = {
   readonly version: string
-  /** SHA-256 of the version's code. */
+  /** The version's code hash: its fixed hash if it has one, and otherwise the SHA-256 of its declaration. */
   readonly code: string
   /** The first height at which the version is in effect. */
   readonly from: number

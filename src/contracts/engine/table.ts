@@ -6,8 +6,9 @@ import { formatGroup } from './id-format.js'
 import { listRange, partsOf, prefixOf } from './list-range.js'
 
 /**
- * A record id. The parts of an array are joined with slashes, so `['a/b', 'c']` and `['a', 'b/c']` are the same id.
- * Only the last part should contain slashes, and replicas warn if any other part does.
+ * A record id. Unless the table has its own `format`, the parts of an array are joined with slashes, so `['a/b', 'c']`
+ * and `['a', 'b/c']` are the same id. In that case only the last part should contain slashes, and replicas warn if any
+ * other part does.
  */
 export type RecordId = string | number | readonly (string | number)[]
 
@@ -22,7 +23,7 @@ export interface Refusing<R extends string> {
 export interface Page {
   /** Maximum number of records, up to 100. */
   readonly limit?: number | undefined
-  /** Id of the last record on the previous page. With `within`, pass only the part of the id after the group. */
+  /** Id of the last record on the previous page. If `within` is set, omit that first part from the id. */
   readonly after?: string | number | undefined
   /** Lists only the records whose id has this first part. Defaults to all records. */
   readonly within?: string | undefined
@@ -156,8 +157,8 @@ export class Table<T extends Json, Id extends RecordId = string> {
   }
 
   /**
-   * Returns one page of records with their ids, in ascending key order. Available only in queries. Refuses a cursor
-   * that lies outside the table or group with `runtime/invalid-arguments`.
+   * Returns one page of records with their ids, in ascending key order. Available only in queries. Refuses the query
+   * with `runtime/invalid-arguments` if the cursor points outside the table, or outside the ids selected by `within`.
    * @throws AssertionFailed for an invalid `limit`, or if the table's `format` does not support `within`
    * @example
    * const { entries, next } = await members.page(ctx, { within: 'ptb', cursor })
@@ -266,7 +267,10 @@ const copyOf = <T>(value: T): T => (typeof value === 'object' ? (JSON.parse(JSON
  * count.set(ctx.state, count.get(ctx.state) + 1)
  */
 export function cell<T>(key: [Plain<T>] extends [Json] ? string : never, initial: T): Cell<Extract<Plain<T>, Json>>
-/** Declares a single value in generic code. The first overload widens `0` to `number`. */
+/**
+ * Declares a single value whose type is a type parameter. This overload comes second, so that other calls match the
+ * first one, which widens a literal such as `0` to `number`.
+ */
 export function cell<T extends Json>(key: string, initial: T): Cell<T>
 export function cell<T extends Json>(key: string, initial: T): Cell<T> {
   return new Cell(key, initial)

@@ -1,6 +1,7 @@
 /**
- * Schemas for arguments and settings. The builders are named as in TypeBox, but require every bound, so an unbounded
- * argument does not compile. The types are kept small so that programs that import a contract compile quickly.
+ * Schemas for arguments and settings. The builders are named as in TypeBox, but require a maximum length for strings
+ * and arrays and both bounds for integers, so an unbounded argument does not compile. The types are kept small so that
+ * programs that import a contract compile quickly.
  */
 
 /** Key of the property that carries a schema's value type. It exists only for the compiler. */

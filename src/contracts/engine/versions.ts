@@ -38,7 +38,10 @@ export class Versions {
   readonly #keyOf: (contract: string) => string
   readonly #deployed: DeployedCode
   readonly #registry: Registry
-  /** Each contract's initial version: the one listed in the genesis, or else the first. Kept in contract set order. */
+  /**
+   * Each contract's initial version: the one listed in the genesis, or else the first one registered. The entries are
+   * in the order in which the contract set is hashed.
+   */
   readonly #initial: ReadonlyMap<string, Registered | undefined>
   readonly #named: ReadonlyMap<string, string>
   readonly #costs: ReadonlyMap<string, ReadonlyMap<string, Costs>>
@@ -118,7 +121,7 @@ export class Versions {
     return parseValue<readonly VersionEntry[]>(read(this.#keyOf(contract))) ?? []
   }
 
-  /** Returns all contracts in force, in the order of the contract set. */
+  /** Returns all contracts in effect at a height, in the order in which they are hashed: installed, then deployed. */
   all(height: Height, read: ReadText): readonly Registered[] {
     const installed: Registered[] = []
     for (const name of this.#initial.keys()) {
@@ -135,7 +138,7 @@ export class Versions {
     return this.#costs.get(contract)?.get(method)?.initial ?? 1
   }
 
-  /** Returns a transaction's highest cost under any version. */
+  /** Returns a transaction's highest cost under any installed version of its contract, or 1 if none has its method. */
   highestCost({ contract, method }: Transaction): number {
     return this.#costs.get(contract)?.get(method)?.highest ?? 1
   }

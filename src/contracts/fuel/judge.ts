@@ -30,10 +30,10 @@ interface Breadth {
 }
 
 /**
- * Judges all of a region's dispensers together. A dispenser is suspect if it is flagged by the sequential test with
- * e-BH, by the posterior probability or by the CUSUM. It must also have readings from enough vehicles and
- * organizations, a link to an inspected reference dispenser (anchor), and evidence that holds up when any single
- * organization's vehicles are excluded.
+ * Judges all of a region's dispensers together. A dispenser is suspect if one of three tests flags it: the sequential
+ * test with the e-Benjamini-Hochberg procedure (e-BH), the posterior probability of fraud, or the cumulative sum
+ * (CUSUM). It must also have readings from enough vehicles and organizations, a link to an inspected reference
+ * dispenser (anchor), and evidence that holds up when any single organization's vehicles are excluded.
  */
 export function judge(
   readings: Readings,
@@ -198,8 +198,8 @@ interface WithoutOne {
 }
 
 /**
- * Leaves out each enrolling organization's vehicles in turn. Returns, for each dispenser, the remaining shortage with
- * the lowest `surePpm`.
+ * Re-estimates each dispenser's shortage with each organization's vehicles left out in turn. Returns, for each
+ * dispenser, the estimate with the lowest `surePpm`, or `undefined` if no such estimate can be made.
  */
 function withoutOne(
   readings: Readings,

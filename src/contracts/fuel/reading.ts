@@ -58,8 +58,8 @@ export function countingOf({ reading, committed, declared, vehicle, dispenser, s
 }
 
 /**
- * Appends a reading to a dispenser's readings. A full page is written once, into a ring buffer in which it overwrites
- * the oldest page.
+ * Appends a reading to the tail in the dispenser's head record. When the tail fills a page, it moves to a ring buffer
+ * of `PAGES_MAX` pages, where it overwrites the oldest page if the buffer is full.
  */
 export function addReading(
   state: MutableStateView,

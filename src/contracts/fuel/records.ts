@@ -5,12 +5,12 @@ import { cell, table } from '../engine/table.js'
 /** The contract's state. Dispensers are numbered within their region, and vehicles across the whole network. */
 
 /**
- * Dispensers per region, limited by the cost of an analysis.
+ * Number of dispensers per region. The limit bounds the cost of an analysis.
  * @limit dispensers: `fuel/region-full`
  */
 export const REGION_DISPENSERS_MAX = 192
 /**
- * Organizations that enroll vehicles.
+ * Number of organizations that can enroll vehicles.
  * @limit organizations: `fuel/too-many-enrollers`
  */
 export const ENROLLERS_MAX = 64
@@ -20,12 +20,12 @@ export const ENROLLERS_MAX = 64
  */
 export const OPEN_REFUELS_MAX = 4
 /**
- * Dispensers at which a vehicle's readings count in one voting window.
+ * Number of dispensers at which a vehicle's readings can count in one voting window.
  * @limit dispensers: The reading does not count (`many-visits`).
  */
 export const VISITS_MAX = 32
 /**
- * Readings in one stored page of a dispenser's readings.
+ * Number of a dispenser's readings that are stored in one page.
  * @limit readings: A new page begins.
  */
 export const PAGE_READINGS_MAX = 32
@@ -104,7 +104,7 @@ export type VehicleRecord = {
   readonly window: number
   readonly visits: readonly string[]
   readonly counted: number
-  /** Number of refuels that were committed but never revealed. */
+  /** Number of refuels that expired without being revealed. They are counted only when the vehicle next commits. */
   readonly withheld: number
 }
 
@@ -126,7 +126,7 @@ export type ReadingList = readonly number[]
 export const READING_WIDTH = 3
 
 export type HeadRecord = {
-  /** The current epoch, which is the number of inspections so far. Only readings since the last inspection are kept. */
+  /** The current epoch, which is the number of inspections so far. Only readings since the last inspection are used. */
   readonly epoch: number
   /** Number of readings that have counted in this epoch. */
   readonly counted: number

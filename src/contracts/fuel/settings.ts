@@ -3,7 +3,7 @@ import type { ContractSettings } from '../engine/contract.js'
 import { object, type Static, Type } from '../engine/type.js'
 
 /**
- * Countries for which the settings list maximum permissible errors.
+ * Number of countries for which the settings list maximum permissible errors.
  * @limit countries: The settings are refused.
  */
 const COUNTRIES_MAX = 64
@@ -27,7 +27,10 @@ export const settingProperties = {
    * their total weight stays the same.
    */
   votesPerVehicle: Type.Integer({ minimum: 1, maximum: 100 }),
-  /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
+  /**
+   * Cap on one enrolling organization's share of the weight in a dispenser's estimate. It is computed from the other
+   * organizations' uncapped weights, so a final share can be larger if several organizations are capped.
+   */
   organizationSharePpm: ppm(900_000, 100_000),
   /** Minimum number of fuel level samples that a reading must be based on. Each level is the median of its samples. */
   samplesMin: Type.Integer({ minimum: 1, maximum: 10_000 }),

@@ -24,7 +24,8 @@ export class DeploymentHistory {
   }
 
   /**
-   * Returns the state with the deployed contracts of a height. All other keys keep their current values.
+   * Returns a view of the state in which the list of deployed contracts is the one that was in effect at `height`. All
+   * other keys keep their current values.
    * @throws StateUnreadable
    */
   at(height: Height): StateReader {

@@ -97,7 +97,7 @@ export type RegisterRecord = {
   readonly replicas: number
   /** Id of the newest view. */
   readonly view: number
-  /** Open proposals with their expiry times, sorted by id. */
+  /** Open proposals with their expiry times, sorted by id. Expired ones stay listed until the next proposal is made. */
   readonly open: readonly { readonly id: number; readonly organization: string; readonly expiresMs: number }[]
 }
 
@@ -114,15 +114,16 @@ export type VersionsRecord = readonly ApprovedVersion[]
 /** A contract version approved by vote. */
 export type ApprovedVersion = {
   readonly version: string
-  /** SHA-256 of the version's code. Replicas refuse to execute any other code as this version. */
+  /** The version's code hash. A replica stops if its installed copy of this version has a different code hash. */
   readonly code: string
   readonly from: number
   readonly proposal: number
 }
 
 /**
- * A replica that an open proposal would add, or whose key it would replace. Members already let it fetch blocks. The
- * proposal takes effect once the replica has caught up and signed a statement with the new key.
+ * A replica that an open proposal would add, or whose key it would replace. Members already let it fetch blocks. Even
+ * with enough approvals, the proposal takes effect only once the replica has caught up and signed a statement with the
+ * new key.
  */
 export type CandidateRecord = {
   readonly proposal: number

@@ -23,10 +23,11 @@ export const VERSIONS_MAX = 64
 export const firstHeight = (ctx: MethodContext): Height => ctx.height + ctx.parameters.window + 1
 
 /**
- * Returns the approved versions that remain when a new switch is added, from version 2.4.0 on. The new switch replaces
- * any that would start at its height or later. If the last remaining one is to the same code and can still be
- * cancelled, it is dropped too, which postpones it. An earlier switch to different code stays, so that votes can
- * schedule several steps.
+ * Returns the approved versions that remain when a new switch is added. This rule applies from governance 2.4.0 on.
+ *
+ * The new switch replaces any that would start at its height or later. It also replaces the switch just before it, if
+ * that one is to the same version and code and can still be cancelled. This is how a vote postpones a switch. An
+ * earlier switch to different code stays, so that votes can schedule several steps.
  */
 export function versionsBefore(
   known: VersionsRecord,

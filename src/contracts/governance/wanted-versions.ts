@@ -8,7 +8,10 @@ import { deployedNow, inForceAt } from './v2-4/records.js'
 
 /** A contract version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {
-  /** First height at which the version executes. For an open proposal, approval may still move this height. */
+  /**
+   * First height at which the version executes. For an open proposal, this is the requested height, which approval may
+   * move later, or 0 if the proposal deploys code.
+   */
   readonly from: Height
   /** Number of the proposal. */
   readonly proposal: number

@@ -6,9 +6,9 @@ import { object, Type } from '../engine/type.js'
 import { type MemberRecord, members, organizations } from './records.js'
 
 /**
- * Decentralized identifiers of organizations and members, `did:etalon:<network>:<organization>[:<member>]`. They are
- * resolved from the state: documents and metadata according to W3C DID Core 1.0, keys as Multikey of W3C Controlled
- * Identifiers 1.0.
+ * Decentralized identifiers (DIDs) of organizations and members, in the form
+ * `did:etalon:<network>:<organization>[:<member>]`. They are resolved from the state. Documents and metadata follow W3C
+ * DID Core 1.0, and keys use the Multikey format from W3C Controlled Identifiers 1.0.
  */
 
 const METHOD = 'did:etalon:'

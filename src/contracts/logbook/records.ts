@@ -45,7 +45,9 @@ export type DccRecord = {
   readonly revoked: (Moment & { readonly organization: string; readonly reason: string }) | null
 }
 
-/** A certificate's status. It is `altered` if the given file differs from the registered one. */
+/**
+ * A certificate's status. It is `altered` if the given file matches none of the files registered under its identifier.
+ */
 export type DccStatus = 'valid' | 'superseded' | 'revoked' | 'altered' | 'unknown'
 
 /**

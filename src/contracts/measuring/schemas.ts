@@ -14,17 +14,17 @@ export const PASSAGES_MAX = 16
  */
 export const AXLES_MAX = 8
 /**
- * Energy tariffs.
+ * Number of tariffs in the parameters of an energy algorithm.
  * @limit tariffs: `runtime/invalid-arguments`
  */
 export const TARIFFS_MAX = 8
 /**
- * Tariff time bands.
+ * Number of tariff time bands in the parameters of an energy algorithm.
  * @limit bands: `runtime/invalid-arguments`
  */
 export const BANDS_MAX = 32
 /**
- * UTC offsets of local time.
+ * Number of UTC offsets, such as for summer and winter time, in the parameters of an energy algorithm.
  * @limit offsets: `runtime/invalid-arguments`
  */
 export const OFFSETS_MAX = 32
@@ -35,7 +35,7 @@ export const OFFSETS_MAX = 32
  */
 export const INTERVALS_MAX = 2_980
 /**
- * A sensor's timestamp. The largest safe integer corresponds to about 104 days.
+ * Largest timestamp that a speed sensor can report. It is the largest safe integer, or about 104 days.
  * @limit ns: `runtime/invalid-arguments`
  */
 export const SENSOR_NANOSECOND_MAX = Number.MAX_SAFE_INTEGER

@@ -174,7 +174,10 @@ function keepFindings(
   return changes
 }
 
-/** Returns the finding for a dispenser that has had no readings since its last inspection. */
+/**
+ * Returns the finding for a dispenser that was not judged, for example because it is out of service or has had no
+ * counted readings since its last inspection.
+ */
 export function emptyFinding(dispenser: string, epoch: number): DispenserFinding {
   return {
     dispenser,

@@ -221,7 +221,10 @@ export const reveal = defineMethod({
 
 const clamped = (value: number): number => Math.max(-LOG_RATIO_PPM_MAX, Math.min(LOG_RATIO_PPM_MAX, value))
 
-/** Closes the refuel. If the reading counted, records the vehicle's vote on the dispenser for this window. */
+/**
+ * Closes the refuel. If the reading counted, adds the dispenser to the vehicle's `visits`, so that no other reading by
+ * this vehicle counts there in the same voting window.
+ */
 function settle(
   state: MutableStateView,
   vehicle: VehicleRecord,

@@ -48,9 +48,10 @@ export function logRatioMilli({ score, information }: Score, beyondPpm: number):
 }
 
 /**
- * Returns the log of an e-process against the hypothesis "error within the MPE". The e-process is an equally weighted
- * mixture of the likelihood ratios for `SHORTAGES_PPM` (Robbins 1970), bounded from below by its largest term. Under
- * the hypothesis, its expectation is at most 1 at any time, so it is safe to evaluate after every refuel (Ville 1939).
+ * Returns a lower bound on the log of an e-process against the hypothesis "error within the MPE". The e-process is an
+ * equally weighted mixture of the likelihood ratios for `SHORTAGES_PPM` (Robbins 1970), and the bound keeps only its
+ * largest term. Under the hypothesis, its expectation is at most 1 at any time, so it is safe to evaluate after every
+ * refuel (Ville 1939).
  */
 export function eValueMilli(score: Score, shortMpePpm: number): number {
   const terms = SHORTAGES_PPM.map((shortage) => logRatioMilli(score, shortage - shortMpePpm))
@@ -59,8 +60,8 @@ export function eValueMilli(score: Score, shortMpePpm: number): number {
 
 /**
  * Returns the log of the e-value against the hypothesis "short by `shortagePpm` or more", which supports the verdict
- * `conforming`. It is the likelihood ratio of no error against exactly that shortage. Under larger shortages, it tends
- * to be even smaller.
+ * `conforming`. It is the likelihood ratio of no error against exactly that shortage. The e-value is valid for larger
+ * shortages too, because they only lower its expected value.
  */
 export function soundMilli({ errorPpm, deviationPpm }: Estimate, shortagePpm: number): number {
   const variance = Math.max(VARIANCE_PPM2_MIN, deviationPpm * deviationPpm)

@@ -13,9 +13,11 @@ const LN_2 = 693_147_180_559_945n
 const LAST_POWER = 29n
 
 /**
- * Returns ln(a / b) in ppm, rounded to the nearest integer. At most 53 halvings k bring the ratio into [1/2, 2], where
- * ln(x) = 2 artanh((x - 1) / (x + 1)). Each of the 31 divisions loses less than 1e-15 with a weight of at most 2, and
- * the constant adds at most 53 / 2 e-15. The total is below 1e-13, so the result is off by at most 0.5 + 1e-7 ppm.
+ * Returns ln(a / b) in ppm, rounded to the nearest integer. The ratio is halved or doubled at most 53 times to bring it
+ * into [1/2, 2], where ln(x) = 2 artanh((x - 1) / (x + 1)) is summed as a series.
+ *
+ * Each of the 31 divisions loses less than 1e-15, which is at most doubled in the result, and the rounding of `LN_2`
+ * adds at most 53 * 0.5e-15. The total is below 1e-13, so the result is off by at most 0.5 + 1e-7 ppm.
  * @param a safe integer above 0
  * @param b safe integer above 0
  */

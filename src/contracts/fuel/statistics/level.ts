@@ -89,7 +89,10 @@ interface Level {
   readonly variance: number
 }
 
-/** Computes Huber's location of (effect - inspected error) over the anchors, weighted by their information. */
+/**
+ * Estimates the level as a robust mean (Huber's M-estimator) of each anchor's fitted effect minus its inspected error.
+ * The anchors are weighted by the inverse of their variance.
+ */
 function levelOf(
   anchors: readonly Anchor[],
   effectsPpm: readonly number[],

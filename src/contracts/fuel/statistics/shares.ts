@@ -67,7 +67,10 @@ export function groupsOf(estimates: readonly Estimate[], rules: GroupRules): Gro
 /** For each component, the mean error of its conforming dispensers and the variance of that mean. */
 type Centers = ReadonlyMap<number, { readonly centerPpm: number; readonly variance: number }>
 
-/** Returns the variance that an estimate would have if the level were known exactly. */
+/**
+ * Returns the variance that an estimate would have if the level were known exactly, but no less than a quarter of its
+ * full variance.
+ */
 function ownVariance({ deviationPpm, levelDeviationPpm }: Estimate): number {
   const all = deviationPpm * deviationPpm
   return Math.max(Math.trunc(all / 4), all - levelDeviationPpm * levelDeviationPpm, 1)

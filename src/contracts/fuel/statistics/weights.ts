@@ -13,7 +13,10 @@ export interface Noise {
 export interface WeightRules {
   /** How many of a vehicle's readings at one dispenser get full weight. */
   readonly votesPerVehicle: number
-  /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate, in ppm. */
+  /**
+   * Cap on one enrolling organization's share of the weight in a dispenser's estimate, in ppm. It is computed from the
+   * other organizations' uncapped weights, so a final share can be larger if several organizations are capped.
+   */
   readonly organizationSharePpm: number
 }
 

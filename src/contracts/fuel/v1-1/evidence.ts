@@ -94,9 +94,10 @@ export function abridged({ fromMs, finding, rank }: Prospect): Json {
 }
 
 /**
- * Returns the accusation from before the last inspection. Fraud can be switched off during an inspection, so an
- * inspection must not hide an accusation, even one that is reported afterwards for a period that began before it. Until
- * it expires, the accusation can be replaced only by an equal or stronger one.
+ * Returns the accusation (a `lead` or `suspect` finding) from before the last inspection, or `null` if there is none.
+ * Fraud can be switched off during an inspection, so an inspection must not hide an accusation. This includes results
+ * that are reported after the inspection but cover a period that began before it. Until it expires, an accusation can
+ * be replaced only by one whose verdict is at least as severe.
  */
 function earlierFinding(evidence: Judged, timeMs: number): EarlierFinding | null {
   const { inspection, earlier, results, rules } = evidence

@@ -28,9 +28,9 @@ export function lnSumMilli(terms: readonly number[]): number {
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
 /**
- * Returns one result's evidence, ln(0.1 + 0.9 e), where e is the mean likelihood ratio of the tested shortages against
- * a shortage at the margin. At an honest station, the odds have an expectation of at most 1. They are never below 0.1,
- * so no single organization can clear a station.
+ * Returns one result's evidence as the logarithm of the odds 0.1 + 0.9 L, in thousandths. L is the mean likelihood
+ * ratio of the tested shortages against a shortage at the margin. At an honest station, the odds have an expectation of
+ * at most 1. They are never below 0.1, so no single organization can clear a station.
  */
 export function evidenceOf(result: Pick<ReportedResult, 'deviationPpm' | 'uncertaintyPpm'>, marginPpm: number): number {
   const uncertaintyPpm = Math.max(result.uncertaintyPpm, divide(marginPpm, 2))

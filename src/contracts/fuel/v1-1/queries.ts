@@ -49,12 +49,12 @@ export interface Judge {
 }
 
 /**
- * Stations that one ranking query judges.
+ * Number of stations whose verdicts one ranking query computes. It is checked after each page of the index.
  * @limit stations: The ranking has `complete: false`.
  */
 const JUDGED_STATIONS_MAX = 1_000
 /**
- * Surveyed stations that one ranking searches when filtering by place.
+ * Number of surveyed stations that one ranking query scans when filtering by place.
  * @limit stations: The ranking has `complete: false`.
  */
 const SEARCHED_STATIONS_MAX = 50_000
@@ -88,8 +88,8 @@ interface Search {
 export const folded = (text: string): string => text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
 
 /**
- * Finds the `limit` most urgent stations. It scans in order of each station's best possible rank, and stops as soon as
- * no remaining station can make the list.
+ * Finds the `limit` most urgent stations. It scans in order of each station's best possible rank, and stops once no
+ * remaining station can make the list. If it reaches a scan limit first, the result has `complete: false`.
  */
 async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: Search, { rankAt, folded }: Judge) {
   const found = new Map<string, { readonly key: string; readonly evidence: StationEvidence }>()

@@ -66,13 +66,17 @@ export type SurveyResult = Omit<ReportedResult, 'station'> & {
   /** When the result stops counting. */
   readonly untilMs: TimeMs
   /**
-   * Set if another organization reported the same figures. This field then holds the result's evidence, and
-   * `evidenceMilli` is 0. Since 1.2.0.
+   * Set if this result does not count because it duplicates another organization's figures. This field then holds the
+   * result's evidence, and `evidenceMilli` is 0. Among identical results, the one that counts has no such field. Since
+   * 1.2.0.
    */
   readonly copyMilli?: number
 }
 
-/** `suspect` if several organizations' levels or counters show a shortage, or `lead` if only weaker evidence does. */
+/**
+ * The verdict on a station. It is `suspect` if several organizations' tank levels or fuel consumption counters show a
+ * shortage, and `lead` if the evidence for a shortage is weaker, such as odometer results or a single accuser.
+ */
 export type StationVerdict = 'suspect' | 'lead' | 'inconclusive'
 
 /** What the results for one product say about a station. */
@@ -93,7 +97,10 @@ export type StationFinding = {
   readonly organizations: number
   readonly vehicles: number
   readonly refuels: number
-  /** The earliest expiry time among the results behind this finding. */
+  /**
+   * The earliest expiry time among the results behind this finding. Since 1.2.0, a finding from before an inspection or
+   * a change of owner instead lasts until enough of its results have expired to weaken the verdict.
+   */
   readonly untilMs: TimeMs
   /** The first and last month that the results behind this finding cover. Since 1.2.0. */
   readonly from?: string
@@ -144,7 +151,7 @@ export type StationEvidence = {
   readonly rank: string | null
   /** When the register last listed a new owner. Since 1.2.0. */
   readonly soldMs?: TimeMs
-  /** The most recent former owner, or an earlier one with stronger evidence against them. Since 1.2.0. */
+  /** The most recent former owner, or an earlier one if the verdict against them was more severe. Since 1.2.0. */
   readonly former?: FormerOwner
   /** Set if the station has changed hands but has never been surveyed or inspected. Since 1.2.0. */
   readonly isUnsurveyed?: true

@@ -141,8 +141,8 @@ export class Dossier {
   }
 
   /**
-   * Records a change of owner, and attributes all results to the former owner. If the owner before that one has a
-   * stronger accusation, that accusation is kept instead.
+   * Records a change of owner, and attributes all results to the outgoing owner. Only one former owner is stored, so if
+   * the verdict against the stored one is more severe, that owner is kept and the outgoing owner's results are dropped.
    */
   sell({ name, address, taxId }: StationListing): void {
     const { timeMs } = this.#ctx
@@ -208,8 +208,8 @@ export class Dossier {
   #judgedAgain(): StationEvidence {
     const { results, earlier, former, inspection: last } = this.#evidence
     const finding = this.#accusation(this.#past.earlier, earlier?.finding)
-    // An accusation stays attached to the first inspection that interrupted or followed its period, even after later
-    // inspections.
+    // Keep an accusation attached to its original inspection as long as the accusation's last month had begun by the
+    // time of that inspection. If newer results extend it beyond that, attach it to the latest inspection.
     const isSame = (it: TimeMs): boolean => finding?.to === undefined || startMsOf(finding.to) <= it
     const inspection = earlier !== null && isSame(earlier.inspection.at.timeMs) ? earlier.inspection : last
     return {

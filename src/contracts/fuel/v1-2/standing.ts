@@ -44,8 +44,9 @@ export const isThinner = (result: Compared, other: Compared, { marginsPpm }: Sur
   4 * blindPpm(result, marginsPpm) > 5 * blindPpm(other, marginsPpm)
 
 /**
- * Returns `counts` if a result replaces the organization's current one, and otherwise the reason why it does not count.
- * @param replace allows a less precise result to replace one that ends in the same month
+ * Returns `counts` if a result becomes the organization's current one, and otherwise the reason why it does not count.
+ * @param current the organization's existing result for the same station and product, if any
+ * @param replace allows a much less precise result to replace one that ends in the same month
  */
 export function standingBeside(
   result: Compared,

@@ -16,7 +16,7 @@ import {
 } from '../records.js'
 
 /**
- * Changes in one proposal.
+ * Number of changes per proposal.
  * @limit changes: `runtime/invalid-arguments`
  */
 export const CHANGES_MAX = 8
@@ -26,24 +26,25 @@ export const CHANGES_MAX = 8
  */
 export const OPEN_PROPOSALS_PER_ORGANIZATION_MAX = 4
 /**
- * Open proposals from all organizations without a replica, so that they cannot crowd out the voters.
+ * Total number of open proposals from organizations that operate no replica. The limit keeps them from crowding out the
+ * voters.
  * @limit proposals: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_OF_OTHERS_MAX = 16
 /**
- * Replicas that one organization's open proposals would add or rekey.
+ * Number of replicas that one organization's open proposals may add or rekey.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_PER_ORGANIZATION_MAX = 8
 /**
- * Replicas that all open proposals would add or rekey.
+ * Number of replicas that all open proposals together may add or rekey.
  *
  * Their records must fit in a single state value.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_MAX = 96
 /**
- * Time a proposal stays open.
+ * Longest time for which a proposal can stay open.
  * @limit ms: `governance/bad-expiry`
  */
 export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
@@ -90,7 +91,8 @@ export const proposeWith = <const More extends LaterRefusal = never>(
         return { kind, replica: { id: replicas - 1, ...replica } }
       })
       const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
-      // The cast is safe: a `LaterRefusal` arises only from changes whose version also lists it in `more`.
+      // The cast is safe: a contract version that accepts changes which can cause a `LaterRefusal` also declares that
+      // refusal in `more`.
       if (problem !== undefined) return ctx.refuse(problem.code as ChangeRefusal, problem.detail)
       const id = known.proposals
       const proposed = { height: ctx.height, timeMs: ctx.timeMs }

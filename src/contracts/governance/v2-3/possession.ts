@@ -25,8 +25,8 @@ export function isSignedBy({ crypto }: MethodContext, admin: NewAdmin, statement
 }
 
 /**
- * Retires the member under whom the key is already enrolled, if any. Otherwise an admin of that member's organization
- * could later retire the member, and with it the key.
+ * Retires the member under whom the key is already enrolled, if any, so that the key can be given to a new admin. If
+ * that member stayed active, its organization could later retire it, which would also retire the new admin's key.
  */
 export function releaseKey(ctx: MethodContext, publicKey: string): void {
   const identity = ctx.writable('identity')

@@ -11,7 +11,7 @@ import { type Deployment, deployedNow, deployments, inForceAt } from './records.
 type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 
 /**
- * Approved deployments and retirements under one contract name.
+ * Number of approved deployments and retirements under one contract name. A retirement is allowed even at the limit.
  * @limit versions: `governance/bad-deployment`
  */
 const DEPLOYMENTS_MAX = 128

@@ -17,7 +17,7 @@ import { type Takeover, takeovers } from './records.js'
 type TakeoverChange = Extract<Change, { readonly kind: 'replace-admin' | 'keep-admins' }>
 
 /**
- * Organizations waiting for a new admin at once.
+ * Number of organizations that can be waiting for a new admin at the same time.
  * @limit organizations: `governance/bad-takeover`
  */
 const TAKEOVERS_MAX = 32

@@ -22,7 +22,8 @@ export const changes = {
 } satisfies ContractChanges
 
 /**
- * Adds votes to admit observers and to set a daily budget. A takeover clears the organization's open proposals and
- * votes, and cannot be pending together with a switch back to an older version, which could not complete it.
+ * Adds votes to admit observers and to limit the bytes that each organization adds to the ledger per day. A takeover
+ * now clears the organization's open proposals and votes. A takeover and a switch back to an older governance version
+ * cannot be pending at the same time, because the older version could not complete the takeover safely.
  */
 export const governance25 = nextVersion(governance24, changes)

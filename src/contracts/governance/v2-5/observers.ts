@@ -9,7 +9,7 @@ import { disconnected, type ObserverChange, type ObserverRecord, observerChangeO
 import { runsOlder } from './way-back.js'
 
 /**
- * Observers in a network.
+ * Number of observers per network.
  * @limit observers: `governance/bad-parameters`
  */
 export const OBSERVERS_MAX = 64

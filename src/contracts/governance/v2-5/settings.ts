@@ -1,7 +1,7 @@
 import { object, Type } from '../../engine/type.js'
 
 /**
- * Smallest daily budget that a vote can set.
+ * Smallest daily budget that a vote can set, apart from 0 for no limit.
  *
  * It is large enough for the largest transaction.
  * @limit bytes: `governance/bad-parameters`

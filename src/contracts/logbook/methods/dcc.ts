@@ -17,12 +17,12 @@ import {
  */
 export const DCC_ITEMS_MAX = 1_000
 /**
- * Identifications per item.
+ * Number of identifications, such as serial numbers, per calibrated item.
  * @limit identifications: `runtime/invalid-arguments`
  */
 export const DCC_IDENTIFICATIONS_MAX = 16
 /**
- * Length of a name in a certificate.
+ * Length of a name or an identification value in a certificate.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const DCC_TEXT_LENGTH_MAX = 512
@@ -34,7 +34,7 @@ export const DCC_TEXT_LENGTH_MAX = 512
  */
 export const DCC_IDENTIFIER_BYTES_MAX = 400
 /**
- * Revoked files per identifier.
+ * Number of times that a revoked certificate file can be replaced under the same identifier.
  * @limit files: `logbook/dcc-replaced-too-often`
  */
 export const DCC_REPLACED_MAX = 32
@@ -128,7 +128,8 @@ export const registerDcc = defineMethod({
 })
 
 /**
- * Returns the earlier files registered under an identifier. Refuses the call unless the latest one has been revoked.
+ * Returns the files that the caller's organization has already registered under an identifier, if any. Refuses the call
+ * if the latest one has not been revoked, or if the file has been replaced too often.
  */
 function replacedFiles(
   ctx: MethodContext<'logbook/dcc-exists' | 'logbook/dcc-replaced-too-often'>,

@@ -27,7 +27,7 @@ export const REFERENCES_MAX = 16
  */
 export const QUANTITIES_MAX = 16
 /**
- * Length of a listed entry's subject.
+ * Length of the subject of an entry written with `record`.
  *
  * At up to four bytes per character, it fits in a state key.
  * @limit characters: `runtime/invalid-arguments`

@@ -122,9 +122,9 @@ interface Computer {
 }
 
 /**
- * Computes a result and appends it to the system's log. An attempt with a version that is not allowed succeeds with the
- * outcome `refused-version` instead of being refused. A refused transaction changes nothing, so the attempt would be
- * missing from the log, which WELMEC 7.2 (extension D) does not permit.
+ * Computes a result and appends it to the system's log. If the version is not allowed, the transaction still succeeds,
+ * with the outcome `refused-version`. Refusing the transaction would leave no trace of the attempt in the log, and
+ * WELMEC 7.2 (extension D) requires one.
  * @param more extra fields for the result and the event of a successful measurement
  */
 export function logMeasurement<M extends { readonly [key: string]: Json }>(
