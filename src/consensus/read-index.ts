@@ -15,8 +15,8 @@ export function readIndexOf(state: CoreState): Height | undefined {
   let index = heights.executedFinal
   for (const { height, ownAccept } of instances.values()) {
     if (ownAccept === undefined || height <= index) continue
-    // Ignore an old ACCEPT if the SYNC proves that its height was not decided (rule R7). In an idle network, a read
-    // would wait for that height forever.
+    // Ignore an old ACCEPT if the SYNC proves that its height was not decided (rule R7). Otherwise, a read in an idle
+    // network would wait for that height forever.
     const isVoid = regency.phase === 'normal' && ownAccept.regency < regency.number && height > regency.binding.top
     if (!isVoid) index = height
   }

@@ -16,8 +16,9 @@ import { logRegency } from './write.js'
 const STOP_RESENDS = 4
 const FRESH_PERIODS = 3
 /**
- * A replica that lost its disk may need a new regency before it can vote, and its peers grant it one (rule T2). A grant
- * lasts for `GRANTED_MS`, and each replica gets at most one per `GRANT_AGAIN_MS`.
+ * A replica that lost its disk may need a new regency before it can vote, so its peers join its request even though it
+ * is the only one (rule T2). Such a "grant" lasts for `GRANTED_MS`, and each replica gets at most one per
+ * `GRANT_AGAIN_MS`.
  */
 const GRANTED_MS = 5_000
 const GRANT_AGAIN_MS = 60_000
@@ -85,8 +86,9 @@ function freshStops(state: CoreState): readonly Signed<Stop>[] {
 }
 
 /**
- * Returns the regency whose request this replica should join, or 0. That is the highest one that f + 1 members request,
- * or the next one if the current regency cannot continue (rule D4).
+ * Returns the regency whose request this replica should join, or 0. That is the highest one that f + 1 members request.
+ * It is at least the next one if the current regency cannot continue (rule D4), or if a single replica's request has
+ * been granted (see `grant`).
  */
 function joinable(state: CoreState): Regency {
   const { quorum } = state
@@ -176,7 +178,8 @@ export function enterRegency(state: CoreState, regency: Regency, stops: readonly
   requests.request(undefined)
   state.watch.beginRegency(isTooSlow(state), isLeaderOffline(state))
   state.proposer.beginRegency(heights.final)
-  // Keep the outgoing regency's proposals. The SYNC may bind them, and they would then have to be fetched again.
+  // Forget only the proposals from before the outgoing regency. The SYNC may bind the outgoing regency's values, which
+  // would otherwise have to be fetched again.
   for (const instance of state.instances.values()) instance.forgetProposals(state.regency.number)
   state.regency.enter(regency, stops, heights.final, state.time.patienceMs)
   return { kind: 'regency-installed', regency, leader: leader(state), ...(cause === undefined ? {} : { cause }) }

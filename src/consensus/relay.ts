@@ -46,8 +46,8 @@ export function relayTargets({ links }: CoreState, source: ReplicaId): readonly 
 }
 
 /**
- * Forwards a message to the peers that asked for its sender to be relayed. Callers pass only messages seen for the
- * first time, so the sender cannot flood a peer through the relay.
+ * Forwards a message from the current regency to the peers that asked for its sender to be relayed. Callers pass only
+ * messages seen for the first time, so the sender cannot flood a peer through the relay.
  */
 export function relay(state: CoreState, message: Signed<Message>, out: Effect[]): void {
   const to = relayTargets(state, message.sender)

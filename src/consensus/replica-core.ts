@@ -96,7 +96,10 @@ export class ReplicaCore {
     return undefined
   }
 
-  /** Returns whether an open instance refers to the value. Other values are rejected. */
+  /**
+   * Returns whether an open instance, or a lock in a STOPDATA that this replica has received as leader, refers to the
+   * value. Other values are rejected.
+   */
   namesValue(digest: Digest): boolean {
     const state = this.#state
     if (wantedLocks(state).some((lock) => lock.digest === digest)) return true

@@ -1,7 +1,7 @@
 import { abstentionOf } from './abstention.js'
 import type { CoreState } from './state/index.js'
 
-/** Time without work or a new final block after which a replica counts as idle, in ms. */
+/** Time without a new final block after which a replica with no pending work counts as idle, in ms. */
 const REST_AFTER_MS = 5_000
 /** Minimum tick and status intervals while idle, in ms. */
 const REST_TICK_MS = 200

@@ -94,8 +94,8 @@ const acceptsOf = (instances: Instances): ReadonlyMap<Height, OwnAccept> =>
 
 /**
  * Builds the clean-shutdown record, which lists the messages that were sent in this regency without being logged.
- * Returns `undefined` for a replica that is barred after a crash, because the record would wrongly let it vote at the
- * next startup.
+ * Returns `undefined` for a replica that may not vote, such as one that is barred after a crash, because the record
+ * could wrongly let it vote at the next startup.
  */
 export function markOf(state: CoreState): Mark | undefined {
   const abstention = abstentionOf(state)

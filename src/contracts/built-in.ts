@@ -88,7 +88,8 @@ export function runtimeWith(options: RuntimeOptions, deployed: DeployedCode): Ru
 
 /**
  * Expands each built-in contract to all its versions, because an embedding program cannot list the versions that later
- * releases add. If the program defines a version itself, it replaces a later built-in version with the same number.
+ * releases add. If the program defines its own upgrade of a built-in contract, that takes precedence over a built-in
+ * upgrade with the same version number.
  */
 function withAllVersions(chosen: readonly Contract[]): readonly Contract[] {
   const isBuiltIn = (contract: Contract): boolean => BUILT_IN_CONTRACTS.includes(contract)

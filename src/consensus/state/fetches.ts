@@ -80,7 +80,8 @@ export class Fetches {
   }
 
   /**
-   * Returns when the batch was first found missing, provided that `first` was asked first and `other` was asked later.
+   * Returns when the batch was first found missing, if the peer `first` was asked for it before anyone else and the
+   * peer `other` was asked afterwards. Otherwise returns `undefined`.
    */
   askedBeforeMs(batch: Digest, first: ReplicaId, other: ReplicaId): number | undefined {
     const search = this.#searches.get(batch)

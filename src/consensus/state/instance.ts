@@ -101,8 +101,10 @@ export class OpenInstance {
 
   /**
    * Drops the proposals from regencies before `below`. A value is kept only if a remaining proposal, one of this
-   * replica's votes, the lock, the certificate or an execution refers to it. In an idle network these instances stay
-   * open, so a leader could otherwise pin more batches in memory each time it leads.
+   * replica's votes, the lock, the certificate or an execution refers to it.
+   *
+   * In an idle network, an instance can stay open across many regencies. Without this clean-up, a faulty leader could
+   * pin more batches in memory each time it leads.
    */
   forgetProposals(below: Regency): void {
     const { proposals, values, ownWrite, lock, ownAccept, certificate, executed, executing } = this

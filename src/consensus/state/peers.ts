@@ -4,7 +4,10 @@ import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/in
 import type { CoreOptions } from '../interface.js'
 import { quorumOf } from '../quorum.js'
 
-/** A height or regency for which a member lacks the proof (`subject`), and the current retry round for sending it. */
+/**
+ * Retry state for sending a proof to a member that lacks it. `subject` is the height or regency to be proven, and
+ * `round` counts the retries.
+ */
 interface Need {
   readonly subject: number
   readonly round: number

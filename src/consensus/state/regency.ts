@@ -43,7 +43,7 @@ export class CurrentRegency {
   phase: Phase
   /** When the current phase began, on the patience clock. */
   phaseSinceMs = 0
-  /** Whether this regency has been recorded in the write-ahead log. */
+  /** Whether this regency has been recorded in the write-ahead log since this process started. */
   isLogged = false
   /** The previous run's clean-shutdown record. It is kept until this run logs a regency (rule D4). */
   mark: Mark | undefined

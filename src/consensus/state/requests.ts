@@ -26,7 +26,7 @@ const isLater = (a: Stop, b: Stop): boolean => a.start > b.start || (a.start ===
 export class Requests {
   /** This replica's current request, if any. */
   own: RegencyRequest | undefined
-  /** Highest regency that this replica has ever requested. It is persisted in the log. */
+  /** Highest regency that this replica has requested in this view. It is persisted in the log. */
   highest: Regency
   /** Whether this replica has resigned as leader ahead of a graceful shutdown (rule D4). */
   resigns = false

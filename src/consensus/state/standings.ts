@@ -1,8 +1,8 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Number of strikes at which a lane loses its standing. A batch that peers had to fetch adds a strike, and a proposed
- * batch that arrived without such fetches removes one.
+ * Number of strikes at which a lane loses its standing. A proposed batch adds a strike if more than f peers had to
+ * fetch it, and removes one otherwise.
  */
 const STRIKES_MAX = 3
 /** Duration of a lane's first loss of standing, in ms. */

@@ -25,8 +25,8 @@ export interface Duty {
  */
 export class LeaderWatch {
   /**
-   * When the wait for the next proposal began. `finish` records when the wait for the lowest open height to become
-   * final began.
+   * `turnSinceMs` is when this replica started waiting for the next proposal. `finish` holds the lowest proposed height
+   * that is not final, and when it started waiting for that height.
    */
   turnSinceMs: number | undefined
   finish: { readonly height: Height; readonly sinceMs: number } | undefined
@@ -44,7 +44,7 @@ export class LeaderWatch {
   paceScale = 1
   /** Multiplier for the timeouts. It doubles with each failed regency, and halves with every final height. */
   timeoutScale = 1
-  /** Whether a height became final in the current regency. */
+  /** Whether a height became final in the current regency. This is assumed for the regency in which the core starts. */
   hasServed = true
   /** Members that have sent a status since the end of the last regency that finalized a block. */
   readonly heard = new Set<ReplicaId>()

@@ -20,17 +20,17 @@ import { ENGINE } from '../sandbox/engine.js'
  */
 
 /**
- * Size of a code file, which consists of printable ASCII, tabs and line feeds.
+ * Maximum size of a code file. It may contain only printable ASCII, tabs and line feeds.
  * @limit bytes: `code/invalid`
  */
 export const CODE_LENGTH_MAX = 256 * 1024
 /**
- * Size of the declaration at the top of a code file.
+ * Maximum size of the declaration at the top of a code file.
  * @limit bytes: `code/invalid`
  */
 const DECLARATION_LENGTH_MAX = 65_536
 /**
- * Cost of a deployed method. Each unit buys 10,000 fuel.
+ * Maximum cost that a deployed method may declare. Each cost unit gives it 10,000 fuel.
  * @limit cost units: `code/invalid`
  */
 export const DEPLOYED_COST_MAX = 500

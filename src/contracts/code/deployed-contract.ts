@@ -23,14 +23,14 @@ import { hostOf, keyIn, sortedMembers } from './host.js'
 /** Wraps a code file as a contract whose handlers run in the sandbox. The engine treats it like any other contract. */
 
 /**
- * Number of deployed contracts in effect at the same time.
+ * Maximum number of deployed contracts in effect at the same time.
  *
- * All of them stay loaded, in at most 3 MiB each.
+ * All of them stay loaded, and each takes at most 3 MiB.
  * @limit contracts: `governance/bad-deployment`
  */
 export const DEPLOYED_MAX = 32
 /**
- * Fuel for a deployed contract's query or `genesis` function.
+ * Fuel limit for one run of a deployed contract's query or `genesis` function.
  * @limit fuel: `runtime/contract-fault`
  */
 const QUERY_FUEL = 5_000_000
@@ -92,7 +92,8 @@ function resultOf(
   machine.end()
   if (kind === 'done') return first as Json
   const detail = textIn(kind === 'invalid' ? first : second, 'the detail of a refusal', DETAIL_LENGTH_MAX)
-  // `genesis` has no context and no receipt, so a refusal from it would escape block execution and halt the replica.
+  // Throw a refusal only if there is a context. The `genesis` function has neither a context nor a receipt, so a
+  // refusal from it would escape block execution and halt the replica.
   if (kind === 'invalid' && ctx !== undefined) throw new Refusal('runtime/invalid-arguments', detail)
   if (kind === 'refused') ctx?.refuse(textIn(first, 'the code of a refusal', DETAIL_LENGTH_MAX), detail)
   throw new ContractMistake('it gave the host an unknown answer')

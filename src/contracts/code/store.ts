@@ -22,7 +22,7 @@ export const PART_LENGTH = 20_000
 /** Number of parts needed for the largest allowed code file. */
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
- * Unapproved code files per organization and contract.
+ * Maximum number of unapproved code files that an organization may have in each contract.
  * @limit files: The next upload removes the oldest one.
  */
 const UNAPPROVED_MAX = 4

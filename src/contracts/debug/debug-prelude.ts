@@ -1,10 +1,10 @@
 /**
- * Number of lines that `console` prints in one run.
+ * Maximum number of lines that `console` prints in one sandboxed run.
  * @limit lines: The rest is omitted, and a final line says so.
  */
 const LOG_LINES_MAX = 1_000
 /**
- * Length of the text that one `console.log` call prints in the sandbox.
+ * Maximum length of the text that one `console.log` call prints in the sandbox.
  * @limit characters: The rest is truncated.
  */
 const LOG_LENGTH_MAX = 4_000

@@ -25,7 +25,7 @@ export function parseSourceMap(text: string): SourceMap | undefined {
 
 /** A stack frame in a code file. Lines and columns start at 1. */
 export interface Frame {
-  /** The function's name. Empty at the top level of a script. */
+  /** The function's name. Empty for an anonymous function, and at the top level of a script. */
   readonly name: string
   readonly line: number
   readonly column: number

@@ -22,7 +22,7 @@ export const PublicKey = {
 }
 
 /**
- * Entries per page of a list.
+ * Maximum number of entries per page of a list query.
  * @limit entries: Request the next page.
  */
 export const PAGE_MAX = 100

@@ -6,7 +6,7 @@ import { numberProblem } from './canonical.js'
 import { shown } from './schema.js'
 
 /**
- * Nesting depth of call arguments.
+ * Maximum nesting depth of call arguments.
  * @limit levels: `runtime/invalid-arguments`
  */
 export const ARGS_DEPTH_MAX = 8

@@ -71,8 +71,8 @@ export class BlockExecutor {
   readonly #options: Options
   readonly #parts: Parts
   /**
-   * The initial state of each version whose contract can be added by vote. It is computed up front, so that a faulty
-   * `genesis` is detected at startup.
+   * The initial state of each version that can be added by vote and sets `genesisWhenAdded`. It is computed up front,
+   * so that a faulty `genesis` is detected at startup.
    */
   readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
   /**

@@ -6,17 +6,17 @@ import type { Json, StateView } from './contract.js'
 import { ContractMistake } from './mistakes.js'
 
 /**
- * Size of a state key in UTF-8, including the contract name.
+ * Maximum size of a state key in UTF-8, including the contract name.
  * @limit bytes: `runtime/contract-fault`
  */
 export const STATE_KEY_BYTES_MAX = 512
 /**
- * Length of a state value, as canonical JSON.
+ * Maximum length of a state value, as canonical JSON.
  * @limit characters: `runtime/contract-fault`
  */
 export const STATE_VALUE_LENGTH_MAX = 65_536
 /**
- * Keys changed per transaction.
+ * Maximum number of state keys that one transaction may change.
  * @limit keys: `runtime/contract-fault`
  */
 export const STATE_CHANGES_MAX = 256

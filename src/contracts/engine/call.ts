@@ -21,17 +21,17 @@ import { type InForce, type Settings, settingsOf } from './settings.js'
 import { inputText, type PreparedCall, runTask } from './task.js'
 
 /**
- * Events per transaction.
+ * Maximum number of events that one transaction may emit.
  * @limit events: `runtime/contract-fault`
  */
 export const EVENTS_MAX = 64
 /**
- * Length of a result or event, as canonical JSON.
+ * Maximum length of a result or event, as canonical JSON.
  * @limit characters: `runtime/contract-fault`
  */
 export const OUTPUT_LENGTH_MAX = 65_536
 /**
- * Length of a refusal's message.
+ * Maximum length of a refusal's message.
  * @limit characters: The rest is truncated.
  */
 export const DETAIL_LENGTH_MAX = 512

@@ -7,7 +7,7 @@ import type { Json } from './contract.js'
  */
 
 /**
- * Nesting depth of a state value, result or event.
+ * Maximum nesting depth of a state value, result or event.
  * @limit levels: `runtime/contract-fault`
  */
 export const JSON_DEPTH_MAX = 32

@@ -301,8 +301,8 @@ export interface Contract<R extends string = string> {
   /** Other contracts whose state this contract may read. */
   readonly reads: readonly string[]
   /**
-   * Other contracts whose state this contract may write. Only `governance` sets this field, to admit and expel
-   * organizations.
+   * Other contracts whose state this contract may write. Among the built-in contracts, only `governance` sets this
+   * field, to apply votes on organizations to the state of `identity`.
    */
   readonly writes?: readonly string[]
   /** A description of each event, keyed by name (`<contract>/<what-happened>`). */

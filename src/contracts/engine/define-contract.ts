@@ -65,8 +65,8 @@ export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contrac
 }
 
 /**
- * Rejects fields that the type `D` does not have in each method or query of `C`. Otherwise a typo such as `role` for
- * `roles` would compile, and would let anyone call the method.
+ * Makes it a compile error for a method or query in `C` to have a field that the type `D` lacks. Otherwise a typo such
+ * as `role` for `roles` would compile, and would let anyone call the method.
  */
 type OnlyFieldsOf<D, C> = {
   readonly [K in keyof C]: { readonly [F in keyof C[K]]: F extends keyof D ? unknown : never }

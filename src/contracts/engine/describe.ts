@@ -101,7 +101,7 @@ function refusalMeaning(code: string, refusal: RefusalEntry | undefined): readon
   return refusal === undefined ? [] : [{ code, text: `${refusal.title}.`, remedy: refusal.remedy }]
 }
 
-/** Describes all refusals of a list. */
+/** Converts a map of refusals to a list of their codes, meanings and remedies. */
 export const refusalMeanings = (refusals: Refusals): readonly RefusalMeaning[] =>
   Object.entries(refusals).flatMap(([code, refusal]) => refusalMeaning(code, refusal))
 

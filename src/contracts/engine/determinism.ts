@@ -8,8 +8,8 @@ import type { Outcome } from './run-call.js'
  */
 
 /**
- * Number of earlier calls that are run again before a call is repeated. If the contract keeps a variable outside the
- * ledger, those calls change it, and the repeated call then has a different outcome.
+ * Number of recent calls that are replayed between the first and second run of the call being checked. If the contract
+ * keeps a variable outside the ledger, the replayed calls change it, so the two runs have different outcomes.
  */
 const REPEATED_CALLS = 2
 

@@ -1,6 +1,7 @@
 /**
- * Applies a table's `format` to some of an id's parts. A format takes whole ids and declares neither the number nor the
- * types of their parts, so these functions complete an id with placeholders and compare the resulting keys.
+ * Formats partial ids, for listing a table by the leading parts of its ids. A table's `format` accepts only whole ids,
+ * and declares neither the number nor the types of their parts. These functions therefore complete a partial id with
+ * placeholders, and compare the resulting keys.
  */
 
 export type Parts = readonly (string | number)[]
@@ -19,8 +20,8 @@ export function tryFormat(format: Format, id: unknown): string | undefined {
 }
 
 /**
- * Returns the prefix, up to a slash, of the formatted ids that start with `group`. Returns `undefined` if there is
- * none, for example because the format reorders the parts.
+ * Returns the key prefix, ending in a slash, that all ids whose leading parts are `group` have once they are formatted.
+ * Returns `undefined` if there is no such prefix, for example because the format reorders the parts.
  */
 export function formatGroup(format: Format, group: Parts): string | undefined {
   const last = group.at(-1)

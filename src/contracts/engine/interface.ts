@@ -45,7 +45,7 @@ export interface Fault {
   readonly contract: string
   readonly method: string
   readonly error: unknown
-  /** The id of the transaction that failed. Absent for a query. */
+  /** The id of the transaction that failed. Absent for a query or a `genesis` function. */
   readonly transaction?: Digest
 }
 
@@ -87,7 +87,7 @@ export interface RuntimeOptions {
 /** Description of all the contracts in a runtime. */
 export interface Description {
   readonly contracts: readonly ContractDescription[]
-  /** The runtime's own refusals, which any method can produce. */
+  /** The runtime's own refusals, which can occur with any contract. */
   readonly refusals: readonly RefusalMeaning[]
 }
 
@@ -106,7 +106,7 @@ export interface ContractsInForce {
 export interface Runtime {
   /** Hash of the network's initial contract set. */
   readonly contractSetHash: Digest
-  /** Every contract version that this runtime can execute. */
+  /** Every installed contract version that this runtime can execute. Deployed contracts are not included. */
   readonly versions: readonly ContractVersion[]
   /**
    * The entries of `versions` that define a `genesis` function, but would start with an empty state if they were added
@@ -175,7 +175,10 @@ export interface Runtime {
   ): Promise<Answer>
   /** Returns the state at height 0, sorted by key. */
   genesisState(): StateChange[]
-  /** Describes every contract, using the given version if there is one, and otherwise the newest. */
+  /**
+   * Describes every installed contract, using the version in `versions` if there is one, and otherwise the newest.
+   * Deployed contracts are included only if they are in `versions`.
+   */
   describe(versions?: readonly ContractVersion[]): Description
   /** Returns a refusal's meaning and remedy, or `undefined` for an unknown code. */
   explain(code: string): RefusalEntry | undefined

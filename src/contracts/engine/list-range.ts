@@ -19,7 +19,8 @@ export const prefixOf = (parts: Parts): string => parts.map((part) => `${part}/`
 const withNumbers = (parts: Parts): Parts => parts.map((part) => (/^(0|[1-9]\d*)$/.test(`${part}`) ? +part : part))
 
 /**
- * Returns the prefix that the formatted ids to list share, and the remainder of the id after which the listing starts.
+ * Converts `within` and `after` to a key range. Returns the formatted prefix of the ids to list, and the formatted
+ * `after` relative to that prefix.
  */
 export async function listRange(
   format: Format,
@@ -58,12 +59,16 @@ export async function listRange(
   return [prefix, rest ?? format(after as never)]
 }
 
-/** Returns whether the format accepts `after` on its own, rather than failing or indexing it like an array of parts. */
+/**
+ * Returns whether `after` can be formatted on its own, without the parts in `group`. It cannot if the format throws, or
+ * if the format expects an array of parts and misreads `after` as one.
+ */
 function formatsAlone(format: Format, group: Parts, after: Id): boolean {
   // Only a string can be a part that the caller has already formatted.
   if (typeof after !== 'string' && group.length > 0) return false
   const alone = tryFormat(format, after)
-  // Indexing a string yields code units, and destructuring it yields code points.
+  // A format that expects an array sees a string as code units if it indexes it, and as code points if it destructures
+  // it. Check for both.
   const misreadings = typeof after === 'string' ? [after.split(''), [...after]] : [[]]
   return alone !== undefined && misreadings.every((parts) => tryFormat(format, parts) !== alone)
 }

@@ -117,7 +117,10 @@ export class Registry {
     return runtime[code] ?? versions.findLast(({ contract }) => code in contract.refusals)?.contract.refusals[code]
   }
 
-  /** Returns the SHA-256 of a contract set's names, versions and method declarations. Descriptions are excluded. */
+  /**
+   * Returns the SHA-256 of a contract set. It covers each installed contract's declaration without its descriptions,
+   * and each deployed contract's name, code hash and engine.
+   */
   hash(suite: CryptoSuite, contracts: readonly Registered[]): Digest {
     const set = contracts.map(({ contract, code, engine }) =>
       engine === undefined ? declarationText(contract) : encodeCanonical({ name: contract.name, code, engine }),

@@ -27,7 +27,8 @@ export function runCall(block: BlockContext, prepared: PreparedCall, transaction
     })
     outcome = { kind: 'done', result, call }
   } catch (error) {
-    // Deployed code validates its own arguments, so it throws a runtime refusal that `ctx.refuse` would not allow.
+    // Treat a `Refusal` from deployed code as a refusal rather than a fault. Such code validates its own arguments, and
+    // the resulting `runtime/invalid-arguments` is thrown directly, because `ctx.refuse` does not allow that code.
     const isOwnCheck = error instanceof Refusal && entry.earlyProblem !== undefined
     outcome = isOwnCheck ? { kind: 'refused', refusal: error } : { kind: 'fault', error }
   }

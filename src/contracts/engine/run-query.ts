@@ -9,7 +9,8 @@ import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } 
 import type { Entry } from './registry.js'
 
 /**
- * Length of a `defineContract` query's result, as canonical JSON. Other queries have the same limit as method results.
+ * Maximum length of a query's result as canonical JSON, for deployed contracts and those from `defineContract`. Other
+ * queries have the same limit as method results.
  * @limit characters: `runtime/answer-too-large`
  */
 const ANSWER_LENGTH_MAX = 1_048_576
@@ -21,7 +22,8 @@ const CANCELLED: Answer = { ok: false, code: 'client/cancelled', detail: 'the ca
 
 /**
  * Runs a query's handler. A cancelled query stops the next time it lists the state.
- * @throws StateUnreadable if a read failed, even if the handler caught the error
+ * @throws StateUnreadable if a read failed, even if the handler caught the error. The exception is `read/overtaken`,
+ * which is returned as a refusal
  */
 export async function runQuery(
   entry: Entry<Query>,

@@ -75,7 +75,8 @@ function bounded(schema: Schema, where: string): void {
     case 'object':
       assert(schema.additionalProperties === false, `${where}: an object needs additionalProperties: false`)
       for (const [name, property] of Object.entries(schema.properties ?? {})) {
-        // TypeBox looks for members with `in`, which also finds inherited ones.
+        // Reject names such as `toString`. TypeBox tests for a property with `in`, so it would find the inherited one
+        // in every object.
         assert(!(name in Object.prototype), `${where}: every object inherits the property ${name}`)
         bounded(property, `${where}.${name}`)
       }

@@ -43,7 +43,7 @@ export class Settings {
 
 /**
  * Returns the approved settings, or else the defaults. Settings approved under an earlier version lack the fields that
- * a later version adds, so those are filled in from the defaults.
+ * a later version adds, so for a version with `follows`, those are filled in from the defaults.
  */
 function completed({ follows, settings }: Contract, voted: Json | undefined): Json | undefined {
   return follows === undefined ? (voted ?? settings?.defaults) : withDefaults(voted, settings?.defaults)

@@ -8,7 +8,10 @@ export class StateGrowth {
    * refused before its handler ran.
    */
   readonly #bytes: (number | undefined)[]
-  /** Keys that were written without being read. Most are new, so looking them up in the ledger would be wasted work. */
+  /**
+   * Keys that were written without being read, so their old size is unknown. Most are new, so the ledger lookup is
+   * deferred to `settle`, which skips it for those.
+   */
   readonly #unread: { readonly key: string; readonly position: number }[] = []
 
   constructor(state: BlockState, transactions: number) {
