@@ -69,8 +69,8 @@ export class VoterForwarder implements Forwarder {
   }
 
   /**
-   * Tries each voter once. Resolves to the failed attempts, or to `undefined` if the transaction is final or no longer
-   * awaited.
+   * Tries the voters in turn, each at most once, and stops early if enough of them confirm a refusal. Resolves to the
+   * failed attempts, or to `undefined` if the transaction is final or no longer awaited.
    */
   async #askInTurn(
     send: (url: string) => Promise<Attempt>,

@@ -25,7 +25,10 @@ export interface FailedForwarding {
   readonly problem: string | undefined
 }
 
-/** Decides what an observer tells its client. It reports a refusal only if no voter can still order the transaction. */
+/**
+ * Decides what an observer tells its client. If a voter might still order the transaction, it reports
+ * `transaction/outcome-unknown` instead of a definite refusal.
+ */
 export function refusalOf({ last, earlier, needed, witnesses, problem }: FailedForwarding): Omit<Refusal, 'kind'> {
   const confirmed = confirmedRefusal(last, needed)
   const { code, message } = confirmed ?? errorOf(last)

@@ -23,7 +23,7 @@ export interface NodeReplica extends ReplicaInterface {
 /** A replica that runs in this process. */
 export interface Node {
   readonly replica: NodeReplica
-  /** The URL of its API, `http://host:port`. */
+  /** The URL of its API: `http://host:port`, or `https://host:port` with TLS. */
   readonly url: string
   /**
    * Returns a typed handle with a function for each of the contract's methods and queries. They run without HTTP.
@@ -55,10 +55,10 @@ export interface Node {
    * Yields each final block exactly once and in order, with its calls' arguments and receipts. It reads past blocks
    * from the ledger, and then waits for new ones. A slow consumer does not hold up the replica.
    *
-   * A block is yielded once it is on disk, at most about 200 ms after its receipts. When the node stops, the iteration
-   * ends normally if the consumer has read every block.
+   * A block is yielded once it is on disk, normally within about 200 ms of its receipts. When the node stops, an
+   * iteration without `to` ends normally if the consumer has read every block.
    * @throws EtalonError if a block cannot be delivered: `block/pruned`, `replica/halted`, `replica/stopping`,
-   *   `ledger/corrupt`
+   * `ledger/corrupt`
    * @example
    * for await (const { height, calls } of node.blocks({ from: 1 })) console.log(height, calls.length)
    */
@@ -129,6 +129,10 @@ export interface NodeOptions {
   }
   /** @deprecated For tests of the protocol. @internal */
   readonly lane?: { readonly gatherMs?: number; readonly batchesInFlightMax?: number; readonly gatheredMax?: number }
-  /** @deprecated For tests of the protocol. The maximum has no effect: the organizations vote on it. @internal */
+  /**
+   * @deprecated For tests of the protocol. `proposalTransactionsMax` has no effect, because the organizations set that
+   * limit by vote.
+   * @internal
+   */
   readonly proposals?: { readonly proposalTransactions?: 512; readonly proposalTransactionsMax?: number }
 }

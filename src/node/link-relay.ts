@@ -6,7 +6,10 @@ import { connect, createServer, type Socket } from 'node:net'
  */
 export interface LinkRelay {
   readonly port: number
-  /** Holds back all data, including on new connections, like an unplugged cable. */
+  /**
+   * Holds back all further data, including on new connections, like an unplugged cable. Data that is already in flight
+   * is still delivered.
+   */
   cut(): void
   /** Ends a `cut`: delivers the data that was held back, and resumes relaying. */
   mend(): void
@@ -94,7 +97,10 @@ export async function startLinkRelay(
   }
 }
 
-/** Copies one direction of a connection. @returns a function that pauses or resumes it, after `isCut` has changed */
+/**
+ * Relays one direction of a connection, with a delay.
+ * @returns a function to call whenever `isCut` changes, which pauses or resumes reading accordingly
+ */
 function pipeLater(from: Socket, to: Socket, delayMs: number, isCut: () => boolean, uplink?: Uplink): () => void {
   const inFlight: { readonly chunk: Buffer; readonly dueMs: number }[] = []
   let inFlightBytes = 0

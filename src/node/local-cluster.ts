@@ -44,7 +44,7 @@ interface Slot extends Place {
 export class LocalCluster {
   readonly folder: string
   readonly genesis: Genesis
-  /** The cluster's observers. Their ids can be passed to any method that takes a replica id. */
+  /** The cluster's observers. Their ids can be passed to the methods that start, stop, signal or isolate a replica. */
   readonly observers: readonly ClusterObserver[]
   /** Called when the process of a running replica ends, with its signal or exit status. @internal */
   onExit: ((replica: ClusterReplica, cause: string) => void) | undefined
@@ -149,7 +149,10 @@ export class LocalCluster {
     return this.#slots.flatMap(({ child, started }) => (child === undefined || started === undefined ? [] : [started]))
   }
 
-  /** Stops a replica's process, with SIGKILL if requested. Resolves once it has exited. */
+  /**
+   * Stops a replica's process, and resolves once it has exited. Uses SIGKILL if requested, or if a graceful shutdown
+   * takes more than 15 s.
+   */
   stopReplica(id: number, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     const { child } = this.#slot(id)
     if (child === undefined) return Promise.resolve()

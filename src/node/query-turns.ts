@@ -2,12 +2,12 @@ import type { Answer } from '../contracts/index.js'
 import type { Counters } from '../protocol/ports.js'
 
 /**
- * Share of a replica's time spent on queries to deployed code.
+ * Maximum share of a replica's time that is spent on queries to deployed code.
  * @limit percent: Further queries wait.
  */
 const TIME_PERCENT_MAX = 20
 /**
- * Pending queries per deployed contract on one replica.
+ * Maximum number of pending queries per deployed contract on one replica.
  * @limit queries: `replica/busy` for that contract only
  */
 const WAITING_MAX = 64

@@ -10,7 +10,7 @@ import { diskOf } from './machine/disk.js'
 /** The minimum time between two restarts to replace damaged tables, in ms. */
 const REPLACEMENT_INTERVAL_MS = 10_000
 /**
- * Automatic restarts per day after a damaged table made writes fail.
+ * Maximum number of automatic restarts in 24 hours after a damaged table made writes fail.
  * @limit restarts: `ledger/write-failed`
  */
 const FAILED_COMPACTIONS_MAX = 5

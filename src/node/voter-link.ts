@@ -13,7 +13,7 @@ import { FORWARDED_HEADER } from './api/modules.js'
 import { reportedProblem } from './api/problems.js'
 
 /**
- * Transactions that an observer has in flight to one voter over HTTP, where each needs a connection.
+ * Maximum number of transactions that an observer has in flight to one voter over HTTP, where each needs a connection.
  * @limit transactions: The voter counts as busy.
  */
 export const FORWARDED_REQUESTS_MAX = 64

@@ -9,14 +9,14 @@ import { fetchFromVoter } from './voter-fetch.js'
 
 /**
  * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`.
- * @limit ms: An idle observer reports an unreachable voter this much later.
+ * @limit ms: An idle observer may take about this long to notice that a voter is unreachable.
  */
 export const VOTER_CHECK_MS = 10_000
 /** The check interval while a voter is unreachable, in ms. */
 const RECHECK_MS = 2_000
 const CHECK_TIMEOUT_MS = 5_000
 /**
- * A voter's response to an observer's periodic check.
+ * Maximum size of a voter's response to an observer's periodic check.
  * @limit bytes: The voter counts as unreachable.
  */
 const CHECK_BYTES_MAX = MIB

@@ -2,10 +2,11 @@ import type { Clock } from '../protocol/ports.js'
 import type { TransportLimits } from './limits.js'
 
 /**
- * Returns how long to wait after this many consecutive failures. The delay doubles from `backoffMsMin` up to
- * `backoffMsMax`. Its upper half is random, so that replicas that lost each other at the same moment do not retry in
- * lockstep.
+ * Returns the delay before the next attempt. Its upper bound is `backoffMsMin * 2 ** failures`, capped at
+ * `backoffMsMax`. The actual delay is a random 50 to 100 % of that bound, so that replicas that lost each other at the
+ * same moment do not retry in lockstep.
  *
+ * @param failures the number of consecutive failures before the latest one
  * @param random uniform in [0, 1)
  */
 export function backoffMs(limits: TransportLimits, failures: number, random: number): number {

@@ -1,7 +1,10 @@
 /** A frame on a stream is its length, a big-endian u32, followed by that many bytes. */
 export const FRAME_HEADER_BYTES = 4
 
-/** Initial buffer for a frame that arrives in parts. It grows as bytes arrive. */
+/**
+ * Minimum size of the buffer that reassembles a frame from several chunks, unless the frame itself is smaller. The
+ * buffer grows as more bytes arrive.
+ */
 const ASSEMBLY_BYTES_MIN = 256 * 1024
 
 export function writeFrameHeader(target: Uint8Array, offset: number, length: number): void {
@@ -18,7 +21,8 @@ export function writeFrameHeader(target: Uint8Array, offset: number, length: num
  * A frame that lies within one chunk is returned without copying, and keeps that chunk's memory alive. Callers that
  * hold on to small frames must copy them.
  *
- * Invariant: memory use is bounded by the bytes pushed. An announced length alone allocates nothing.
+ * Invariant: beyond an initial `ASSEMBLY_BYTES_MIN`, memory use is proportional to the bytes pushed. An announced
+ * length alone allocates nothing.
  */
 export class FrameDecoder {
   readonly #frameBytesMax: number

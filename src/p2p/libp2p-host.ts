@@ -202,7 +202,10 @@ export function listenError(cause: unknown, listen: readonly string[]): EtalonEr
   )
 }
 
-/** libp2p logs every frame, which costs time even when unused. Only its errors are passed on, at debug level. */
+/**
+ * Creates a libp2p logger that passes on only errors, at debug level. Everything else is disabled, because libp2p logs
+ * every frame, which costs time even if the output is discarded.
+ */
 function silentExceptErrors(logger: Logger): ComponentLogger {
   const silent = (): void => {}
   const forComponent = (component: string): Libp2pLogger =>

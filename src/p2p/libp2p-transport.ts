@@ -68,7 +68,10 @@ export interface Libp2pTransport extends Transport {
   setPeers(peers: readonly HintedPeer[]): void
   /** How this replica sends to a peer, if it is connected. */
   routeTo(peer: ReplicaId): Route | undefined
-  /** Returns the open connections. For an outbound connection, `dialled` is the address that was dialled. */
+  /**
+   * Returns the open connections, except inbound ones on which the peer has not opened a traffic stream. For an
+   * outbound connection, `dialled` is the address that was dialled.
+   */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
   /** Returns the peers at whose address some host responds, but fails to authenticate with the peer's key. */
   mistaken(): readonly ReplicaId[]
@@ -76,8 +79,8 @@ export interface Libp2pTransport extends Transport {
 
 /**
  * The transport of a replica: libp2p over TCP or WebSocket, encrypted with TLS 1.3 or Noise, and multiplexed (see
- * muxer/). Two replicas share two connections. Each replica dials one of them and writes one stream per traffic class
- * on it.
+ * muxer/). Two replicas normally share two connections. Each replica dials one of them and writes one stream per
+ * traffic class on it. A replica that cannot dial its peer writes on the peer's connection instead.
  *
  * `start` throws EtalonError `p2p/port-in-use` or `p2p/cannot-listen`. A transport cannot be restarted after `stop`.
  * `counters()` returns the names in TRANSPORT_COUNTERS.
@@ -117,7 +120,9 @@ class HostTransport implements Libp2pTransport {
   /** Open connections, with the replica that each was admitted as. */
   readonly #connections = new Map<Connection, ReplicaId>()
   readonly #transferReaders = new Map<ReplicaId, FrameReader>()
-  /** Connections on which the peer has opened a stream. */
+  /**
+   * Inbound connections on which the peer has opened a traffic stream. Pings and requests for view links do not count.
+   */
   readonly #used = new WeakSet<Connection>()
   /**
    * Time until which each peer is banned, on the clock of `performance.now()`. A peer is banned for a framing error, an
@@ -176,8 +181,8 @@ class HostTransport implements Libp2pTransport {
   }
 
   /**
-   * Bans a peer, and closes all its connections. This replica still redials the peer, but refuses any streams that the
-   * peer opens on that connection.
+   * Bans a peer, and closes all its connections. This replica still redials the peer, but refuses the peer's traffic
+   * streams and requests for view links on that connection.
    */
   bar(peer: ReplicaId, forMs: number): void {
     this.#barredUntilMs.set(peer, performance.now() + forMs)

@@ -30,7 +30,10 @@ export interface TransportLimits {
   readonly dialMsMax: number
   /** Maximum number of addresses that are tried per peer. Further ones are ignored. */
   readonly dialAddressesMax: number
-  /** Delay before the first redial; it doubles with every failure. */
+  /**
+   * Upper bound on the randomized delay after the first failed attempt to connect. It doubles with every further
+   * failure, up to `backoffMsMax`.
+   */
   readonly backoffMsMin: number
   readonly backoffMsMax: number
   /**
@@ -42,7 +45,10 @@ export interface TransportLimits {
   readonly pingIntervalMs: number
   /** A connection that receives nothing for this long after a ping is closed, so that it can be re-established. */
   readonly pingMsMax: number
-  /** How long a peer is banned after a framing error. */
+  /**
+   * How long a peer is banned after a framing error or a flood of stream negotiations. It is also the shortest ban for
+   * exceeding `CHURN_MS_PER_SECOND`.
+   */
   readonly barMs: number
   /** Maximum interval between DNS lookups of peers' names. The resulting IP addresses get reserved handshake slots. */
   readonly resolveIntervalMs: number
@@ -77,7 +83,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
 }
 
 /**
- * Total size of the frames in one traffic class that are queued for an observer. A single larger frame is still sent.
+ * Maximum total size of the frames queued for an observer in one traffic class. A single larger frame is still sent.
  * @limit bytes: Further frames are dropped, and the observer asks again.
  */
 export const OBSERVER_OUTBOX_BYTES_MAX = 2 * MIB
@@ -117,7 +123,8 @@ export const PRICES_MS = {
 export const SMALL_CHUNK_BYTES = 4 * KIB
 
 /**
- * CPU time for a peer's new connections and requests for view links, and for frames it abandons or sends while paused.
+ * CPU time budget for a peer's new connections, its requests for view links, and frames that it abandons or sends while
+ * paused.
  * @limit ms per second: The peer is banned until its budget recovers, for at least 5 s.
  */
 export const CHURN_MS_PER_SECOND = 20
@@ -130,7 +137,7 @@ export const CHURN_MS_MAX = 1_000
 export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
 
 /**
- * Rate of handshakes from a peer's host, after an initial burst of 256.
+ * Maximum rate of handshakes from a peer's host, after an initial burst of 256.
  * @limit per second: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8

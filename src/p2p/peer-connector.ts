@@ -24,7 +24,7 @@ export interface ConnectorModules {
   readonly clock: Pick<Clock, 'after' | 'soon'>
 }
 
-/** How an attempt ended; `lost` means that the session had been open. */
+/** How an attempt ended. `lost` means that a session had been open, or that the attempt was aborted. */
 type Outcome = 'unreachable' | 'other-network' | 'refused' | 'lost'
 
 interface Session {
@@ -96,7 +96,10 @@ export class PeerConnector {
     return this.#reported === 'other-network'
   }
 
-  /** Whether the last dial reached a host that did not authenticate with the peer's key. */
+  /**
+   * Whether the last attempt to open the link reached a host that did not authenticate with the peer's key. Failed
+   * dials for a better route, made while the link is open, do not count.
+   */
   get isMistaken(): boolean {
     return this.#isMistaken
   }
@@ -114,8 +117,8 @@ export class PeerConnector {
   }
 
   /**
-   * Cuts the current backoff short. Called when the peer connects, which shows that it is running and has this replica
-   * in its view.
+   * Cuts the current backoff short, at most once per `backoffMsMax`. Called when the peer connects, which shows that it
+   * is running and has this replica in its view.
    */
   reached(): void {
     const nowMs = performance.now()

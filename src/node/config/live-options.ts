@@ -7,7 +7,7 @@ import { type NodeConfig, readConfig } from './config.js'
 import { withDefaults } from './config-defaults.js'
 import { tokenHash } from './network-files.js'
 
-/** Options that change without a restart. */
+/** Options that can change without a restart. So can `observer.forwardTo`, which `optionsOf` handles separately. */
 const LIVE = ['clients', 'logLevel', 'peers', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']
 
 /** The options that a running replica looks up whenever it needs them, so that a reload can replace them. */
@@ -82,8 +82,8 @@ export class LiveOptions {
   }
 
   /**
-   * Switches to a new certificate. If it is broken, the error is only logged, because the same reload may also be
-   * revoking a token.
+   * Switches to a new certificate. If it is invalid, the error is logged and the rest of the reload still takes effect,
+   * because it may be revoking a token.
    */
   #useCertificate(files: TlsFiles | undefined, logger: Logger): void {
     if (files === undefined || this.#tls === undefined) return

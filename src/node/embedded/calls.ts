@@ -23,9 +23,9 @@ const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stoppi
 
 /**
  * Submits a call after the same caller's earlier calls, and resolves once it is final.
- * @throws OutcomeUnknownError if the call may have executed, or still may. If a call with an idempotency key is
- * cancelled before it is signed, a plain EtalonError has the same code, `transaction/outcome-unknown`. After any other
- * error, the call will never execute.
+ * @throws OutcomeUnknownError if the call may have executed, or still may. A call with an idempotency key that is
+ * cancelled before it is signed has no transaction to report, so it throws a plain EtalonError with the code
+ * `transaction/outcome-unknown` instead. Any other error means that the call will never execute.
  */
 export function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
   // This function is deliberately not `async`, which would allocate an extra promise per call.

@@ -16,7 +16,9 @@ export const receiptOf = (modules: CallModules, { block, index }: Exclude<Outcom
 
 /**
  * Determines the outcome of a transaction that this replica refused, but that may have executed anyway.
- * @throws EtalonError `transaction/expired` if it provably never executed; OutcomeUnknownError
+ * @throws EtalonError with the refusal's code if the transaction is invalid, or `transaction/expired` if it provably
+ * expired without executing
+ * @throws OutcomeUnknownError if the outcome cannot be determined
  */
 export async function settleRefused(
   modules: CallModules,
@@ -38,8 +40,8 @@ export async function settleRefused(
 }
 
 /**
- * Looks up a transaction's receipt. Returns `undefined` if the block is damaged, and leaves it to `settleExpired` to
- * report that.
+ * Looks up a transaction's receipt. Returns `undefined` if there is none, the node has stopped, or the block is
+ * damaged. Reporting the damage is left to `settleExpired`.
  */
 const storedReceipt = (modules: CallModules, { id }: EncodedTransaction): Outcome | undefined =>
   modules.tip.isClosed ? undefined : unlessDamaged(() => findReceipt(modules, id))

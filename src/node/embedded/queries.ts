@@ -7,14 +7,14 @@ import type { Answer } from '../../contracts/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
 
 /**
- * Time an embedding program's query waits for a busy replica.
+ * Maximum time that an embedding program's query is retried while the replica is busy.
  * @limit ms: `replica/busy`
  */
 const QUERY_WAIT_MS_MAX = 45_000
 /**
  * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`.
  *
- * It covers a leader change.
+ * It is long enough to outlast a leader change.
  * @limit ms: `client/no-quorum` or `read/behind`
  */
 const CATCH_UP_MS_MAX = 10_000

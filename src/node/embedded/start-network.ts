@@ -68,7 +68,7 @@ export interface Network {
  */
 const ORGANIZATIONS_MIN = 4
 /**
- * Time for the replicas of `startNetwork` to connect.
+ * Timeout for the replicas of `startNetwork` to connect to each other.
  * @limit ms: `cluster/start-failed`
  */
 const CONNECT_MS_MAX = 120_000

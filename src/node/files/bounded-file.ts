@@ -7,7 +7,7 @@ import { MIB } from '../../base/units.js'
 const CHUNK_BYTES = 64 * 1024
 
 /**
- * File with a config, genesis, key, token or passphrase.
+ * Maximum size of a config, genesis, key, token or passphrase file.
  * @limit bytes: `config/unreadable` or `keys/unreadable`
  */
 export const SETUP_FILE_BYTES_MAX = 16 * MIB

@@ -11,14 +11,15 @@ import { readBounded, TooLarge, unreadable } from './bounded-file.js'
 /** Size limits for files that commands read into memory, by kind of content. */
 export const FILE_BYTES_MAX = {
   /**
-   * File with a record, container, key, signature, trusted root certificates, revocation list or schema.
+   * Maximum size of a file with a record, container, key, signature, trusted root certificates, revocation list or
+   * schema.
    * @limit bytes: `cli/unreadable`
    */
   record: 16 * MIB,
   /** Node's maximum string length, about 512 MiB. Every export or batch that etalon can write fits. */
   text: constants.MAX_STRING_LENGTH,
   /**
-   * File that is only hashed. A text file, such as an export, may be about 512 MiB.
+   * Maximum size of a file that is only hashed. The limit for a text file, such as an export, is about 512 MiB.
    * @limit bytes: `cli/unreadable`
    */
   binary: 2048 * MIB - 1,
@@ -26,7 +27,8 @@ export const FILE_BYTES_MAX = {
 
 /**
  * Reads a file named on the command line, in UTF-8 or UTF-16.
- * @throws EtalonError `cli/unreadable`, and `release/newer` if it is a file of etalon in a newer format
+ * @throws EtalonError `cli/unreadable`, or `release/newer` if it is an etalon file whose format is too new for this
+ * release
  */
 export function readTextFile(path: string, bytesMax: number = FILE_BYTES_MAX.text): string {
   const text = fileText(readBinaryFile(path, bytesMax))

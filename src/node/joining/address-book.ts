@@ -12,8 +12,8 @@ import { type Hint, readHints, writeHints } from './hint-file.js'
  */
 const FOUND_PER_KEY_MAX = 2
 /**
- * Discovered peer addresses that a replica remembers.
- * @limit addresses: The source that has reported the most loses its oldest.
+ * Maximum number of discovered peer addresses that a replica remembers.
+ * @limit addresses: The oldest address from the source that has reported the most is dropped.
  */
 export const FOUND_MAX = 200
 /**

@@ -55,7 +55,10 @@ export class HintChecks {
     await Promise.all(chosen.map(checkOne)).finally(() => prober.close())
   }
 
-  /** Records the address at which a transport key authenticated. @returns whether the key belongs to a peer */
+  /**
+   * Records the address at which a transport key authenticated, if that key belongs to a known peer.
+   * @returns whether it does. Always false once the search has stopped.
+   */
   note({ peerId }: Pick<ViewSource, 'peerId'>, address: string, source: string): boolean {
     const { book, logger, stopped } = this.#modules
     const peer = book.peers.find((it) => it.peerId === peerId)

@@ -11,10 +11,12 @@ import {
 } from '../../replica/index.js'
 
 /**
- * Hints that a replica dials for one source in a burst, followed by one every two seconds. A peer gets 1/f of that.
+ * Maximum burst of hinted addresses that a replica dials for one configured source. After that, it dials one every two
+ * seconds. Hints from a peer get 1/f of this budget.
  * @limit addresses: The rest are tried in later searches.
  *
- * Every hint may be a relay to the same correct voter, which bans a replica that connects too often (rule P4).
+ * The limit is needed because all hints could lead to the same correct voter, which bans a replica that connects too
+ * often (rule P4).
  */
 export const HINT_DIALS_MAX = 16
 const HINT_DIALS_PER_SECOND = 0.5
@@ -67,7 +69,10 @@ export class SourceAccounts {
     return this.ofAddress(`hints of ${this.#payerOf(source)}`)
   }
 
-  /** Pays for dialling one of a source's hints. @returns false if the dial must wait for a later search */
+  /**
+   * Deducts one dial from the budget for a source's hints.
+   * @returns false if the budget is used up, so the dial must wait for a later search
+   */
   payDial(source: string): boolean {
     const payer = this.#payerOf(source)
     const dials = this.#dialsOf(payer)

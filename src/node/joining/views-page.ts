@@ -8,12 +8,12 @@ import type { ViewLink } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 
 /**
- * Addresses read per answer during voter discovery.
+ * Maximum number of addresses read from one response during voter discovery.
  * @limit addresses: The rest are ignored.
  */
 export const HINTS_MAX = 200
 /**
- * Ports of the source itself that are read per answer during voter discovery.
+ * Maximum number of the responding replica's own peer ports that are read from one response during voter discovery.
  * @limit ports: The rest are ignored.
  */
 export const PEER_PORTS_MAX = 8

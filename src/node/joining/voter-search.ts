@@ -136,7 +136,7 @@ export class VoterSearch {
   }
 
   /**
-   * Returns whether a peer claims a view that is too far ahead for this replica to enter normally. The claim is not
+   * Returns whether a peer claims a view that is more than one ahead of the newest view known here. The claim is not
    * trusted, and only triggers a search.
    */
   #seemsOutdated({ replica }: Parts): boolean {

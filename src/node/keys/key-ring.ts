@@ -37,8 +37,8 @@ export class FileKeyRing implements KeyRing {
   }
 
   next(isSpent: (publicKey: string) => boolean = () => false): string {
-    // Skip the unused keys. They are reserved for a recovery or an urgent rotation, and must not be used in any other
-    // view.
+    // Skip the keys in `#unused`. They are reserved for a recovery or an urgent rotation, and must not be used in any
+    // other view.
     const last = this.#keys.findLast(({ publicKey }) => !this.#unused.includes(publicKey))
     if (last !== undefined && !this.#named.has(last.publicKey) && !isSpent(last.publicKey)) return last.publicKey
     const made = held(randomBytes(32))

@@ -34,7 +34,7 @@ export interface ReplicaKeys {
 }
 
 /**
- * Consensus keys in a key file, besides the oldest one.
+ * Maximum number of consensus keys in a key file, not counting the oldest one.
  * @limit keys: `keys/invalid`
  */
 const CONSENSUS_KEYS_MAX = 64

@@ -3,7 +3,7 @@ import { MIB } from '../../base/units.js'
 import { cgroupMemoryBytes } from './cgroup.js'
 
 /**
- * Minimum memory for an overloaded replica, including mapped files.
+ * Minimum memory that a replica needs to withstand overload, including memory-mapped files.
  * @limit bytes: The log and `doctor` warn.
  */
 export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB

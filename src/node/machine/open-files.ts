@@ -2,9 +2,9 @@ import { EtalonError } from '../../base/errors.js'
 
 /** How the process's file descriptor limit is divided. Sockets and files count against the same limit. */
 export interface OpenFiles {
-  /** Open LevelDB table files. */
+  /** Maximum number of open LevelDB table files. */
   readonly ledger: number
-  /** Client connections. */
+  /** Maximum number of client connections. */
   readonly api: number
 }
 
@@ -17,7 +17,7 @@ const LEDGER_MAX = 1_000
 /** A replica only starts if it has descriptors for at least this many client connections. */
 const API_MIN = 64
 /**
- * Client connections, or fewer with a low `ulimit -n`. One address may use half.
+ * Maximum number of client connections. A low `ulimit -n` reduces it. One address may use half.
  * @limit connections: The connection is closed. Behind a trusted proxy: `replica/busy`
  */
 const API_MAX = 8_192

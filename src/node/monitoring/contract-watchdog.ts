@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import type { Watcher } from '../../base/foreign-code.js'
 
 /**
- * Running time of a custom contract's method or query.
+ * Time after which a custom contract's method or query is reported as stuck.
  * @limit ms: The replica logs the call, but cannot stop it.
  */
 export const RETURN_MS_MAX = 5_000

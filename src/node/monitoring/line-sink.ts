@@ -1,5 +1,5 @@
 /**
- * Log lines buffered for a slow reader.
+ * Maximum total size of the log lines buffered for a slow reader.
  * @limit bytes: The oldest are dropped and counted.
  */
 export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024
@@ -28,7 +28,7 @@ interface Entry {
 }
 
 /**
- * A line writer that never blocks and never throws.
+ * A line writer that never throws, and blocks only in `flush`.
  *
  * Normally, a line is written before `write` returns, so none is lost in a crash. If the reader is slow, lines are
  * buffered, and the oldest are dropped when the buffer is full. If the output is full or closed, all lines are dropped.

@@ -101,7 +101,10 @@ class Tracing {
     this.#final.delete(height)
   }
 
-  /** Writes one span for the replica, with one child for each phase. @param times starts of the phases, and the end */
+  /**
+   * Writes one span for the transaction's time on this replica, with a child span for each phase.
+   * @param times the start time of each phase, followed by the end time of the last one
+   */
   #writeSpans(id: Digest, height: Height, times: readonly (number | undefined)[]): void {
     const { trace } = this.#api
     const tracer = trace.getTracer('etalon')

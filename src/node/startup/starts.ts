@@ -34,7 +34,7 @@ const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeC
 const countOfKey = (config: NodeConfig, { started = false }: ReplicaKeys): number =>
   Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))
 
-/** Returns whether nothing shows an earlier start with this key. Call it before `countStart`. */
+/** Returns whether this appears to be the first start with this key. Call it before `countStart`. */
 export const isFirstStart = (config: NodeConfig, keys: ReplicaKeys): boolean => countOfKey(config, keys) === 0
 
 /**

@@ -8,7 +8,10 @@ export type Administrator = Omit<RecoverySignature, 'signature'> & { readonly na
 /** Number of state entries read at once. */
 const PAGE_SIZE = 100
 
-/** Returns the administrators in the written state, ordered by organization and name. */
+/**
+ * Returns the active administrators of the given organizations, as of the newest written block. They are ordered by
+ * organization and name.
+ */
 export async function administratorsOf(
   ledger: Ledger,
   organizations: readonly string[],

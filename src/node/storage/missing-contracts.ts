@@ -29,7 +29,10 @@ type Named = Omit<ContractVersion, 'code'>
 export const addedVersions = ({ versions }: Runtime): readonly ContractVersion[] =>
   versions.filter((version) => !isInEveryRelease(version))
 
-/** Saves the list of contracts that the replica opened its ledger with. It is only used for error messages. */
+/**
+ * Saves the result of `addedVersions` for the runtime that the replica opened its ledger with. The list is only used
+ * for error messages.
+ */
 export function noteContracts(data: string, added: readonly ContractVersion[]): void {
   const path = join(data, NOTE)
   const text = `${JSON.stringify(added, undefined, 2)}\n`

@@ -14,7 +14,7 @@ const WORKER_JOBS_MIN = 4
  */
 const YOUNG_MIB = 8
 /**
- * Time for a worker thread to exit when its replica stops.
+ * Timeout for a worker thread to exit when its replica stops.
  * @limit ms: It is terminated.
  */
 const WORKER_END_MS_MAX = 10_000

@@ -19,7 +19,7 @@ export class NegotiationFlood extends Error {
 export class NegotiationBudget {
   readonly #steps = new TokenBucket(NEGOTIATION_STEPS_PER_SECOND, NEGOTIATION_STEPS_MAX, performance.now())
 
-  /** Returns whether the budget covers one more step. */
+  /** Deducts one step from the budget, and returns whether the budget covered it. */
   spend(): boolean {
     return this.#steps.spend(1, performance.now()) >= 0
   }

@@ -3,9 +3,9 @@ import type { AbstractMessageStream } from '@libp2p/utils'
 import { TokenBucket } from '../../base/token-bucket.js'
 
 /**
- * CPU time for a connection's small chunks, and for bytes that no stream reads.
+ * CPU time budget for a connection's small chunks, and for received bytes that no stream reads.
  *
- * The budget covers 4,000 small writes per second.
+ * It is enough for 4,000 small writes per second.
  * @limit ms per second: The replica pauses reading from the connection.
  */
 const READ_MS_PER_SECOND = 40
