@@ -167,7 +167,7 @@ export class TestNetwork {
     for (const voter of this.#founders) {
       if (govern(voter, 'vote', { proposal, approve: true }).status !== 'open') break
     }
-    // The contract gets its initial state in its first block.
+    // Execute an empty block, because the contract gets its initial state in the first block after its approval.
     this.#fault = undefined
     this.#execute([])
     if (this.#fault !== undefined)
@@ -312,7 +312,9 @@ class MemoryState implements QueryReader {
   /** Time of the last block. */
   timeMs: TimeMs = 0
   #values: Map<string, Uint8Array>
-  /** Set while a query may still be reading the map, so that the next change copies it first. */
+  /**
+   * Set when a query pins the map, so that the next change copies the map instead of modifying what the query reads.
+   */
   #isShared = false
 
   constructor(values: Map<string, Uint8Array> = new Map()) {

@@ -9,8 +9,9 @@ export function corrupt(what: string, cause?: unknown): EtalonError {
 const ENVIRONMENT = /too many open files|no file descriptors|denied|not permitted|memory|no space|quota|read-only/i
 
 /**
- * Returns whether a LevelDB read error indicates damage. These errors have no code, so the message is parsed. Only its
- * last part is matched, because the file path before it could contain any word.
+ * Returns whether a LevelDB read error indicates damage. These errors have no code, so the message is parsed. For an
+ * I/O error, only the last part is matched against `ENVIRONMENT`, because the file path before it could contain any
+ * word.
  */
 function isLevelDamage({ message }: Error): boolean {
   if (message.startsWith('Corruption: ')) return true

@@ -46,7 +46,10 @@ const PREFIXES = {
   state: 's',
   /** path of a page of the state tree, one hexadecimal character per 4 levels -> the page (state-page.ts). */
   tree: 't',
-  /** sequence number (u64) -> the upper tree page slots that one write changed (page-journal.ts). Not in format 5. */
+  /**
+   * sequence number (u64) -> the slots that one write changed in the upper pages of the state tree (page-journal.ts).
+   * Not in format 5.
+   */
   journal: 'j',
   /** SHA-256 of a state key, as in the tree (32) -> the key. Used to find the rows of a subtree. */
   stateHash: 'k',
@@ -126,7 +129,7 @@ export function heightKey(space: HeightSpace | 'journal', height: Height): Buffe
 
 /** Identifies a page of the transaction index. */
 export interface PageKey {
-  /** First height of the run. */
+  /** First height of the index run, the range of blocks whose transactions the page indexes. */
   readonly first: Height
   /** Number of leading bits of an id that select its page. */
   readonly bits: number

@@ -44,7 +44,10 @@ export type LedgerOptions = LedgerLocation & {
   readonly logger?: Logger
   /** Cache size for the state tree's pages, in bytes. Default: 48 MiB. */
   readonly treeCacheBytesMax?: number
-  /** Overrides the default sizes. For tests. */
+  /**
+   * Overrides the default size limits of the transaction index (`indexSizes`) and the page journal (`journalSizes`).
+   * For tests.
+   */
   readonly indexSizes?: IndexSizes
   readonly journalSizes?: JournalSizes | undefined
   /** `false` disables durability, for measurements only: a crash of the machine may lose blocks. */
@@ -210,8 +213,8 @@ function checkTail(
 }
 
 /**
- * Checks that the tip has its own certificate, and that no higher one exists. Every ledger write ends with a certified
- * block.
+ * Checks that the tip has its own certificate, unless it is the genesis, and that no higher one exists. Every run of
+ * blocks that is appended to the ledger ends with a certified block.
  */
 async function checkCertified(blocks: BlockStore, tip: SealedHeader): Promise<void> {
   const { height } = tip.header

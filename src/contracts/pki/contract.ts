@@ -10,8 +10,9 @@ import { refusals } from './refusals.js'
 import { settings } from './settings.js'
 
 /**
- * Manages the keys and seals of measuring instruments, and the records that they sign. A key is registered with proof
- * of possession and endorsed by k of n authorities. It can be suspended, rotated, or revoked as of a given time.
+ * Manages the keys and seals of measuring instruments, and the records that they sign. A key needs either a proof of
+ * possession or an authority's attestation, and is endorsed by k of n authorities. It can be suspended, rotated, or
+ * revoked as of a given time.
  */
 export const pki = {
   name: 'pki',

@@ -13,7 +13,7 @@ export interface InstrumentQuestion {
   readonly timeMs: TimeMs
   /**
    * The key number. Defaults to the newest measuring key that is not revoked or retired, even if it is still awaiting
-   * endorsement.
+   * endorsement. If there is none, it defaults to the newest measuring key, or else to the newest key.
    */
   readonly key?: number | undefined
 }

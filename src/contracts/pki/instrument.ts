@@ -27,7 +27,7 @@ import { examineKey } from './tasks.js'
  */
 
 /**
- * Events in an instrument's history.
+ * Number of events in an instrument's history.
  *
  * Each takes up to about 400 characters, and all must fit in one state value.
  * @limit events: `pki/history-full`
@@ -134,7 +134,8 @@ export interface AdmittedKey {
 
 /**
  * Parses and validates the new key in the call's arguments.
- * @param serial the serial number that a record must contain to prove possession
+ * @param serial the instrument's serial number. A record that contains serial numbers proves possession only if this is
+ * one of them
  */
 export function admitKey(
   ctx: Admitting,
@@ -150,8 +151,8 @@ export function admitKey(
   }
   keyOwners.needFree(ctx, [parsed.curve, parsed.compressed], 'pki/key-in-use')
   if (isProblem(shown)) return ctx.refuse('pki/bad-possession', shown.problem)
-  // Reserve an inactive key only if it comes with a proof of possession, which names the caller. A signed record is not
-  // enough, because anyone can submit one.
+  // Reserve the key before its activation only if it comes with a proof of possession, because that proof names the
+  // caller. A signed record is not enough, because anyone who has seen one can submit it.
   if (shown.possession === 'proof') reserveKey(ctx, instrument, parsed)
   return { parsed, possession: shown.possession }
 }
@@ -198,7 +199,10 @@ export function withKey(
   return { record: { ...record, keys: [...record.keys, key] }, key }
 }
 
-/** Refuses the call if another live key has one of these usages. @param except the key that is being replaced */
+/**
+ * Refuses the call if one of these usages belongs to a key that is not revoked, retired or expired.
+ * @param except the key that is being replaced, which is ignored
+ */
 export function demandFreeUsages(
   ctx: Context<'pki/usage-taken'>,
   record: InstrumentRecord,

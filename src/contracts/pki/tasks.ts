@@ -58,7 +58,10 @@ interface OfferedKey {
 
 interface Offering {
   readonly organization: string
-  /** The serial number that a record must contain to prove possession. */
+  /**
+   * The instrument's serial number. A record that contains serial numbers proves possession only if this is one of
+   * them.
+   */
   readonly serial: string | null
 }
 

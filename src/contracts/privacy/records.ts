@@ -19,7 +19,10 @@ export type CohortRecord = {
   /** The organization that owns the key. Only this organization can close the cohort and open (publish) its sum. */
   readonly organization: string
   readonly minimum: number
-  /** Maximum value of one contribution, in the cohort's unit. */
+  /**
+   * Declared maximum of one contribution, in the cohort's unit. Contributions are encrypted, so the contract can check
+   * only their sum against it.
+   */
   readonly valueMax: number
   /** The unit of the contributions, in D-SI notation. */
   readonly unit: string
@@ -34,7 +37,7 @@ export type CohortRecord = {
 /** A meter's contribution to a cohort. */
 export type ContributionRecord = Moment & { readonly ciphertextHash: string }
 
-/** Number of expensive checks in the last block that had any. */
+/** The number of expensive checks (key registrations and sum openings) in the last block that had any. */
 export type WorkRecord = { readonly height: Height; readonly used: number }
 
 /** An X25519 key used to encrypt document keys. */

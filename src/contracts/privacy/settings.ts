@@ -3,7 +3,7 @@ import { object, type Static, Type } from '../engine/type.js'
 import { work } from './records.js'
 
 const schema = object({
-  /** Minimum number of contributions to a published sum. */
+  /** The smallest `minimum` number of contributions that a new cohort may require. Existing cohorts keep their own. */
   cohortSizeMin: Type.Integer({ minimum: 2, maximum: 100_000 }),
   /** Maximum number of expensive checks (keys and openings, up to 0.15 s each) in one block. */
   checksPerBlockMax: Type.Integer({ minimum: 1, maximum: 16 }),

@@ -20,8 +20,8 @@ export const ENGINE_HASH = 'a8a736ef86e6283e086025404cb448c248788ebe5ca2ef8b7087
 const MEMORY_BYTES = 16 * 1024 * 1024
 
 /**
- * The memory layout: the engine's memory, followed by one dirty mark per page. A gap keeps a store at the very end of
- * the memory from reaching the marks.
+ * The memory layout: the engine's memory, followed by one dirty flag (mark) per page, which records that the page was
+ * written to. A gap between the two keeps a write at the very end of the memory from overwriting the flags.
  */
 export const LAYOUT = { memoryBytes: MEMORY_BYTES, pageBits: 12, marksAt: MEMORY_BYTES + 64, stackBytes: 1024 * 1024 }
 

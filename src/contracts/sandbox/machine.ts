@@ -5,7 +5,8 @@ import { type Image, Memory } from './memory.js'
 import { NO_CLOCK, PRELUDE } from './prelude.js'
 
 /**
- * Engine call depth. A JavaScript call takes four or more units, and a nested bracket in the source about 16.
+ * Depth of the sandbox engine's call stack. A JavaScript call takes four or more units, and each level of nested
+ * brackets in the source about 16.
  * @limit units: `runtime/contract-fault`
  */
 const DEPTH_MAX = 1_024
@@ -29,7 +30,7 @@ interface Exports {
   readonly fuel: WebAssembly.Global
   readonly depth: WebAssembly.Global
   readonly stack: WebAssembly.Global
-  /** Runs the constructors. */
+  /** Runs the WebAssembly module's static initializers. */
   u(): void
   /** malloc */
   v(bytes: number): number
@@ -93,8 +94,8 @@ export class Machine {
     const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)
     this.#entry = this.#apply(prelude, host)
     this.#memory.keepAsBase()
-    // Test both worst cases for the host's stack. The interpreter uses a few large frames, and among the functions that
-    // recurse with many small frames, `Array.prototype.flat` has the largest.
+    // Test both worst cases for the host's stack. Recursive JavaScript calls (`P`) use a few large interpreter frames.
+    // Recursive built-ins use many small frames, and `Array.prototype.flat` has the largest of those.
     this.#testStack('P')
     this.#testStack('Lconst cycle = []; cycle.push(cycle); cycle.flat(Infinity)')
   }
@@ -110,7 +111,7 @@ export class Machine {
       a: this.#memory.wasm,
       // There are no environment variables, so return ENOSYS.
       f: (): number => 52,
-      // Called to grow the heap, whose size is fixed.
+      // The engine calls this to grow its heap. The size is fixed, so the code has run out of memory.
       k: (): never => {
         throw new SandboxFault('memory')
       },

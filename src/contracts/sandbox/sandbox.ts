@@ -129,8 +129,8 @@ export function parseMessage(text: string): readonly unknown[] {
 }
 
 /**
- * Validates a string in a message. Lone surrogates are rejected, because such a key would differ between memory and
- * disk.
+ * Validates a string in a message. Lone surrogates are rejected, because UTF-8 cannot encode them, so a state key that
+ * contained one would differ between memory and disk.
  * @throws ContractMistake
  */
 export function textIn(value: unknown, what: string, lengthMax: number): string {

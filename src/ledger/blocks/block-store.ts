@@ -70,7 +70,9 @@ export class BlockStore {
     return this.#decode('certificate', height, decodeFinality)
   }
 
-  /** Returns the greatest height in a key space. */
+  /**
+   * Returns the greatest height that has a row of the given kind, such as a header, or `undefined` if there is none.
+   */
   async lastHeight(space: HeightSpace): Promise<Height | undefined> {
     const [key] = await this.#database.keys({ ...spaceRange(space), reverse: true, limit: 1 }).all()
     return key === undefined ? undefined : describeKey(key).height

@@ -116,8 +116,8 @@ export class Extent implements ExtentParts {
 
   /**
    * Adds the rows of this extent to a batch.
-   * @param isAdopting writes the `history` row even if it is empty, so that the snapshot being installed keeps the old
-   * blocks
+   * @param isAdopting writes the `history` row even if it lists no ranges. The presence of that row tells the snapshot
+   * installation to keep the old blocks
    */
   put(batch: WriteBatch, database: Database, isAdopting = false): void {
     const { blocks, headers, filled, floor, executedFrom } = this

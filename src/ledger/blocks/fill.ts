@@ -17,7 +17,8 @@ export interface StagedFill {
 }
 
 /**
- * Adds the rows of old blocks to a batch. For a block that is already held, only its certificate is added.
+ * Adds the rows of old blocks to a batch. For a block that is already held, only its header and certificate are
+ * written.
  * @param descending consecutive blocks, the highest first
  * @throws AssertionFailed if they contradict each other or the ledger, or if nothing proves the highest one
  */

@@ -13,7 +13,9 @@ import { ORIGINALS_FOLDER } from '../tables/table-repair.js'
  * replica may rename at any time.
  */
 const SKIPPED_FILES = /^LOG(\.old)?$|\.new$/
-/** LevelDB's repair moves the files that it no longer needs to `lost`. */
+/**
+ * Folders that are not copied: checkpoints, and `lost`, where LevelDB's repair moves the files that it no longer needs.
+ */
 const SKIPPED_FOLDERS = [CHECKPOINTS_FOLDER, 'lost']
 
 export interface LinkedCopy {

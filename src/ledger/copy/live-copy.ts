@@ -148,7 +148,7 @@ class DatabaseCopy {
     for (const descriptor of this.#open.splice(0)) closeSync(descriptor)
   }
 
-  /** Returns `undefined` if a starting replica has just replaced the manifest. */
+  /** Reads the current manifest. Returns `undefined` if a replica that is starting up has just replaced it. */
   #manifest(): LevelManifest | undefined {
     const name = this.#currentName()
     try {

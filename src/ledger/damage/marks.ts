@@ -105,7 +105,7 @@ export class DamageMarks {
     if (this.#stateDamage !== undefined) throw new EtalonError('ledger/state-damaged', this.#stateDamage)
   }
 
-  /** Records a failed read of the state, and returns its error. */
+  /** Marks the state as damaged if a read error indicates damage. Returns the same error, for the caller to throw. */
   stateReadFailed(error: unknown): unknown {
     if (isDamage(error)) this.markState(error.message)
     return error

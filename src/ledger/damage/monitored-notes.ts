@@ -2,11 +2,11 @@ import type { Logger } from '../../protocol/ports.js'
 import type { NoteName, Notes } from './notes.js'
 
 /**
- * Logs and counts failed writes of notes. A replica keeps running without its notes, so nothing else would tell the
- * operator that the disk rejects them.
+ * Logs and counts failed writes of notes, the small JSON files that hold damage marks and scrub progress. A replica
+ * keeps running without them, so nothing else would tell the operator that they cannot be saved.
  *
  * Invariant: every failure is counted and rethrown. Only the first of a note's consecutive failures is logged, because
- * damage marks are retried on every tick.
+ * saving the damage marks is retried on every tick.
  */
 export class MonitoredNotes implements Notes {
   readonly #notes: Notes

@@ -46,8 +46,8 @@ export class RowCheck {
   row(key: Buffer, value: Buffer): void {
     switch (describeKey(key).space) {
       case undefined:
-      // Skip unknown keys and the next two key spaces. Contents are checked along with their block, and fetched blocks
-      // are checked when they are used.
+      // Skip unknown keys, and the `content` and `fetched` rows. Contents are checked along with their block, and
+      // fetched blocks are checked when they are used.
       case 'content':
       case 'fetched':
         return

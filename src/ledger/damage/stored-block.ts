@@ -29,7 +29,7 @@ export interface LiveLedger {
 
 export interface IntactBlock {
   readonly bodyBytes: number
-  /** Absent if the block is pruned, or the check was quick. */
+  /** The ids of the block's transactions. Absent if the block is pruned, or was checked with `isQuick`. */
   readonly transactions?: readonly Digest[]
 }
 

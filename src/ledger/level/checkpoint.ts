@@ -115,7 +115,10 @@ function linkFiles(from: string, to: string): Growing | undefined {
   return statSync(join(from, manifest)).size === size ? { manifest, lengths } : undefined
 }
 
-/** Links a file, or copies it if the file system has no hard links. @returns `false` if the file is gone */
+/**
+ * Hard-links a file, or copies it if linking fails, for example on a file system without hard links.
+ * @returns `false` if the file no longer exists
+ */
 function link(from: string, to: string, how: (from: string, to: string) => void = linkSync): boolean {
   try {
     how(from, to)

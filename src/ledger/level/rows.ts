@@ -33,7 +33,8 @@ export function isSealed(key: Buffer, value: Buffer): boolean {
 }
 
 /**
- * Returns the payload of a stored value, as a view of it. @throws EtalonError `ledger/corrupt` if the checksum fails
+ * Verifies a stored value's checksum, and returns its payload without copying it.
+ * @throws EtalonError `ledger/corrupt` if the checksum does not match
  */
 export function openRow(key: Buffer, value: Buffer): Buffer {
   if (!isSealed(key, value)) throw corrupt(`the checksum of the ${describeKey(key).text} does not hold.`)

@@ -23,7 +23,7 @@ import { openLevel, openRepairing, refuseLocked, unavailable } from './open-leve
 export interface Databases extends BothDatabases {
   readonly marks: DamageMarks
   readonly notes: MonitoredNotes
-  /** Absent for a database without files. */
+  /** Checks LevelDB's table files for damage. Absent for a database that has no files, such as an in-memory one. */
   readonly tables?: TableWatch
   /** The damaged tables that were replaced while opening the ledger. */
   readonly replaced: readonly TableLoss[]
@@ -68,9 +68,11 @@ export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { rea
  */
 const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 /**
- * Size of the main database's table files. Reads trigger compactions that merge each new table into all overlapping
- * ones. LevelDB leaves an unchanged key range, such as the instrument records, out of a compaction only if the range
- * spans ten tables. With smaller tables, more ranges qualify, so less data is rewritten.
+ * Size of the main database's table files. It is small so that compactions rewrite less data.
+ *
+ * Reads trigger compactions, which merge each new table into all the tables that it overlaps. LevelDB leaves an
+ * unchanged key range, such as the instrument records, out of a compaction only if that range spans at least ten
+ * tables. The smaller the tables, the more ranges qualify.
  */
 const TABLE_BYTES_MAX = 2 * 1024 * 1024
 /**
@@ -104,7 +106,8 @@ export const MARKER_FILE = 'NETWORK'
 export interface Storage {
   /**
    * Opens the databases.
-   * @param check can reject the main database by throwing, before anything is added to its folder
+   * @param check can reject an on-disk main database by throwing, before the content database is opened or created. It
+   * is not called for a database that the caller supplied
    * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
    */
   open(check?: (main: Database) => void): Promise<Databases>

@@ -31,7 +31,7 @@ const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
  */
 const ENTRIES_MAX = 32
 /**
- * Length of a unit, demand or problem description from a custom algorithm.
+ * Length of a text in a custom algorithm's output: a unit, a check's `demand`, or a problem description.
  * @limit characters: `runtime/contract-fault`
  */
 const TEXT_LENGTH_MAX = 256

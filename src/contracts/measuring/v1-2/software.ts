@@ -20,7 +20,7 @@ import {
 } from './records.js'
 
 /**
- * Test vectors of a program. Each may be as large as a program.
+ * Maximum number of test vectors per program. Each may be as large as a program.
  * @limit vectors: `runtime/invalid-arguments`
  */
 export const VECTORS_MAX = 4
@@ -31,7 +31,7 @@ export const VECTORS_MAX = 4
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 
-/** The total size of each manufacturer's kept files, in bytes. */
+/** The total size of each manufacturer's kept files in bytes, with each file rounded up to a whole number of parts. */
 const keptBytes = table<number>('kept-bytes')
 
 /** The schema of a program's output. */

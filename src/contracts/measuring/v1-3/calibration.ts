@@ -16,7 +16,7 @@ import {
 } from './records.js'
 
 /**
- * Device values that an instrument holds for one software, across all its versions.
+ * Number of device values per instrument and software, counted across all versions of that software.
  * @limit values: `measuring/bad-parameters`
  */
 const STORED_VALUES_MAX = 256

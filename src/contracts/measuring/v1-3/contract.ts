@@ -51,5 +51,8 @@ export const changes = {
   queries: { system },
 } satisfies ContractChanges
 
-/** Adds profiles and device parameters for programs, independent attesters, and counters in any order. */
+/**
+ * Adds profiles and device parameters for programs, and independent attesters. Also accepts an instrument's counters
+ * out of order, within a limited range below the highest one.
+ */
 export const measuring13 = nextVersion(measuring12, changes)

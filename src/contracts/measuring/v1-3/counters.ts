@@ -32,8 +32,8 @@ const lowBits = (count: number): bigint => (1n << BigInt(Math.min(count, COUNTER
 
 /**
  * Returns an instrument's window, or `undefined` if it has no results. Earlier contract versions store only the highest
- * counter, and this version keeps that value up to date in case of a downgrade. Counters that an earlier version
- * skipped count as used, because there is no record of which ones had a result.
+ * counter, and this version keeps that value up to date in case of a downgrade. If an earlier version raised the
+ * highest counter, all counters in between count as used, because there is no record of which ones had a result.
  */
 function windowOf(
   state: StateView,

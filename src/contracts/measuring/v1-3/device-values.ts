@@ -41,7 +41,10 @@ export const mergedParameters = (parameters: object, values: DeviceValues | unde
   ...values,
 })
 
-/** Returns the values with which a version runs in a system, or `null` if it declares no device parameters. */
+/**
+ * Returns the device values with which a version runs in a system. Returns `null` if the version declares no device
+ * parameters, or a problem if a value is missing or out of range.
+ */
 export function calibrationFor(
   state: StateView,
   system: SystemRecord,

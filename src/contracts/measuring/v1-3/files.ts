@@ -8,12 +8,12 @@ import { files, type ProgramRecord } from '../v1-2/records.js'
 /** Keeps the files of pending proposals. Version 1.2.0 deletes those files like any other old draft. */
 
 /**
- * Files per manufacturer that are kept only because pending proposals need them, besides its ten newest uploads.
+ * Number of older files that a manufacturer can keep for pending proposals, in addition to its ten newest uploads.
  * @limit files: `measuring/too-much-code`
  */
 const HELD_FILES_MAX = 10
 /**
- * Pending proposals of programs, per manufacturer.
+ * Number of pending program proposals per manufacturer.
  * @limit proposals: `measuring/too-much-code`
  */
 const PENDING_MAX = 32
@@ -59,7 +59,7 @@ export function holdFiles(ctx: Refusing, record: ProgramRecord): void {
 
 /**
  * Makes a file the newest draft. Deletes at most one older file that no pending proposal needs.
- * @returns the number of files that are held
+ * @returns the number of files left in the manufacturer's `heldFiles`
  */
 function touchDraft(state: MutableStateView, organization: string, hash: Digest): number {
   const all = [...before.otherDrafts(state, organization, hash), hash]

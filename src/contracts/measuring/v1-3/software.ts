@@ -20,7 +20,7 @@ import {
 import { ProgramResult } from './result.js'
 
 /**
- * Device parameters of a version.
+ * Number of device parameters that a software version can declare.
  * @limit parameters: `runtime/invalid-arguments`
  */
 const DEVICE_PARAMETERS_MAX = 64

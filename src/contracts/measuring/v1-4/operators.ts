@@ -17,9 +17,9 @@ export function hasOperated(pki: StateView, system: SystemRecord, organization: 
 }
 
 /**
- * Returns why a system may no longer record results, or `undefined` if it may. Once an instrument is transferred, its
- * former operator may no longer record results, and neither may an operator for whom the former operator registered a
- * system. The instrument's current operator can authorize either of them again by registering a new system.
+ * Returns why a system may no longer record results, or `undefined` if it may. Transferring an instrument blocks the
+ * systems that its former operator operates, and those that the former operator registered for others. The instrument's
+ * current operator can authorize any of their operators again by registering a new system.
  */
 export function formerOperatorProblem(pki: StateView, system: SystemRecord): string | undefined {
   const instrument = instrumentOf(pki, system)

@@ -16,7 +16,7 @@ import {
 /** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
 
 /**
- * Values that the ledger keeps for one device parameter of an instrument, including the current value.
+ * Number of values, including the current one, that the ledger keeps for one device parameter of an instrument.
  * @limit values: Raw data from before the oldest one gets `measuring/not-calibrated`.
  */
 const TIMELINE_LENGTH_MAX = 64
@@ -32,8 +32,8 @@ export type Revision = {
 type DatedValue = Revision & { readonly value: number }
 
 /**
- * The values that one device parameter has had. Both `revision` and `fromCounter` strictly increase along the list, and
- * the last value is the one in `calibrations`.
+ * The values that one device parameter has had. Both `revision` and `fromCounter` strictly increase along the list. The
+ * last value is the one in `calibrations`, unless 1.3.0 has changed it since (see `storedTimeline`).
  */
 const timelines = table<readonly DatedValue[], [software: string, owner: string, id: string, name: string]>('timelines')
 
@@ -115,7 +115,8 @@ export function valuesAt(
 }
 
 /**
- * Returns the values with which a version runs in a system, or `null` if it declares no device parameters.
+ * Returns the device values with which a version runs in a system at a counter. Returns `null` if the version declares
+ * no device parameters, or a problem if a value is missing, no longer kept, or out of range.
  * @param counter as for `valuesAt`
  */
 export function calibrationAt(

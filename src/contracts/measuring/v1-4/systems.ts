@@ -35,8 +35,9 @@ function ownValueProblem(
 }
 
 /**
- * Refuses the call if it comes from a former operator, or if the operator would choose or avoid a device value.
- * Otherwise returns the origin, with the findings on the instrument if the raw data was signed.
+ * Refuses the call if it comes from a former operator, if the operator changed a device value itself, or if the chosen
+ * version ignores a device value that another version applies. Otherwise returns the origin, with the findings on the
+ * instrument if the raw data was signed.
  */
 function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
   const pki = ctx.other('pki')

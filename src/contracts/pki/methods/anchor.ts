@@ -24,14 +24,14 @@ import { examineRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 
 /**
- * Records in one anchored batch.
+ * Number of records per anchored batch.
  * @limit records: `runtime/invalid-arguments`
  */
 export const BATCH_RECORDS_MAX = 1_048_576
 
 /**
- * Ahead-of-time hints for anchoring a record: the state keys that it reads, and the key that its task will probably
- * use.
+ * Ahead-of-time hints for anchoring a record: the state keys that the call reads, and the public key that its signature
+ * check will probably use.
  */
 export const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly key?: number | undefined }>, 'task'> = {
   keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`, `pki/${recordChains.key(instrument)}`],
@@ -121,8 +121,9 @@ export const anchor = defineMethod({
 type Entitled = MethodContext<'pki/wrong-usage' | 'pki/not-operator' | (typeof NOT_ACTIVE)[number]>
 
 /**
- * Refuses the call unless the key was active at `judgedMs` and has not been revoked since. A later revocation matters
- * because whoever holds a stolen key can claim any time.
+ * Refuses the call unless the key is a measuring key that was active at `judgedMs` and has not been revoked since. A
+ * later revocation matters because whoever holds a stolen key can claim any time. If the counter is not signed, the
+ * caller must also be the instrument's manufacturer or operator.
  */
 export function demandEntitled(
   ctx: Entitled,

@@ -6,7 +6,7 @@ import { Instrument, KeyNumber, Reason } from '../arguments.js'
 import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../instrument.js'
 
 /**
- * Revocations per key. Each further revocation must move the time from which the key is invalid further back.
+ * Number of revocations per key. Each one after the first must declare the key invalid from an earlier time.
  * @limit revocations: `pki/already-revoked`
  */
 export const REVOCATIONS_MAX = 8

@@ -84,7 +84,8 @@ export const anchorIn = (
       })
       const legal = judgeKey(record, key, { timeMs: judgedMs })
       const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
-      // Clients need the local time to judge the key again after later events.
+      // Return the record's local time too, so that clients can re-evaluate the key's status if its history changes
+      // later.
       const localMs = signed.readings.at(-1)?.localMs
       const verdict = isCertain ? 'entitled' : 'undecided'
       const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }

@@ -7,7 +7,8 @@ import { Instrument } from '../arguments.js'
 import { instruments } from '../records.js'
 
 /**
- * Total characters of the records in one answer. It leaves room for brackets and commas within the result size limit.
+ * Maximum total length of the records in one response, in characters. It leaves room for brackets and commas within the
+ * result size limit.
  */
 export const ANSWER_LENGTH_MAX = 65_000
 

@@ -17,12 +17,12 @@ import { CHECK_COST, type Settings, spendCheck } from '../settings.js'
 import { ModuloN, ModuloNSquared } from './keys.js'
 
 /**
- * Size of a cohort.
+ * Largest `minimum` number of contributions that a cohort can require.
  * @limit contributions: `runtime/invalid-arguments`
  */
 export const COHORT_SIZE_MAX = 1_000_000
 /**
- * Value of a single contribution to a cohort.
+ * Largest `valueMax` that a cohort can declare for a single contribution.
  * @limit in the unit of the cohort: `runtime/invalid-arguments`
  */
 export const VALUE_MAX = 1_000_000_000_000

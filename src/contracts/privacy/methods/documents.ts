@@ -10,12 +10,12 @@ import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } fr
  */
 export const CIPHERTEXT_LENGTH_MAX = 32_768
 /**
- * Recipients of a document.
+ * Number of recipients per confidential document.
  * @limit recipients: `runtime/invalid-arguments`
  */
 export const RECIPIENTS_MAX = 16
 /**
- * Fields of a document.
+ * Number of fields per confidential document.
  * @limit fields: `runtime/invalid-arguments`
  */
 export const FIELDS_MAX = 1_024

@@ -25,7 +25,8 @@ function textCheck({ minLength = 0, maxLength = 0, pattern }: Schema): Check {
   const expression = pattern === undefined ? undefined : new RegExp(pattern, 'u')
   return (value) => {
     if (typeof value !== 'string') return false
-    // The limits count code points, each of which is one or two UTF-16 units. The length in units usually settles it.
+    // The limits are in code points, each of which takes one or two UTF-16 units. Count the code points only if the
+    // length in units does not already prove that the string is within the limits.
     const isSure = value.length <= maxLength && value.length >= 2 * minLength
     const length = isSure ? value.length : [...value].length
     return length >= minLength && length <= maxLength && expression?.test(value) !== false

@@ -49,7 +49,8 @@ function lossIn(value: unknown, depth: number): Loss | undefined {
     const item = items[i]
     // Check strings and numbers inline. They are the most common items, and a call for each would double the fuel used.
     if (typeof item === 'string' || (typeof item === 'number' && item - item === 0)) continue
-    // An `undefined` property is dropped, and still reads as `undefined`. In an array, it would become `null`.
+    // Allow `undefined` as a property value: JSON drops the property, so it still reads as `undefined`. In an array, it
+    // would become `null`, which is a loss.
     const loss = item === undefined && !isList ? undefined : lossIn(item, depth + 1)
     if (loss === undefined) continue
     loss.path.unshift(isList ? i : Object.keys(members)[i])

@@ -16,7 +16,10 @@ function timeValueOf(value: unknown): unknown {
   return timeValueOf(Object(primitive) === primitive ? String(value) : primitive)
 }
 
-/** A proxy keeps the name, the prototype and the static methods of the constructor. */
+/**
+ * A `Date` constructor that parses strings with `parseDate`. It is a proxy, so that it keeps the original's name,
+ * prototype and static methods.
+ */
 const CheckedDate = new Proxy(NativeDate, {
   construct: (target, args, newTarget): object =>
     Reflect.construct(target, args.length === 1 ? [timeValueOf(args[0])] : args, newTarget),

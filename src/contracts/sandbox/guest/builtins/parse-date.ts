@@ -1,6 +1,6 @@
 /**
  * Outside ISO 8601, every engine guesses what a date means in its own way. This parser reads the common formats as Node
- * does in UTC, and throws for all others.
+ * does in UTC. It throws for all others, except that a string without digits is simply an invalid date.
  */
 
 type Fields = Readonly<Record<string, string | undefined>>
@@ -24,7 +24,7 @@ const ZONE =
   '(?:(?<!m)z| utc| gmt|(?: ?| utc| gmt)(?<sign>[+-])(?<zoneHour>\\d\\d):?(?<zoneMinute>\\d\\d))(?: \\([a-z ]*\\))?'
 let otherFormats: readonly RegExp[] | undefined
 
-/** The calendar repeats every 400 years. */
+/** The length of 400 years, after which the Gregorian calendar repeats. */
 const CYCLE_MS = 146_097 * 86_400_000
 /** The range of a JavaScript date, in ms before or after 1970. */
 const TIME_MS_MAX = 8.64e15
@@ -39,7 +39,10 @@ function otherFields(text: string): Fields | undefined {
   return undefined
 }
 
-/** Returns `undefined` if a field is out of range. Like Node, it lets the 30th of February run over into March. */
+/**
+ * Converts parsed fields to milliseconds since the Unix epoch, or returns `undefined` if a field is out of range. Like
+ * Node, it rolls 30 February over into March.
+ */
 function timeOf(fields: Fields): number | undefined {
   const { monthName, half, sign, fraction = '' } = fields
   const number = (name: string, absent = 0): number => Number(fields[name] ?? absent)

@@ -4,8 +4,8 @@ const compiled = new Map<string, RegExp>()
 
 install(globalThis, {
   /**
-   * The build substitutes a call to this for a regular expression literal with characters that a code file cannot
-   * contain.
+   * Creates a regular expression. If a literal has characters that a code file cannot contain, the build replaces the
+   * literal with a call to this function.
    */
   etalon$regExp(pattern: string, flags: string): RegExp {
     const key = `${flags}/${pattern}`

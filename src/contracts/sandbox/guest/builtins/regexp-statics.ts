@@ -1,4 +1,7 @@
-/** The engine does not remember the last match, so `RegExp.$1` and its relatives would be `undefined`. */
+/**
+ * Makes `RegExp.$1` and the other legacy static properties throw. The engine does not remember the last match, so they
+ * would otherwise silently be `undefined`.
+ */
 
 const NAMES = "input $_ lastMatch $& lastParen $+ leftContext $` rightContext $' $1 $2 $3 $4 $5 $6 $7 $8 $9"
 

@@ -51,7 +51,8 @@ function fill(copy: object, value: object, tag: string, cloned: (part: unknown) 
   } else if (tag === 'Object' || tag === 'Array') {
     const [from, to] = [value, copy] as [Record<string, unknown>, Record<string, unknown>]
     for (const key of Object.keys(from)) {
-      // An assignment to this key would change the prototype.
+      // Define `__proto__` as an own property first, because assigning to it would otherwise change the copy's
+      // prototype.
       if (key === '__proto__') Object.defineProperty(to, key, { writable: true, enumerable: true, configurable: true })
       to[key] = cloned(from[key])
     }

@@ -22,7 +22,7 @@ function binaryOf(input: unknown): string {
   return binary
 }
 
-/** Returns the length of the sequence that a byte begins, or 0 if it cannot begin one. */
+/** Returns the length of the multi-byte UTF-8 sequence that a byte begins, or 0 if it cannot begin one. */
 function sequenceLength(lead: number): number {
   if (lead < 0xc2 || lead > 0xf4) return 0
   if (lead < 0xe0) return 2
@@ -82,8 +82,8 @@ class TextDecoder {
     this.#pending = ''
     this.#isAtStart = true
     const text = this.#textOf(binary, isStream)
-    // In this case Node treats the later U+FEFF as a byte order mark, contrary to the standard. Throw rather than
-    // differ from it.
+    // If a stream's first character is split across chunks, Node treats a later U+FEFF as a byte order mark, contrary
+    // to the standard. Throw rather than return a different result from Node's.
     if (wasAtStart && isResumed && text.includes('\ufeff', 1))
       throw new TypeError('the stream splits its first character, and has a byte order mark after it')
     if (isStream) this.#isAtStart = wasAtStart && text === ''
