@@ -67,7 +67,10 @@ export class PendingGate {
     this.#pending.delete(socket)
   }
 
-  /** Releases a closed socket's slot. If it never authenticated, counts a failed handshake. */
+  /**
+   * Releases a closed socket's slot, and counts a failed handshake. Does nothing if the socket has already
+   * authenticated, or was refused or evicted.
+   */
   closed(socket: PendingSocket): void {
     const wasPending = this.#pending.delete(socket)
     if (wasPending) this.#counters.add('refused.handshake')

@@ -16,8 +16,8 @@ import { protocolIds } from './protocol-ids.js'
  */
 
 /**
- * Size of one page of view links that is read during voter discovery.
- * @limit bytes: The answer is discarded.
+ * Maximum size of one page of view links during voter discovery.
+ * @limit bytes: The response is discarded.
  */
 export const VIEWS_ANSWER_BYTES_MAX = 4 * MIB
 /** Maximum size of a request: a view id of up to nine digits, plus the newline. */
@@ -28,13 +28,14 @@ const NEWLINE = 10
 export class BadAnswer extends Error {}
 
 /**
- * A remote node that can be asked for view links. Its transport key is authenticated, but it is otherwise untrusted.
+ * An untrusted remote node that can be asked for view links. Over libp2p, `peerId` is its authenticated transport key.
+ * Over HTTP, `peerId` is empty.
  */
 export interface ViewSource {
   readonly peerId: string
   /**
-   * The node's IP address or DNS name. Absent on a connection that this replica dialled, because the dialled address
-   * could belong to a relay.
+   * The node's IP address or DNS name. Absent on a libp2p connection that this replica dialled, because the dialled
+   * address could belong to a relay.
    */
   readonly host: string | undefined
   /**

@@ -19,8 +19,8 @@ export function makeExpendable({ pid }: ChildProcess): void {
     if (IS_LINUX) writeFileSync(`/proc/${pid}/oom_score_adj`, '1000')
     setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL)
   } catch {
-    // Ignore the error. Either the child has already ended, or it has inherited an even lower priority, which may not
-    // be raised.
+    // Ignore the error, because this is best effort. For example, the child may already have ended, or may have
+    // inherited an even lower priority, which this process is not allowed to raise.
   }
 }
 

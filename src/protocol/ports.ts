@@ -38,7 +38,7 @@ export interface Clock {
 
 /** One consensus key. */
 export interface Signer {
-  /** Ed25519 signature, 64 bytes, over a statement of codec/statements.ts. */
+  /** Returns the 64-byte Ed25519 signature over a statement, such as those in codec/statements.ts. */
   sign(statement: Uint8Array): Uint8Array
 }
 
@@ -94,7 +94,7 @@ export interface TaskWorkers {
   readonly count: number
   /**
    * Returns the outputs as JSON, in the order of the jobs. An output is `undefined` if the workers do not have that
-   * job's task, or if the task threw.
+   * job's task, or if the task threw. The list is empty if the worker died, or none is left.
    */
   run(jobs: readonly TaskJob[]): Promise<readonly (string | undefined)[]>
 }
@@ -128,8 +128,8 @@ export interface Transport {
    */
   send(to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean
   /**
-   * Closes the connections of a peer and refuses new ones for `forMs`. The handler receives nothing more from it.
-   * Frames that were sent to it may still arrive.
+   * Closes a peer's connections, and refuses incoming ones from it for `forMs`. During that time, the handler receives
+   * nothing from the peer, but frames sent to the peer may still reach it.
    */
   bar(peer: ReplicaId, forMs: number): void
   /** Returns how many bytes of a peer's next `transfer` frame have arrived, to tell a slow reply from no reply. */
@@ -277,7 +277,10 @@ export interface ScrubStep {
   readonly damage: readonly Damage[]
   /** Number of damaged pages of the transaction index that this step restored from the blocks. */
   readonly repaired: number
-  /** How often the scrub's position or the damage marks could not be saved since the previous step. Default: 0. */
+  /**
+   * Number of failed attempts, since the previous step, to save the scrub's position or the list of damaged blocks.
+   * Default: 0.
+   */
   readonly failedSaves?: number
 }
 
@@ -296,9 +299,9 @@ export interface Damage {
 }
 
 /**
- * The hash-linked chain of final blocks, the state with its tree, and the indexes. A pruned height is treated like an
- * unknown one. At any moment the disk holds every block from `oldest` to the tip, and the tip has its own certificate
- * (rules N7 and D1).
+ * The hash-linked chain of final blocks, the state with its tree, and the indexes. A pruned block is treated like an
+ * unknown one, except that its header and certificate remain. At any moment the disk holds every block from `oldest` to
+ * the tip, and the tip has its own certificate unless it is the genesis (rules N7 and D1).
  */
 export interface Ledger extends StateReader {
   /** The newest written block; initially the genesis. */
@@ -338,7 +341,7 @@ export interface Ledger extends StateReader {
   receipts(height: Height): readonly Uint8Array[] | undefined
   /** Returns the proof that a height is final; `undefined` for the genesis and for unknown heights. */
   finality(height: Height): Finality | undefined
-  /** Returns the height's own certificate, if it has one. The tip always has one. */
+  /** Returns the height's own certificate, if it has one. The tip always has one, unless it is the genesis. */
   certificate(height: Height): FinalityCertificate | undefined
   /** Returns the encoded view links that came with a snapshot, for views whose headers the ledger does not have. */
   viewLinks(): Uint8Array
@@ -408,8 +411,8 @@ export interface Ledger extends StateReader {
   /** Returns the damage to blocks, tables and state that any reader has found since the last call. */
   takeDamage(): Promise<readonly Damage[]>
   /**
-   * Verifies the first marked blocks of a range, and unmarks the intact ones. Returns the next marked height, or
-   * `Infinity`.
+   * Verifies a limited number of the blocks in a range that are marked as damaged, lowest first, and unmarks the intact
+   * ones. Returns the next marked height to check, or `Infinity` if there is none.
    */
   recheck(range: HeightRange): Promise<Height>
   /** Replaces a damaged block. The caller has verified it; it must have this height. */

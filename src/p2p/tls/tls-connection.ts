@@ -36,7 +36,7 @@ export class TlsConnection extends AbstractMessageStream {
   }
 
   /**
-   * Writes buffers, which must not change afterwards. All writes of one turn of the event loop leave together. Returns
+   * Writes buffers, which must not change afterwards. Writes are coalesced until the next `process.nextTick`. Returns
    * `false` if the socket is full; a `drain` event follows.
    */
   write(...pieces: readonly Uint8Array[]): boolean {

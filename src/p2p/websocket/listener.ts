@@ -13,7 +13,7 @@ import type { TransportLimits } from '../limits.js'
 import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
 
 /**
- * Number of sockets at a replica's WebSocket listener that have not sent their HTTP request yet.
+ * Maximum number of sockets at a replica's WebSocket listener that have not completed their HTTP upgrade.
  * @limit sockets: The oldest one is closed.
  */
 const UNUPGRADED_SOCKETS_MAX = 128

@@ -4,17 +4,18 @@ import { TokenBucket } from '../../base/token-bucket.js'
 import { KIB, MIB } from '../../base/units.js'
 
 /**
- * Size of outgoing WebSocket messages. The receiver sees no progress until a message is complete, so they must be small
- * for slow links.
+ * Maximum size of an outgoing WebSocket message. The receiver sees no progress until a message is complete, so messages
+ * must be small for slow links.
  */
 const SENT_MESSAGE_BYTES = 64 * KIB
 /**
- * Size of one WebSocket message from a peer.
+ * Maximum size of one WebSocket message from a peer.
  * @limit bytes: The connection is closed.
  */
 const WEB_SOCKET_MESSAGE_BYTES_MAX = 256 * KIB
 /**
- * Rate of WebSocket messages from a peer. A ping, or a message before the handshake has ended, counts as 100 messages.
+ * Maximum rate of WebSocket messages from a peer. A ping, a pong, or a message during the handshake counts as 100
+ * messages.
  * @limit per second: The connection is closed.
  */
 const WEB_SOCKET_MESSAGES_MAX = 20_000

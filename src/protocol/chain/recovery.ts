@@ -30,7 +30,7 @@ export interface OldView {
   readonly view: View
   /** First height that the view orders. */
   readonly from: Height
-  /** The view's hash. The last header before the view commits to it. */
+  /** The view's hash. Unless a recovery started the view, the last header before it commits to this hash. */
   readonly hash: Digest
   /** Hash of the header below `from`. Absent if unknown. */
   readonly below?: Digest

@@ -21,7 +21,7 @@ export interface ChannelRefusal {
   readonly ref: number
   readonly code: string
   readonly detail: string
-  /** How long to wait before retrying, in ms. 0 means that this transaction will never be accepted. */
+  /** How long to wait before retrying, in ms, or 0 if the replica does not suggest a retry. */
   readonly retryAfterMs: number
 }
 
@@ -47,12 +47,12 @@ export interface ChannelAnswer {
 }
 
 /**
- * Size of a channel message, in either direction.
+ * Maximum size of a channel message from a client.
  * @limit bytes: The channel is closed.
  */
 export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
 /**
- * Number of transactions per channel message.
+ * Maximum number of transactions in one channel message from a client.
  * @limit transactions: The channel is closed.
  */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096

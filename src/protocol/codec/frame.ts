@@ -56,8 +56,8 @@ export interface SnapshotReply {
 }
 
 /**
- * Messages between two replicas. Envelopes and batches carry their own signatures; everything else relies on the
- * authenticated transport.
+ * Messages between two replicas. Envelopes, batches, certificates and view links carry their own signatures. Frames
+ * have none, and rely on the authenticated transport to identify their sender.
  */
 export type Frame =
   | { readonly kind: 'envelope'; readonly bytes: Uint8Array }
@@ -95,7 +95,10 @@ export type Frame =
   | ({ readonly kind: 'read-question' } & ReadRound)
   | ({ readonly kind: 'read-index'; readonly view: ViewId; readonly height: Height } & ReadRound)
 
-/** Identifies a read-index request by the requester's process id (rule T5) and its round counter. */
+/**
+ * Identifies a read-index request by the random instance number of the requester's process (rule T5) and its round
+ * counter.
+ */
 interface ReadRound {
   readonly instance: number
   readonly round: number

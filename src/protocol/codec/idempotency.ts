@@ -4,7 +4,7 @@ import { nestingProblem } from './nesting.js'
 import type { Sha256 } from './statements.js'
 
 /**
- * Length of an idempotency key.
+ * Maximum length of an idempotency key.
  * @limit characters: `api/invalid-request`, or `client/bad-arguments` in the SDK
  */
 export const IDEMPOTENCY_KEY_MAX = 255

@@ -47,7 +47,7 @@ export interface Status extends PeerStatus {
   readonly diskHung?: boolean
 }
 
-/** Maximum number of gaps in a status. */
+/** Maximum number of ranges of missing blocks that a status message may list. */
 export const GAPS_CLAIMED_MAX = 16
 
 /** Which blocks a replica claims to hold, and which it wants (rules H2 and H3). */
@@ -62,7 +62,7 @@ export interface HistoryClaim {
   readonly gaps: HeightRanges
 }
 
-/** One of several processes that claim to be this replica (rule T5). */
+/** One of several processes that claim to be the same replica (rule T5). */
 export interface Twin {
   readonly replica: ReplicaId
   readonly instance: number
@@ -104,7 +104,7 @@ export function statusToWire(status: Status): wire.Status.$Properties {
   } satisfies Record<keyof Status, unknown>
 }
 
-/** Checks the bounds of a status. Returns `undefined` if it is malformed. */
+/** Decodes a status and checks its bounds. Returns `undefined` if it is malformed. */
 export function statusFromWire(carried: wire.Status): Status | undefined {
   const { view, regency, requested, executed, final, oldest, snapshot } = carried
   const { abstainsUntil, awaitsSync, roundTripMs, ping, instance } = carried
@@ -196,7 +196,10 @@ function decodeTwins(carried: wire.Status.$Properties['twins']): readonly Twin[]
   return twins.every(({ instance }) => isCount(instance)) ? twins : undefined
 }
 
-/** Round-trip times above this are discarded, in ms. */
+/**
+ * Maximum round-trip time, in ms. Longer measurements are discarded, and a status that lists one in `roundTrips` is
+ * malformed.
+ */
 export const ROUND_TRIP_MS_MAX = 30_000
 
 /** Decodes the round-trip times, allowing at most one per replica. */

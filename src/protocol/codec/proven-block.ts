@@ -68,7 +68,10 @@ function transactionDocument(bytes: Uint8Array): ProvenBlockDocument['transactio
   }
 }
 
-/** Reads only a block's header and its proof of finality. Throws if the proof is malformed. */
+/**
+ * Reads only a block's header and its proof of finality. Returns `undefined` if they cannot be decoded, and may throw
+ * if the proof has the wrong JSON shape.
+ */
 export function readBlockHead(
   sha256: Sha256,
   proof: ProvenBlockDocument['proof'],

@@ -110,7 +110,9 @@ export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt
   return `${JSON.stringify(document, undefined, 2)}\n`
 }
 
-/** Parses a contract's JSON output, falling back to base64 if it is not valid JSON. */
+/**
+ * Parses a contract's JSON output. Returns `null` for empty output, and base64 for other output that is not valid JSON.
+ */
 export function readable(json: Uint8Array): unknown {
   try {
     return json.length === 0 ? null : JSON.parse(fromUtf8(json) ?? '')

@@ -12,7 +12,7 @@ export type RecoveryStatement = Pick<ViewLink, 'view' | 'sealed'> & {
 }
 
 /**
- * Length of the reason in a recovery statement.
+ * Maximum length of the reason in a recovery statement.
  * @limit characters: The statement is invalid.
  */
 export const RECOVERY_REASON_LENGTH_MAX = 1_000

@@ -5,7 +5,10 @@ import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** A subtree of the state tree, as listed in a manifest. */
 export interface ChunkRoot {
-  /** One hexadecimal digit per four levels; the empty path is the whole tree. */
+  /**
+   * The subtree's path from the root, with one hexadecimal digit per four tree levels. The empty path is the whole
+   * tree.
+   */
   readonly path: string
   /** Hash of the subtree (32 bytes), or its only leaf: key hash and value hash (64 bytes). */
   readonly slot: Uint8Array

@@ -108,7 +108,9 @@ export function transactionDigest(sha256: Sha256, networkId: Uint8Array, body: U
   return hashHex(sha256, joined(TRANSACTION_TAG, networkId, body))
 }
 
-/** The ids of many transactions, hashed together. */
+/**
+ * Returns the id of each transaction, like `transactionDigest`, but computes the hashes in one batch, which is faster.
+ */
 export function transactionDigests(sha256: Sha256, networkId: Uint8Array, bodies: readonly Uint8Array[]): Digest[] {
   const ids = slabBytes(bodies.length * HASH_LENGTH)
   hashEach(sha256, concatBytes(TRANSACTION_TAG, networkId), bodies, ids)

@@ -120,7 +120,10 @@ export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Dec
   return readTransaction(context, envelope, transactionDigest(context.sha256, context.networkId, envelope.body))
 }
 
-/** Like `decodeTransaction` for each, but faster, because the ids are hashed together. */
+/**
+ * Decodes many transactions. It is faster than calling `decodeTransaction` for each, because their ids are computed in
+ * one batch.
+ */
 export function decodeTransactions(context: CodecContext, encoded: readonly Uint8Array[]): Decoded[] {
   if (encoded.length === 1) return [decodeTransaction(context, encoded[0] as Uint8Array)]
   const envelopes = encoded.map(readEnvelope)

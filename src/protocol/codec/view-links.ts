@@ -194,7 +194,10 @@ export function viewLinkDocument({ view, sealed, certificate, recovery }: ViewLi
   }
 }
 
-/** Parses a link without verifying it. @returns `undefined` if the document is malformed */
+/**
+ * Parses a link without verifying it. May throw if the document has the wrong JSON shape.
+ * @returns `undefined` if its header or recovery cannot be decoded, or it lists too many replicas
+ */
 export function readViewLink(sha256: Sha256, document: ViewLinkDocument): ViewLink | undefined {
   const bytes = fromBase64(document.header)
   const sealed = bytes && decodeHeader(sha256, bytes)
@@ -219,12 +222,12 @@ export function encodeViewLinks(links: readonly ViewLink[]): Uint8Array {
 }
 
 /**
- * Number of view links per response.
+ * Maximum number of view links per response.
  * @limit links: Request the rest with `after`.
  */
 export const PAGE_LINKS_MAX = 100
 /**
- * Number of view links in a receipt, a state file or a snapshot.
+ * Maximum number of view links in a receipt, a state file or a snapshot.
  * @limit links: It is rejected.
  */
 const CHAIN_LINKS_MAX = 65_536
@@ -280,8 +283,9 @@ export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly Vie
 }
 
 /**
- * Decodes links from a replica's own ledger. Their views need not be consecutive. Malformed links are skipped, because
- * an early release may have stored some that a peer sent.
+ * Decodes links from a replica's own ledger. Their views need not be consecutive. Links that `readViewLink` cannot
+ * decode are skipped, because an early release may have stored some that a peer sent. Returns `undefined` if the JSON
+ * is invalid or has the wrong shape.
  */
 export function decodeStoredLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
   try {

@@ -34,7 +34,7 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
   }
 }
 
-/** Decodes a record. Returns `undefined` if this version does not know it. */
+/** Decodes a record. Returns `undefined` if it is malformed, or of a kind that this release does not know. */
 export function decodeLogRecord(bytes: Uint8Array): LogRecord | undefined {
   const carried = decodeWire(wire.WalRecord, bytes)
   if (carried === undefined) return undefined

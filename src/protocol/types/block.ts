@@ -63,8 +63,8 @@ export interface ViewLink {
   readonly sealed: SealedHeader
   readonly certificate: FinalityCertificate
   /**
-   * Present if the view was started by a recovery statement (rule T3). The link then contains the base header, which
-   * refers to the old view.
+   * Present if the view was started by a recovery statement (rule T3). `sealed` is then the header of the block from
+   * which the recovery continues (its base), and does not contain the new view's hash.
    */
   readonly recovery?: Recovery
 }

@@ -126,7 +126,9 @@ export interface StopData {
   readonly kind: 'stop-data'
   readonly regency: Regency
   readonly base: Base
-  /** Locks of the heights from base + 1 to base + W, ascending; heights without a lock are left out. */
+  /**
+   * The sender's locks for the window of heights above `base`, in ascending order. Heights without a lock are omitted.
+   */
   readonly locks: readonly Lock[]
 }
 
@@ -224,8 +226,10 @@ export type WalRecord =
  */
 export interface LostBounds {
   readonly view: ViewId
-  /** H: the highest final height of this replica or of any peer in that quorum. */
+  /** The highest final height of this replica or of any peer in that quorum. The protocol specification calls it H. */
   readonly height: Height
-  /** G: the highest regency that any peer in that quorum had requested or installed. */
+  /**
+   * The highest regency that any peer in that quorum had requested or installed. The protocol specification calls it G.
+   */
   readonly regency: Regency
 }

@@ -91,12 +91,12 @@ export interface ContractVersion {
 export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/
 export const CONTRACT_VERSION = /^\d+\.\d+\.\d+$/
 /**
- * Length of a contract or release version.
+ * Maximum length of a contract's or a release's version string.
  * @limit characters: `config/contract-module` or `genesis/invalid`
  */
 export const VERSION_LENGTH_MAX = 64
 /**
- * Number of contract versions in one replica.
+ * Maximum number of contract versions installed on one replica.
  * @limit versions: `config/contract-module`
  */
 export const CONTRACT_VERSIONS_MAX = 256

@@ -4,7 +4,7 @@
  */
 export const LIMITS = {
   /**
-   * Number of replicas in a view.
+   * Maximum number of replicas in a view.
    * @limit replicas: The genesis file or view change is rejected.
    */
   replicasMax: 100,
@@ -14,12 +14,12 @@ export const LIMITS = {
    */
   windowMax: 64,
   /**
-   * Size of an encoded transaction.
+   * Maximum size of an encoded transaction.
    * @limit bytes: `transaction/too-large`
    */
   transactionBytesMax: 64 * 1024,
   /**
-   * Size of a transaction's arguments, as UTF-8 JSON.
+   * Maximum size of a transaction's arguments, as UTF-8 JSON.
    * @limit bytes: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
@@ -36,7 +36,7 @@ export const LIMITS = {
    */
   nonceBytesMax: 32,
   /**
-   * Length of the name of an organization, client, contract or method.
+   * Maximum length of the name of an organization, client, contract or method.
    * @limit characters: `transaction/malformed`
    */
   nameLengthMax: 64,
@@ -58,7 +58,7 @@ export const LIMITS = {
   /** Size at which a fetch response is truncated. The requester then asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
-   * Number of chunks per snapshot, each with up to 1 MiB of state.
+   * Maximum number of chunks per snapshot, each with up to 1 MiB of state.
    * @limit chunks: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,
@@ -67,8 +67,8 @@ export const LIMITS = {
 } as const
 
 /**
- * Pattern for names that are shown to people. It excludes control characters and characters that change the text
- * direction. Names are not normalized, because replicas with different Unicode versions could disagree about the
- * result.
+ * Pattern for names that are shown to people. It excludes control characters, and the bidirectional formatting
+ * characters other than U+061C (Arabic letter mark). Names are not normalized, because replicas with different Unicode
+ * versions could disagree about the result.
  */
 export const SHOWN_NAME = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]+$'

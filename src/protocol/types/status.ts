@@ -12,8 +12,8 @@ import type { Height, Regency, ReplicaId, ViewId } from './view.js'
 export type Abstention = 'barred' | 'lost' | 'following' | 'asking' | 'twin'
 
 /**
- * The last batch up to which a replica holds and has verified a lane without gaps, starting at the lane's head (rule
- * L2).
+ * How much of a lane a replica holds: it has received and verified every batch after the lane's head, up to and
+ * including this position (rule L2).
  */
 export interface HeldLane extends LanePlace {
   readonly lane: ReplicaId
@@ -39,8 +39,8 @@ export interface PeerStatus {
   readonly awaitsSync: boolean
   readonly lanes: readonly HeldLane[]
   /**
-   * Round-trip time to a quorum, meaning the (Q - 1)-th fastest peer, in ms. It is 0 before the first measurement (rule
-   * L4).
+   * Round-trip time needed to reach a quorum of Q replicas, in ms. The replica itself counts as one, so this is the
+   * time to its (Q - 1)-th fastest peer. It is 0 before the first measurement (rule L4).
    */
   readonly roundTripMs: number
   /** Height from which the replica holds every block. Defaults to 1. */
