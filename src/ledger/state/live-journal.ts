@@ -42,12 +42,12 @@ export class LiveJournal {
     if (isEmpty !== this.#ofTip.isEmpty) putFormat(batch, this.#database, { hasJournal: !isEmpty })
   }
 
-  /** Notes that the batch of the run is written. */
+  /** Makes the staged journal the current one. Call it once the batch passed to `stage` has been written. */
   written(): void {
     this.#ofTip = this.#ofRun
   }
 
-  /** Notes that a snapshot has replaced all pages. */
+  /** Empties the in-memory journal. Call it after an adopted snapshot has replaced all pages. */
   clear(): void {
     this.#ofTip = PageJournal.EMPTY
     this.#ofRun = PageJournal.EMPTY

@@ -38,7 +38,8 @@ const SIZES: JournalSizes = { pagesMin: 32, bytesMax: 4 * 1024 * 1024 }
 const ROW_BYTES_MIN = 2_048
 
 /**
- * An entry begins with the length of its path (u8), the path as a number (u16), and the bitmap of changed slots (u16).
+ * Size of an entry's header in a journal row: the length of the page's path (u8), the path as a number (u16), and the
+ * bitmap of changed slots (u16).
  */
 const ENTRY_HEAD_BYTES = 5
 const ALL_SLOTS = 2 ** PAGE_SLOTS - 1

@@ -83,7 +83,10 @@ export class PinnedStates {
     }
   }
 
-  /** Ends all pins, because the state was replaced. */
+  /**
+   * Invalidates all pins, so that their reads fail with `read/overtaken`. Used when a snapshot replaces the state, or
+   * when the old values cannot be read.
+   */
   dropAll(): void {
     this.#pins.clear()
   }

@@ -27,8 +27,8 @@ export function proveKey(
 }
 
 /**
- * Checks a value, or its absence, against the tree. If a page of a table is damaged, LevelDB may silently return no row
- * or an older one, whose checksum is valid.
+ * Checks a value, or its absence, against the state tree. The row's checksum is not enough: if part of a table file is
+ * damaged, LevelDB may silently return no row, or an older row with a valid checksum.
  * @throws EtalonError `ledger/corrupt`
  */
 export function checkValue(

@@ -44,7 +44,10 @@ interface Update {
   readonly order: number
   /** The key's new leaf, or `undefined` to remove the key. */
   readonly leaf: Uint8Array | undefined
-  /** Whether the key is added or removed. Set when its position in the tree is found. */
+  /**
+   * True if the update adds or removes the key, rather than only changing its value. Set once the key's position in the
+   * tree is found.
+   */
   moved: boolean
 }
 

@@ -7,7 +7,10 @@ import { openRow, readRow } from '../level/rows.js'
 import { Cache } from './cache.js'
 import type { StateRows } from './staged-tree.js'
 
-/** Size of the value cache. Half of it is enough for the state that readings from about 20,000 meters need. */
+/**
+ * Size of the value cache, in bytes. Each of its two generations gets half, which holds the state needed to process
+ * readings from about 20,000 meters.
+ */
 const CACHE_BYTES_MAX = 60 * 1024 * 1024
 /** Estimated memory overhead of a cache entry, on top of its key and value, in bytes. */
 const ENTRY_BYTES = 120
@@ -35,8 +38,8 @@ export class StateValues {
   readonly #check: CheckValue
   readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
   /**
-   * Maps each key being prefetched to the key list of that prefetch, which serves as its identity. A write removes its
-   * keys, so that stale results are not cached.
+   * Maps each key that is being prefetched to the prefetch that requested it, identified by its array of keys. A write
+   * removes the keys that it changes from this map, so that the prefetch does not cache their stale values.
    */
   readonly #awaited = new Map<string, readonly string[]>()
 

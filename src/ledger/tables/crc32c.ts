@@ -1,4 +1,6 @@
-/** The Castagnoli polynomial, reflected. Node offers only the CRC-32 of zlib. */
+/**
+ * The CRC-32C (Castagnoli) polynomial, bit-reversed. LevelDB uses this checksum, but Node offers only zlib's CRC-32.
+ */
 const POLYNOMIAL = 0x82f63b78
 
 /** Four tables of 256 entries, to process four bytes at a time. */

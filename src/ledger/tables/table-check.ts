@@ -19,7 +19,8 @@ export interface TableCheck {
 }
 
 /**
- * Verifies the tables of a ledger, the newest first, and marks the damaged ones for replacement. It needs no lock.
+ * Verifies the tables of a ledger, and marks the damaged ones for replacement. It reads the main database and then the
+ * content database, each from its newest table, and stops at an unreadable table that holds state. It needs no lock.
  * @param msMax time limit, after which only truncated tables and `suspect` are read
  * @param suspect path of a table to read regardless of the time limit
  */

@@ -14,8 +14,8 @@ import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } fr
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
 
 /**
- * Total size of each database's newest tables whose checksums are verified at every startup.
- * @limit bytes: Of older tables, it checks only the size, unless damage was noticed in them.
+ * Amount of each database's newest tables that is verified against its checksums at every startup.
+ * @limit bytes: Older tables get only a size check, unless they are marked as damaged.
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
 

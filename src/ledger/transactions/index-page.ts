@@ -93,7 +93,7 @@ export function splitEntries(sources: readonly Buffer[], skipped: number, bits: 
   for (let at = 0; at < byteLength; at += ENTRY_LENGTH) (lengths[pageAt(at)] as number) += ENTRY_LENGTH
   const pages = Array.from(lengths, (length) => Buffer.allocUnsafe(length))
   const targets = pages.map(wordsOf)
-  // Each page is filled from its end, so the entries keep their order.
+  // Walk the entries backwards and fill each page from its end, so that the entries keep their order.
   for (let at = byteLength - ENTRY_LENGTH; at >= 0; at -= ENTRY_LENGTH) {
     const page = pageAt(at)
     const start = (lengths[page] as number) - ENTRY_LENGTH

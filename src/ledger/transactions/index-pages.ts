@@ -91,9 +91,9 @@ export class IndexPages {
   }
 
   /**
-   * Continues the planned repairs.
-   * @param readMax number of blocks and receipts after which it pauses
-   * @returns whether a page was completed
+   * Continues the first scheduled repair, if there is one.
+   * @param readMax number of blocks and receipts to read before pausing
+   * @returns whether that repair was completed
    */
   repairNext(readMax: number): boolean {
     const [repair] = this.#repairs.values()

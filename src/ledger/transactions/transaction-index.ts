@@ -24,7 +24,8 @@ export interface IndexSizes {
 /** Number of transactions that are indexed in memory before they are written as a run of pages. */
 const INDEXED_TRANSACTIONS_MAX = 8_192
 /**
- * Maximum number of blocks indexed in memory before a run is written. This limits how many blocks startup must read.
+ * Number of blocks that are indexed in memory before a run is written. This limits how many blocks startup must read.
+ * The threshold is higher while one of those blocks is damaged.
  */
 const INDEXED_BLOCKS_MAX = 4_096
 
@@ -36,8 +37,8 @@ const DEFAULT_SIZES: IndexSizes = {
 }
 
 /**
- * Number of run sizes whose merges must keep up with new transactions. Each entry is merged once per run size, so the
- * number of pages merged per write grows with this factor and with the transactions in that write.
+ * Number of merge levels (run sizes) that the merge budget of each write allows for. Each entry is merged once per
+ * level, so to keep up, a write merges about this many entries for each transaction that it adds.
  */
 const SIZES_MERGED = 4
 
@@ -64,7 +65,10 @@ export class TransactionIndex {
   #runs: readonly IndexRun[]
   /** Transactions of the blocks above the runs. */
   #newest = new GrowingPage()
-  /** Blocks above the runs whose receipts are damaged, so that their transactions are unknown. */
+  /**
+   * Blocks whose receipts could not be read when the index was loaded, so that their transactions are unknown. Each
+   * stays here until it is repaired, even if a run covers its height by then.
+   */
   readonly #unread = new Set<Height>()
 
   /**
@@ -223,7 +227,10 @@ export class TransactionIndex {
     return indexRange(this.#held()[0]?.first ?? this.end + 1)
   }
 
-  /** Returns the page with a key, or `undefined` if the row is left over from pruned blocks. */
+  /**
+   * Returns the index page that a row key identifies, or `undefined` if the index does not use that row, for example
+   * because it is left over from pruned blocks.
+   */
   pageOf(key: Buffer): IndexPage | undefined {
     const place = readIndexKey(key)
     if (place === undefined) return undefined
@@ -233,8 +240,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Checks that a block's transactions are indexed correctly, and schedules a repair if not. Returns the problem, or
-   * `undefined` if there is none.
+   * Checks that a block's transactions are indexed correctly, and schedules a repair of each page that is wrong.
+   * Returns the first problem, or `undefined` if there is none or the affected pages were already scheduled for repair.
    * @param transactions ids of the executed transactions, in order
    */
   blockProblem(height: Height, transactions: readonly Digest[]): string | undefined {
@@ -261,7 +268,10 @@ export class TransactionIndex {
     return first
   }
 
-  /** Checks an index row. If it is damaged, schedules its repair and returns the problem. */
+  /**
+   * Checks an index row. If it is damaged and not yet scheduled for repair, schedules the repair and returns the
+   * problem.
+   */
   rowProblem(key: Buffer): string | undefined {
     const page = this.pageOf(key)
     if (page === undefined) return undefined

@@ -56,7 +56,8 @@ export interface BlockCheck {
 }
 
 /**
- * Checks all rows of one block against its header, and the header's link to its parent.
+ * Checks a block's certificate and receipts against its header, and the header's link to its parent. The body is
+ * verified only by its row's checksum.
  * @param previous the parent's hash, or `undefined` to skip that check
  * @param pruned checks only the header and, if there is one, the certificate
  */

@@ -64,10 +64,13 @@ export interface VerifyOptions {
   readonly onState?: (state: StateReader) => void
   /** Verifies the links to views started by a recovery, and returns any problem. Called after `onState`. */
   readonly checkRecoveries?: (links: readonly ViewLink[]) => string | undefined
-  /** Checks a certificate against its block, with the view of its height. Returns the problem, if there is one. */
+  /**
+   * Verifies a block's certificate, using the view in effect at the block's height. Returns the problem, if there is
+   * one.
+   */
   readonly checkCertificate?: (certificate: FinalityCertificate, sealed: SealedHeader) => string | undefined
   /**
-   * Checks that the header follows from the body (value digest, transaction root). Returns the problem, if there is
+   * Checks that the header's value digest and transaction root match the block's body. Returns the problem, if there is
    * one.
    */
   readonly checkBody?: (
@@ -222,7 +225,10 @@ class Verification {
     }
   }
 
-  /** Reads rows of the main database, up to one that LevelDB cannot read. Contents are checked with their blocks. */
+  /**
+   * Yields the main database's rows in a range. If LevelDB cannot read a row, it reports the damage and stops. The
+   * content database is not scanned here, because its rows are checked with their blocks.
+   */
   async *#rows(range: { readonly gte?: Buffer; readonly lt?: Buffer } = {}): AsyncGenerator<[Buffer, Buffer]> {
     try {
       yield* this.#database.iterator(range)

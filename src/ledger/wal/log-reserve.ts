@@ -50,7 +50,9 @@ export class LogReserve {
     }
   }
 
-  /** Runs a write. If the disk is full, releases the reserve and repeats the write from its beginning. */
+  /**
+   * Runs a write. If the disk is full and the reserve is held, releases the reserve and retries the whole write once.
+   */
   async lend<T>(write: () => Promise<T>): Promise<T> {
     try {
       return await write()

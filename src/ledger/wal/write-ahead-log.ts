@@ -52,7 +52,7 @@ export async function openWriteAheadLog(options: WriteAheadLogOptions): Promise<
 }
 
 /**
- * Returns the records of a log without changing its file, or `undefined` if there is none.
+ * Returns the records of a log without changing its file, or `undefined` if the file does not exist.
  * @throws EtalonError `wal/corrupt`, `wal/format`
  */
 export async function readLogRecords(path: string): Promise<readonly Uint8Array[] | undefined> {
@@ -189,7 +189,7 @@ class FileWriteAheadLog implements WriteAheadLog {
     else this.#seal(this.#group)
     this.#survivors = []
     return this.#enqueue(async () => {
-      // Windows does not replace a file that is open.
+      // Close the old file first, because Windows cannot replace a file that is open.
       await this.#file.close()
       const write = () => writeWhole(this.#fileSystem, this.#path, this.#newSalt(), records)
       const { file, salt, size } = await this.#reserve.lend(write)
@@ -223,7 +223,8 @@ class FileWriteAheadLog implements WriteAheadLog {
       await this.#file.write(content, this.#size)
       await this.#file.datasync()
     }
-    // Use the reserved space only for the clean-shutdown record, never for further votes.
+    // Use the reserved space only once the log is closing. It is meant for the clean-shutdown record, and must not let
+    // a running replica keep voting on a full disk.
     await (this.#state === 'closed' ? this.#reserve.lend(write) : write())
     this.#size += content.length
   }

@@ -20,7 +20,8 @@ const asSigned: RegisterCorrection = (register) => ({
  * Parses a record for offline verification. Never throws.
  *
  * Released contracts depend on the parsers in frozen/, so their results must never change, and parsing mistakes are
- * corrected here instead. pki 2.2.0 has adopted the ISO times, but no contract version uses `asSigned`.
+ * corrected here instead. There are two corrections: `readWithIsoTimes`, which pki 2.2.0 also uses, and `asSigned`,
+ * which no contract version uses.
  */
 export function readCorrected(format: MeterFormatName, text: string): MeterRecord | Problem {
   if (format === 'sml' && text.length <= RECORD_LENGTH_MAX) return readSml(text, asSigned)

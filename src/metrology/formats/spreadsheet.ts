@@ -4,8 +4,9 @@
  */
 
 /**
- * Matches the positions at which a cell may start. A spreadsheet that expects a different separator ignores the quotes,
- * so that includes the position after any common separator.
+ * Matches the positions in a value at which a spreadsheet may start a new cell: its beginning, and after any common
+ * separator. Quoting the value does not prevent that, because a spreadsheet that expects a different separator ignores
+ * the quotes.
  */
 const START = String.raw`(^|[,;\t\r\n])`
 const FORMULA = String.raw`(?=(?:[^\S\t\r\n]|["'])*[=+\-@＝＋－＠])`
@@ -24,7 +25,10 @@ export const csvLine = (cells: readonly string[], separator: string): string =>
 /** Inserts an apostrophe wherever a spreadsheet would evaluate the following text as a formula. */
 export const withoutFormula = (cell: string): string => cell.replace(RUN, "$1'")
 
-/** Escapes formulas, and also text that a spreadsheet would convert to a number or a date. */
+/**
+ * Escapes formulas, and also text that a spreadsheet would convert to a number or a date. Integers of up to 11 digits
+ * without leading zeros are not escaped, because the conversion does not change them.
+ */
 export const marked = (cell: string): string =>
   (CONVERTED.test(cell) && !SAFE_INTEGER.test(cell) ? "'" : '') + withoutFormula(cell)
 

@@ -59,7 +59,10 @@ export function isOfUser(record: Message, user: string): boolean {
   return named !== undefined && isSameUser(named, user)
 }
 
-/** Reason codes for the station's command, keyed by bits 27 to 29 of the status that Alfen signs. */
+/**
+ * The reading's reason code (`B` for begin, `C` for charging, `E` for end), keyed by the station's command, which is in
+ * bits 27 to 29 of the status that Alfen signs.
+ */
 const ALFEN_REASONS: Readonly<Record<number, string>> = { 1: 'C', 2: 'E', 4: 'B' }
 
 /** Returns an Alfen record's reading, with the reason taken from its signed status. */

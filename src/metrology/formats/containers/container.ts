@@ -23,14 +23,15 @@ export type { ContainedRecord }
  */
 export const CONTAINER_LENGTH_MAX = 4_194_304
 /**
- * Records in a container.
+ * Number of signed records per container.
  * @limit records: The container is not read.
  */
 export const CONTAINER_RECORDS_MAX = 1_000
 /**
- * Layers of containers and encodings around a record.
+ * Number of nested containers and encodings around a record.
  *
- * For example, base64 in XML in base64 in an OCPP 1.6 message has five layers.
+ * For example, a record may be base64-encoded inside XML, which is itself base64-encoded inside an OCPP 1.6 message.
+ * Each of those is a layer.
  * @limit levels: Deeper records are not found.
  */
 export const CONTAINER_DEPTH_MAX = 8
@@ -135,7 +136,10 @@ function collect(found: Found, container: string, depth: number): Contents {
 
 const isCertain = ({ doubt, text }: Content): boolean => doubt === undefined || meterFormatOf(text) !== undefined
 
-/** Returns the records nested inside an item, or the item itself if there are none. */
+/**
+ * Returns the records nested inside an item. If there are none, returns the item itself, unless it was only a `guess`
+ * and is in no known record format.
+ */
 function open(content: Content, depth: number): Contents {
   const text = content.text.trim()
   const inner = recordsIn(text, depth)

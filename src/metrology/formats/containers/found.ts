@@ -43,7 +43,7 @@ export function* guess(text: string, publicKey?: string): Found {
 
 /** Matches the start of a SubjectPublicKeyInfo in hexadecimal or base64. */
 const KEY = /^(?:30(?:8[\da-f]{3,5}|[\da-f]{2})30|M[A-Z]\w[wB])/
-/** Minimum length of an encoded record. PEM and MIME lines, hashes and bare points are all shorter. */
+/** Minimum length of an encoded record. PEM and MIME lines, hashes and most bare public key points are shorter. */
 const ENCODED_LENGTH_MIN = 200
 
 /** Yields base64 or hexadecimal text that stands on its own lines, as a `likely` record unless it is short or a key. */

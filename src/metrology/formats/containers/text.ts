@@ -57,7 +57,7 @@ const JWS = /^ey[\w-]*\.[\w-]*\.[\w-]*$/
 const isLine = (text: string, start: number, end: number): boolean =>
   /^[\r\n]*$/.test(text.charAt(start - 1) + text.charAt(end))
 
-/** Some operators append the public key as a fourth section. */
+/** Matches the public key that some operators append to an OCMF record as a fourth section. */
 const KEY_SECTION = /^\|([\w+/=]{64,})/
 
 function ocmfAt(text: string, start: number): Piece {
@@ -93,8 +93,8 @@ const ESCAPED = /^OCMF\|\s*\{(?:\s|\\[nrt])*["\\]"\w/
 
 /** Reads a record whose quotes are escaped, as in a JSON string or a CSV cell. */
 function quotedOcmf(text: string, start: number): Piece | undefined {
-  // The record is quoted if a quote directly precedes it. It also is if its own quotes are escaped, because spaces or a
-  // label may separate it from the opening quote.
+  // Treat the record as quoted if a quote directly precedes it, or if its own quotes are escaped. The second test is
+  // needed because spaces or a label may come between the opening quote and the record.
   if (text[start - 1] !== '"' && !ESCAPED.test(text.slice(start, start + CONTENT_LENGTH_MIN))) return undefined
   const rest = `"${text.slice(start, start + 2 * RECORD_LENGTH_MAX)}`
   const cell = /^"OCMF\|\s*\{\s*""(?:[^"]|"")*"/.exec(rest)?.[0]
@@ -116,7 +116,10 @@ const SIGNED = /signed_?(?:meter_?)?(?:data|values)|OCMF\||"(?:T0NNRn|QVA7|AP;|1
 /** An OCPP request or response frame. */
 const OCPP_FRAME = /\[\s*[2-4]\s*,\s*"[^"\n]*"\s*,/
 
-/** Returns whether a text contains only unsigned OCPP messages, such as heartbeats. */
+/**
+ * Returns whether a text contains at least one OCPP message, such as a heartbeat, and nothing that looks like signed
+ * data.
+ */
 export const isUnsignedOcpp = (text: string): boolean => OCPP_FRAME.test(text) && !SIGNED.test(text)
 
 function jsonAt(text: string, start: number): Piece {

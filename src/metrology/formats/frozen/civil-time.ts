@@ -28,7 +28,8 @@ export function daysOf(year: number, month: number, day: number): number | undef
 const OCMF_TIME = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2}),(\d{3})([+-])(\d{2})(\d{2})$/
 
 /**
- * Parses `2018-07-24T13:22:04,000+0200`. Clocks that were never set report times around 1970, including just before it.
+ * Parses a time such as `2018-07-24T13:22:04,000+0200`. The result may be negative, because a clock that was never set
+ * can report a time just before 1970.
  */
 export function parseOcmfTime(text: string): { readonly timeMs: number } | Problem {
   const problem = { problem: `${text.slice(0, 40)} is not a time like 2018-07-24T13:22:04,000+0200` }

@@ -1,4 +1,5 @@
 /**
- * Exact decimal numbers. The implementation is sealed, because the measuring algorithms use it. Add new functions here.
+ * Exact decimal numbers. The measuring algorithms' code hashes cover the implementation in src/sealed, so it must not
+ * change. Add new functions here instead.
  */
 export * from '../../../sealed/formats/decimal.js'

@@ -19,7 +19,7 @@ export type JsonObject = ReadonlyMap<string, JsonText>
 
 /**
  * Nesting depth of the JSON in a record.
- * @limit levels: `pki/bad-record`
+ * @limit levels: A payload is not interpreted. An OCMF signature section or a JWS header gets `pki/bad-record`.
  */
 export const JSON_TEXT_DEPTH_MAX = 8
 

@@ -100,8 +100,9 @@ function claimsOf(payload: string): Claims {
 }
 
 /**
- * Reads a non-negative number, multiplies it by 10^power and truncates it. If the field is present but does not yield a
- * safe integer, adds a note and returns `undefined`.
+ * Reads a non-negative number, multiplies it by 10^power and truncates it. If `power` is 0, the number must have no
+ * decimal places. If the field is present but invalid, or the result is not a safe integer, adds a note and returns
+ * `undefined`.
  */
 function numberOf(members: JsonObject, name: string, power: number, notes: string[]): number | undefined {
   const value = members.get(name)

@@ -25,7 +25,7 @@ export interface Obis {
 
 /**
  * Length of an OBIS code.
- * @limit characters: `pki/bad-record`
+ * @limit characters: The code is not read (`partly-unreadable` or `quantity-unreadable`).
  */
 export const OBIS_LENGTH_MAX = 24
 

@@ -6,13 +6,14 @@ import { isProblem } from './problem.js'
 import type { ClockState, Reading } from './reading.js'
 
 /**
- * Parses a charging station's readings (OCMF, "Readings"). A reading inherits missing fields from the previous one.
- * Anything that cannot be interpreted becomes a note rather than an error, because it does not affect the signature.
+ * Parses a charging station's readings (OCMF, "Readings"). A reading inherits missing fields, except its value, from
+ * the previous one. Anything that cannot be interpreted becomes a note rather than an error, because it does not affect
+ * the signature.
  */
 
 /**
- * Readings of an OCMF record.
- * @limit readings: The rest is not read (`partly-unreadable`).
+ * Number of readings per OCMF record.
+ * @limit readings: The rest are not read (`partly-unreadable`).
  */
 export const OCMF_READINGS_MAX = 512
 
@@ -97,7 +98,7 @@ function parseReading(members: JsonObject, raw: JsonText | undefined, dialect: O
   return { timeMs, clock, reason: reason === '' ? undefined : reason, meter, errors, value, obis, accumulating, unit }
 }
 
-/** Letter codes are truncated to this length. */
+/** Maximum length kept of the fields TX, ST and EF, which normally hold codes of one or two letters. */
 const LETTERS_LENGTH_MAX = 8
 
 function textOf(members: JsonObject, name: string): string {

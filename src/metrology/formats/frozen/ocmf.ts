@@ -24,11 +24,16 @@ export interface Ocmf {
   readonly signature: Uint8Array
   /** Whether the signature is strict DER. */
   readonly isDer: boolean
-  /** `T` for transaction records, `F` for others. Each has its own counter. */
+  /**
+   * `T` for transaction records, `F` for others. Each has its own counter. Defaults to `T` if the pagination field is
+   * missing or malformed.
+   */
   readonly context: 'T' | 'F'
   /** The pagination counter, or `undefined` if it is missing or unreadable. */
   readonly counter: number | undefined
-  /** Whether the major version of the format is 1. Others are not compatible. */
+  /**
+   * Whether the record states major version 1 of the format, or no version at all. Other versions are not compatible.
+   */
   readonly isVersionKnown: boolean
   readonly gatewaySerial: string | undefined
   readonly meterSerial: string | undefined

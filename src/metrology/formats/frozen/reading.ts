@@ -17,8 +17,8 @@ export interface Reading {
   /** Why the reading was taken: B for begin, E for end, and so on. Absent outside transactions. */
   readonly reason: string | undefined
   /**
-   * The value as signed, without surrounding white space. Trailing zeros indicate its resolution. Absent for events
-   * without a value.
+   * The value as signed, without surrounding white space. Trailing zeros indicate its resolution. It is `undefined` for
+   * an event without a value, or if the value cannot be read.
    */
   readonly value: string | undefined
   /** The full OBIS code. */
@@ -28,8 +28,8 @@ export interface Reading {
   /** The unit in D-SI notation, such as `\kilo\watt\hour`. Absent if the format does not define the unit. */
   readonly unit: string | undefined
   /**
-   * The meter's status, where G means good (OCMF, table 10). `unread` if the format does not publicly document its
-   * meaning.
+   * The meter's status, where `G` means good (OCMF, table 10). It is `unread` if the meaning of the format's status
+   * bits is not publicly documented.
    */
   readonly meter: string
   /** Quantities invalidated by an error: `E` for energy, `t` for time. */

@@ -126,8 +126,8 @@ function readValue(reader: Reader, depth: number): SmlValue | typeof UNREADABLE 
 }
 
 /**
- * Reads a type-length field. A set high bit means that the length continues in the next byte. The next three bits of
- * the first byte give the type.
+ * Reads a type-length field. In the first byte, bits 6 to 4 give the type and bits 3 to 0 the length. If a byte's high
+ * bit is set, the length continues in the low four bits of the next byte.
  */
 function readHead(reader: Reader): { readonly type: number; readonly length: number } | undefined {
   const first = reader.bytes[reader.at]

@@ -16,19 +16,22 @@ export type { Problem } from './problem.js'
  */
 export const UNIT_LENGTH_MAX = 256
 /**
- * Factors in a unit. For example, `\kilo\watt\hour` has two.
+ * Number of factors in a D-SI unit. For example, `\kilo\watt\hour` has two.
  * @limit factors: The unit is invalid.
  */
 export const UNIT_FACTORS_MAX = 16
 /** Exponents are stored in twelfths, so that they stay integers. This covers square, cube, fourth and sixth roots. */
 export const EXPONENT_PARTS = 12
 /**
- * Exponent of a factor, in either direction.
+ * Magnitude of an exponent in a D-SI unit, whether positive or negative.
  * @limit as an exponent: The unit is invalid.
  */
 export const EXPONENT_MAX = 12
 
-/** Exponents of the seven base units in twelfths. Units of dimension one (`\one`, `\radian`, `\bit`) have none. */
+/**
+ * Exponents of the seven SI base units, in twelfths. They are all 0 for units of dimension one, such as `\one`,
+ * `\radian` and `\bit`.
+ */
 export interface Dimension {
   readonly second: number
   readonly metre: number
@@ -41,8 +44,11 @@ export interface Dimension {
 
 export interface Unit {
   /**
-   * The canonical notation: exponents as integers or reduced fractions, without exponents of 1; equal factors merged;
-   * negative exponents after `\per` if there is any positive one; otherwise in the original order.
+   * The canonical notation:
+   * - Equal factors are merged.
+   * - Exponents are integers or reduced fractions, and an exponent of 1 is omitted.
+   * - If any exponent is positive, the factors with negative exponents are written after `\per`.
+   * - Apart from that, the factors keep their original order.
    */
   readonly canonical: string
   /** Human-readable: `kW h`, `m/s²`. */

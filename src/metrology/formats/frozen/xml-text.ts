@@ -2,9 +2,9 @@ import type { Problem } from './problem.js'
 
 /**
  * A strict XML parser for meter records. It rejects document type declarations, and therefore custom entities, and
- * limits the nesting and the number of elements. The caller must limit the length. Namespace prefixes are dropped,
- * because senders use different ones. Calibration certificates need canonical XML, so they use verify/dcc/xml.ts
- * instead.
+ * limits the nesting and the number of elements. The caller must limit the length. Namespace prefixes are dropped from
+ * element names, because senders use different ones. Calibration certificates need canonical XML, so they use
+ * verify/dcc/xml.ts instead.
  */
 export interface XmlElement {
   /** The local name, without a namespace prefix. */
@@ -23,7 +23,7 @@ export interface XmlElement {
  */
 export const XML_TEXT_DEPTH_MAX = 16
 /**
- * Elements of a record or container in XML.
+ * Number of elements in an XML record or container.
  * @limit elements: It is not read.
  */
 export const XML_TEXT_ELEMENTS_MAX = 20_000
@@ -106,7 +106,10 @@ function attributesOf(text: string): ReadonlyMap<string, string> | undefined {
   return attributes
 }
 
-/** Replaces character references and the five named ones. Returns `undefined` if there are others. */
+/**
+ * Decodes numeric character references and XML's five predefined entities. Returns `undefined` if the text contains any
+ * other reference, or a bare `&`.
+ */
 function unescaped(text: string): string | undefined {
   if (!text.includes('&')) return text
   let isKnown = true

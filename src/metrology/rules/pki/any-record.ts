@@ -31,8 +31,8 @@ const isMeterFormat = (format: RecordFormat): format is MeterFormatName =>
   METER_FORMAT_NAMES.some((name) => name === format)
 
 /**
- * Checks that a value read from a file has a record's field types. A batch's leaves are strings, so a Merkle proof does
- * not show whether a counter was a number.
+ * Checks that a value read from a file has a record's field types. A valid Merkle proof does not guarantee this,
+ * because a batch's leaves encode the fields as text, in which the counters `7` and `"7"` look the same.
  */
 export function isBareRecord(value: unknown): value is BareRecord {
   if (typeof value !== 'object' || value === null) return false

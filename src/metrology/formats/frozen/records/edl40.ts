@@ -145,8 +145,8 @@ export function edl40Seal(bytes: Uint8Array, signature: Uint8Array): Seal {
 }
 
 /**
- * Returns a device number in hexadecimal, and as it is printed on the meter (DIN 43863-5): medium, manufacturer, block,
- * and eight digits, such as `1EMH0006008367`.
+ * Returns the notations of a device number. The first is hexadecimal. If the number conforms to DIN 43863-5, the second
+ * is the form printed on the meter: medium, manufacturer, block and eight digits, such as `1EMH0006008367`.
  */
 export function serialsOf(serverId: Uint8Array): readonly string[] {
   const hexadecimal = toHex(serverId)

@@ -34,7 +34,10 @@ const REASONS: Readonly<Record<string, 'B' | 'C' | 'E'>> = {
 /** Adjusts a register's fields before they become a reading. It does not affect the signed bytes. */
 export type RegisterCorrection = (register: Register) => Register
 
-/** Returns `undefined` if the list is not from such a meter, or lacks a signed field. */
+/**
+ * Reads an SML list as an ISA-EDL40P record. Returns `undefined` if the list is not from such a meter, or lacks a
+ * required field. The customer and session ids are optional.
+ */
 export function readIsaEdl40(
   list: SmlList,
   correct: RegisterCorrection = (register) => register,

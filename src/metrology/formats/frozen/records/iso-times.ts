@@ -20,7 +20,8 @@ const OCMF: OcmfDialect = {
 }
 
 /**
- * Parses a record as pki 2.2.0 does, accepting the other ISO 8601 notations with a UTC offset in OCMF. Never throws.
+ * Parses a record as pki 2.2.0 does. In OCMF records, it accepts all the ISO 8601 time notations in `ISO_TIME`, not
+ * only the one that OCMF specifies. Never throws.
  */
 export const readWithIsoTimes = (format: MeterFormatName, text: string): MeterRecord | Problem =>
   format === 'ocmf' && text.length <= RECORD_LENGTH_MAX ? readOcmf(text, OCMF) : readMeterRecord(format, text)

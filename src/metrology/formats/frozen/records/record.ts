@@ -48,7 +48,10 @@ export interface MeterRecord {
   readonly notes: readonly string[]
   /** Whether the format's major version is known. */
   readonly isVersionKnown: boolean
-  /** Whether the signature has the encoding that the format requires. */
+  /**
+   * False if the signature was accepted in another encoding than the one that the format requires. It is true for a
+   * signature in no known encoding, which fails verification instead.
+   */
   readonly isStrict: boolean
 }
 

@@ -43,7 +43,7 @@ const PAGINATION = '8180817101ff'
 const SECONDS_INDEX = '810060080001'
 const SIGNATURE_VERSION_4 = 4n
 
-/** Returns `undefined` if the list lacks a field that EDL40 signs. */
+/** Reads an SML list as a signed EDL40 record. Returns `undefined` if a required field is missing or invalid. */
 function readSignedList(list: SmlList): MeterRecord | undefined {
   const { signature, serverId, notes } = list
   const entry = (name: string): SmlEntry | undefined => list.entries.find((it) => it.name === name)
