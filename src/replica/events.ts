@@ -34,7 +34,10 @@ export type ReplicaEvent =
   | { readonly kind: 'batch-verified'; readonly batch: Verified<Batch>; readonly from?: ReplicaId }
   /** A block became final. Reported in order of height, before the block is written. */
   | { readonly kind: 'final'; readonly block: FinalBlock; readonly staged: StagedBlock }
-  /** The ledger holds all blocks up to the certificate, synced. `before` is its previous tip. */
+  /**
+   * All blocks up to the certificate's height are written to the ledger and synced. `before` is the height of the
+   * previous tip.
+   */
   | { readonly kind: 'written'; readonly certificate: FinalityCertificate; readonly before: Height }
   /** The ledger was replaced by a snapshot of a peer. */
   | { readonly kind: 'adopted' }
@@ -53,7 +56,7 @@ export type Report = (event: ReplicaEvent) => void
 export type NewBase =
   /** A fetched and verified snapshot. `first` is the height of the lowest block that came with it. */
   | { readonly kind: 'snapshot'; readonly manifest: SnapshotManifest; readonly first: Height }
-  /** A valid statement that replaces the current view (rule T3). */
+  /** A valid recovery statement, which replaces the current view (rule T3). */
   | { readonly kind: 'recovery'; readonly link: RecoveryLink }
 
 /** Rebuilds the replica from a new starting point. Settles once the replica has resumed. */

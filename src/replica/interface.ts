@@ -164,12 +164,12 @@ export interface ReplicaInterface {
    */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void
   /**
-   * Reports the blocks that become final while this process runs, in order of height and before they are written. It
-   * does not report every height once: it jumps across a snapshot that the replica adopts, and can repeat heights after
-   * a crash. To copy blocks elsewhere, use `Node.blocks`, which yields every height once.
+   * Reports the blocks that become final while this process runs, in order of height and before they are written.
+   * Heights can be skipped when the replica adopts a snapshot, and repeated after a crash. To copy blocks elsewhere,
+   * use `Node.blocks`, which yields every height exactly once.
    *
-   * The replica does not await a listener. If one throws or rejects, the replica logs and counts the error, and goes
-   * on.
+   * The replica does not await a listener. If one throws or rejects, the replica logs and counts the error, and
+   * continues.
    * @returns a function that removes the listener
    */
   onFinal(listener: (block: FinalBlock) => void): () => void

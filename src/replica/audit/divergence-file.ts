@@ -17,7 +17,7 @@ export interface DivergenceDocument {
   readonly certificate: CertificateDocument
   /** Present if the chain forked. It certifies `headers[0]`, which `headers[1]` does not extend. */
   readonly rival?: CertificateDocument
-  /** The bodies of the blocks from `headers[1]` up to the disputed block. */
+  /** The bodies of the blocks from `headers[1]` up to the disputed block. Empty if the chain forked. */
   readonly bodies: readonly string[]
   readonly duplicates: readonly Digest[]
   readonly preimages: readonly string[]

@@ -20,7 +20,7 @@ export interface ExecutedBlock {
 
 /** The first differences between two executions of one block. */
 export interface BlockDifference {
-  /** The first header field that differs, in the order in which execution computes them. */
+  /** The first header field that differs, in the order of `HEADER_FIELDS`. */
   readonly field: keyof BlockHeader
   /** Id of the first transaction whose receipts differ. */
   readonly transaction?: Digest

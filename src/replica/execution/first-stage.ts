@@ -51,7 +51,8 @@ export class FirstStage {
   }
 
   /**
-   * Queues the transactions that have a task and have not been queued before.
+   * Queues the transactions that have a task and have not been queued before, as far as the queue has room. Does
+   * nothing if there are fewer than `TRANSACTIONS_MIN` of them.
    * @param state the latest state, which may change while the tasks run
    * @param height the next block's height
    */
@@ -112,7 +113,8 @@ export class FirstStage {
         finish(chunk)
         this.#pump()
       }
-      // Ignore errors. The same failure will occur when the block is executed, and is reported there.
+      // Ignore errors. A task without a result runs inline when the block is executed, and any failure is reported
+      // there.
       this.#run(chunk).then(end, end)
     }
   }

@@ -71,7 +71,8 @@ export class RecentIds {
   }
 
   /**
-   * Adds the transaction ids of a written block. `timeMs` is the block's time, which never decreases from call to call.
+   * Adds the transaction ids of a written block. `timeMs` is the block's time or later, and never decreases from call
+   * to call.
    */
   add(ids: readonly Digest[], timeMs: TimeMs): void {
     this.#sinceMs ??= timeMs

@@ -80,7 +80,7 @@ export class RunWriter {
     this.write()
   }
 
-  /** Waits until all final blocks are in the ledger. */
+  /** Waits until all final blocks are in the ledger. Resolves early if a write fails or the writer is stopped. */
   async flushed(): Promise<void> {
     for (this.flush(); this.#writing !== undefined; this.flush()) await this.#writing
   }

@@ -145,7 +145,7 @@ export class Chain {
     await this.#running
   }
 
-  /** Highest final height that is executed here. */
+  /** Height of the highest final block that this replica has executed. */
   get final(): Height {
     return this.#blocks.final
   }
@@ -197,7 +197,7 @@ export class Chain {
     this.#writer.flush()
   }
 
-  /** Waits until all final blocks are in the ledger. */
+  /** Waits until all final blocks are in the ledger. Resolves early if a write fails or the writer is stopped. */
   flushed(): Promise<void> {
     return this.#writer.flushed()
   }

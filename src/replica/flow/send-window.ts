@@ -16,7 +16,9 @@ const GROWTH_MAX = 4
  * receiver's brief pause does not.
  */
 const MEMORY_MS = 400
-/** The window is halved if the load stays too light to fill it for this long, in ms. */
+/**
+ * The window is halved, though not below `INITIAL_BYTES`, if the load stays too light to fill it for this long, in ms.
+ */
 const UNTESTED_MS = 10_000
 /** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
 const PROBE_INTERVAL_MS = 10_000
@@ -65,8 +67,8 @@ export class SendWindow {
   }
 
   /**
-   * The target batch size, in bytes. A batch of this size takes about a third of the target delay to send, which keeps
-   * the link busy while acknowledgements are pending.
+   * The target batch size, in bytes: what can be sent in a third of the target delay, but at least an eighth of the
+   * window. This keeps the link busy while acknowledgements are pending.
    */
   get batchBytes(): number {
     return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 3, this.bytes / 8)

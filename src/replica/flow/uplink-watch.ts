@@ -2,7 +2,10 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import type { ReplicaModules } from '../context.js'
 import type { Delivery } from './send-window.js'
 
-/** Length of the sliding window for uplink statistics, in ms. It is extended if a single delivery takes longer. */
+/**
+ * Length of the sliding window for uplink statistics, in ms. While transactions are waiting, it is extended to twice
+ * the latest round-trip time, if that is longer.
+ */
 const RECENT_MS = 2_000
 /** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, in ms. */
 const LIMITED_AFTER_MS = 1_000

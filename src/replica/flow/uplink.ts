@@ -14,13 +14,14 @@ import { UplinkWatch } from './uplink-watch.js'
 /** How long a peer's measured queueing delay remains valid for later batches, in ms. */
 const DELAY_VALID_MS = 1_000
 /**
- * Time that the uplink would need to send a replica's accepted transactions to all voters, plus three round trips.
- * @limit ms: Further ones are queued.
+ * Volume of accepted transactions, as the time that the uplink needs to send them to all voters. Three round trips are
+ * allowed on top.
+ * @limit ms: Further transactions are queued.
  */
 const SENDING_MS_MAX = 2_000
 /**
- * Time that the uplink would need to send the accepted transactions, for `replica.submit` and `wait=accepted`, which
- * cannot wait in the overload queue. It applies only while the uplink is the bottleneck.
+ * Volume of accepted transactions, as the time that the uplink needs to send them, for callers that cannot be queued
+ * (`replica.submit` and `wait=accepted`). It applies only while the uplink is the bottleneck.
  * @limit ms: `replica/busy`
  */
 const UNQUEUED_SENDING_MS_MAX = 6_000
@@ -174,7 +175,7 @@ export class Uplink {
     return this.#watch.isLimited
   }
 
-  /** How long a quorum has recently taken to acknowledge a batch, or 0 if there was none, in ms. */
+  /** Median time that a quorum took to acknowledge recent batches, in ms, or 0 if there are no recent measurements. */
   get roundTripMs(): number {
     return this.#watch.roundTripMs
   }

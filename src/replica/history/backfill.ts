@@ -26,8 +26,8 @@ import { GapFill } from './gap-fill.js'
 import type { BackfillState } from './history-status.js'
 
 /**
- * First request id for backfill. Peers echo a block request's snapshot height without interpreting it, so backfill uses
- * that field as a request id. No real snapshot is this high, so the replies are easy to tell apart.
+ * Lower bound for backfill's request ids. Peers echo a block request's snapshot height without interpreting it, so
+ * backfill uses that field as a request id. No real snapshot is this high, so the replies are easy to tell apart.
  */
 const REQUEST_ID_MIN = 2 ** 52
 /** Target reply size on a fast link, in bytes. Small replies block the serving voter only briefly. */
@@ -51,8 +51,8 @@ const TURN_MS = 20_000
  */
 const TURN_MS_MAX = 120_000
 /**
- * Number of separate ranges of blocks that a ledger holds.
- * @limit ranges: Backfill only extends them downwards.
+ * Number of separate block ranges that backfill lets a ledger hold.
+ * @limit ranges: Backfill only extends existing ranges downwards.
  */
 const HELD_RANGES_MAX = 64
 
@@ -119,7 +119,7 @@ export class Backfill {
     this.#startedMs = modules.clock.monotonicMs()
   }
 
-  /** What backfill is doing, or `undefined` if no blocks are missing. */
+  /** What backfill is doing, or `undefined` if it has no blocks to fetch. */
   get state(): BackfillState | undefined {
     return this.#state
   }
@@ -138,7 +138,7 @@ export class Backfill {
     else this.#enter('disk-low', wanted)
   }
 
-  /** Waits for the current write. */
+  /** Stops backfill, and waits for any write in progress. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelRest?.()

@@ -92,7 +92,7 @@ export class BlockRepair {
     else this.#sources.clear()
   }
 
-  /** Waits for the current write. */
+  /** Stops the repair, and waits for any write in progress. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await this.#work
@@ -113,7 +113,7 @@ export class BlockRepair {
     return true
   }
 
-  /** Runs a task after the earlier ones, and then sends the next request. */
+  /** Runs a task after the earlier ones. If no further task is queued, it then sends the next request. */
   #inTurn(task: () => Promise<void>): void {
     const run = async (): Promise<void> => {
       try {

@@ -30,7 +30,10 @@ export const claimOf = ({ history, oldest, final }: Status): HistoryClaim =>
 
 export const heldBy = ({ written, gaps }: HistoryClaim): HeightRanges => difference(heightsFrom(1, written), gaps)
 
-/** Returns the blocks that a replica lacks and wants to keep, including all above its tip. */
+/**
+ * Returns the blocks that a full replica lacks and wants to keep, including all above its tip. The result is empty for
+ * a replica that prunes.
+ */
 export const wantedBy = (claim: HistoryClaim): HeightRanges =>
   claim.isFull ? difference(heightsFrom(claim.floor), heldBy(claim)) : []
 

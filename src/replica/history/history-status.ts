@@ -42,7 +42,7 @@ export interface HistoryStatus {
   /** The state of backfill. Absent if there are no blocks to fetch. */
   readonly backfill?: BackfillState
   readonly pruneWait?: PruneWaitStatus
-  /** The replicas that claim to hold every block, including this one. Claims are not proven. */
+  /** The replicas that claim to hold every block. This replica is listed too if it qualifies. Claims are not proven. */
   readonly holders: readonly HistoryHolder[]
   /** Number of organizations (f + 1) that must claim to hold the whole history, so that at least one claim is true. */
   readonly needed: number

@@ -19,7 +19,8 @@ import {
 } from './import-source.js'
 
 /**
- * Number of blocks that an import executes per ledger write. A run continues past this until it reaches a certificate.
+ * Number of executed blocks at which an import writes to the ledger, unless `IMPORT_WRITE_BYTES` or the end of the view
+ * comes first. A run continues past this until it reaches a certificate.
  */
 const RUN_BLOCKS = 256
 

@@ -124,7 +124,11 @@ export class PruneWait {
     }
   }
 
-  /** Saves the notes if they have changed. @param isLast whether the replica is stopping */
+  /**
+   * Saves the notes if they have changed, unless disk space is short. If only the claims have changed, it saves at most
+   * once per `SAVE_MS`.
+   * @param isLast whether the replica is stopping, in which case that interval does not apply
+   */
   async save(isLast = false): Promise<void> {
     const { clock, disk, ledger } = this.#modules
     const notes = this.#notes

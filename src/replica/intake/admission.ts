@@ -11,9 +11,9 @@ export const WAITING_MAX = 32_768
  */
 const WAITING_MIN = 1_024
 /**
- * Time a replica would need to order its accepted transactions, at its own rate or the voters' average, whichever is
- * higher.
- * @limit ms: Further ones are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
+ * Volume of accepted transactions, as the time that a replica needs to order them, at its own throughput or the
+ * voters' average, whichever is higher.
+ * @limit ms: Further transactions are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
 /** Minimum interval over which throughput is measured, in ms. */

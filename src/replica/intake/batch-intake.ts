@@ -11,11 +11,11 @@ import type { PeerBudgets } from './peer-budgets.js'
 import { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 
 /**
- * Maximum number of transactions being verified at once: enough to keep several workers busy, but few enough that other
- * lanes wait only briefly.
+ * No further batch starts verification while this many transactions are being verified. That is enough to keep several
+ * workers busy, but few enough that other lanes wait only briefly.
  */
 const VERIFYING_MAX = 4_096
-/** Maximum number of transactions being verified for a single lane, which is two full batches. */
+/** Like `VERIFYING_MAX`, but for a single lane. It equals two full batches. */
 const LANE_VERIFYING_MAX = 1_024
 /** Bytes of unverified batches per lane at which this replica pauses reading from the lane's author (rule P2). */
 const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024

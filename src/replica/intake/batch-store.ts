@@ -4,8 +4,9 @@ import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction
 import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.js'
 
 /**
- * Maximum number of transactions per lane kept in decoded form, which takes more memory than the bytes. Further batches
- * are decoded again at execution (rule N1a). A correct author reaches this limit only at a lagging replica.
+ * Once a lane has this many transactions in decoded form, which takes more memory than the bytes, its further batches
+ * are stored encoded and decoded again at execution (rule N1a). A correct author reaches this limit only at a lagging
+ * replica.
  */
 const LANE_DECODED_MAX = 8_192
 /**
@@ -46,7 +47,7 @@ export class BatchStore {
     return this.#batches.get(digest)
   }
 
-  /** Returns an encoded batch for a peer, even if it was dropped a moment ago. */
+  /** Returns an encoded batch for a peer. A recently dropped batch is still available if it was logged. */
   encoded(digest: Digest): Uint8Array | undefined {
     return this.#batches.get(digest)?.bytes ?? this.#dropped.get(digest)
   }
@@ -128,7 +129,7 @@ export class BatchStore {
     this.#logged.clear()
   }
 
-  /** Encoded size of all batches in memory. */
+  /** Total encoded size of the stored batches, excluding the dropped ones that are still served. */
   get bytes(): number {
     return this.#bytes
   }

@@ -1,5 +1,5 @@
 /**
- * Share of a block's cost that one organization's code calls may take while queued at one replica.
+ * Total cost of one organization's pending calls to deployed code at one replica, as a share of a block's cost limit.
  * @limit percent: `replica/busy`. An embedded call waits for its turn first.
  */
 const WAITING_PERCENT_MAX = 25

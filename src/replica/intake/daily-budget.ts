@@ -31,7 +31,10 @@ export class DailyBudget {
   readonly #modules: BudgetModules
   readonly #count: DayCount
   readonly #reserves = new Reserves()
-  /** Bytes admitted but not yet final, by organization. They count too, so that a burst cannot overshoot the budget. */
+  /**
+   * Bytes admitted but not yet final, by organization. They count against the budget too, so that a burst cannot bypass
+   * it.
+   */
   readonly #waiting = new Map<string, number>()
   /** The last warning that was logged, by organization. */
   readonly #logged = new Map<string, string>()

@@ -20,7 +20,7 @@ interface Client<T> {
 
 /**
  * A bounded queue that serves clients round-robin, and likewise each client's connections. Opening more connections
- * therefore gives a client no advantage.
+ * therefore gives a client no extra turns.
  *
  * Invariants: each connection is first in, first out, and the total size never exceeds `bytesMax`.
  */

@@ -29,7 +29,10 @@ export class ServedParts {
   readonly #parts = new Set<string | Height>()
   #snapshot: Height = 0
 
-  /** Records the parts of a reply, and returns whether all of them are new. */
+  /**
+   * Records the parts of a reply, and returns whether all of them are new. Returns `false` if the reply is empty or
+   * would exceed `PARTS_MAX`.
+   */
   add(newestSnapshot: Height, parts: readonly (string | Height)[]): boolean {
     if (newestSnapshot !== this.#snapshot) this.#parts.clear()
     this.#snapshot = newestSnapshot

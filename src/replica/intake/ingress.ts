@@ -98,7 +98,7 @@ export class Ingress {
     return markVerified(signed)
   }
 
-  /** Returns the valid STOPs among those that installed a regency. */
+  /** Verifies the STOPs that a peer sent as proof that a regency was installed, and returns the valid ones. */
   stops(envelopes: readonly Uint8Array[], forged?: (sender: ReplicaId) => void): readonly Verified<Signed<Stop>>[] {
     const handlers = { wants: ({ message }: Signed) => message.kind === 'stop', ...(forged ? { forged } : {}) }
     return envelopes.flatMap((bytes) => {
@@ -208,7 +208,7 @@ export class Ingress {
 
   /**
    * Verifies the client signatures in a batch from `openBatch`. One invalid signature invalidates the whole batch,
-   * because its author vouched for it.
+   * because its author had to verify them all before signing it.
    */
   async verifyBatch(batch: Batch): Promise<Verified<Batch> | undefined> {
     const jobs = batch.transactions.flatMap((transaction) => {

@@ -127,7 +127,10 @@ export class OrderedCalls {
     })
   }
 
-  /** Refuses the calls that have expired, or all if the replica has stopped. Called periodically, and when it stops. */
+  /**
+   * Refuses the expired calls at the front of each caller's queue, or all calls if the replica has stopped. Called
+   * periodically, and when the replica stops.
+   */
   sweep(): void {
     const { clock, logger, submissions } = this.#modules
     const { stopped, timeMs } = submissions
@@ -215,7 +218,8 @@ export class OrderedCalls {
       return
     }
     const isTaken = submissions.offer(transaction, submitter, sinceMs, (outcome) => {
-      // An outcome that arrives synchronously, during the offer, means that the call was never sent to any peer.
+      // If the outcome arrives synchronously, during the offer, the call was not added to the lane. Drop it from the
+      // queue instead of marking it as admitted.
       if (entry.state === 'ready') this.#withdraw(entry)
       this.resume()
       entry.onOutcome(outcome)

@@ -100,7 +100,10 @@ export class PeerBudgets {
     if (forgeries > 0) this.#bucket(peer, of).checks -= forgeries * forgeryChecks
   }
 
-  /** Disconnects a peer that sent an invalid signature under its own name, and ignores it for a while. */
+  /**
+   * Disconnects a peer, and ignores it for `banMs`. Used for a peer that sent an invalid signature under its own name,
+   * or signed a batch that contains one.
+   */
   ban(peer: ReplicaId): void {
     const { banMs } = this.#options
     const { clock, counters, logger, transport } = this.#modules

@@ -57,8 +57,9 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Returns whether this is the peer's first vote of its kind at a height, or the first such vote that it has relayed
-   * at this replica's request. Such votes are not charged to its CPU budget (rule P3).
+   * Returns whether a vote is near the final height, and higher than the peer's earlier votes of its kind. Such a vote
+   * is not charged to the peer's CPU budget (rule P3). Votes that the peer relays at this replica's request are tracked
+   * separately from its own.
    */
   noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
     const { message, sender } = carried?.signed ?? {}
@@ -109,7 +110,7 @@ export class PeerEnvelopes {
 
   /**
    * Returns a handler for forged messages. It bans a peer that sent an invalid signature under its own name. A peer
-   * that only forwarded the forgery is charged for it, but not banned.
+   * that only forwarded the forgery is not banned, but loses `forgeryChecks` from its signature budget.
    */
   #forged(from: ReplicaId): (author: ReplicaId) => void {
     return (author) => {

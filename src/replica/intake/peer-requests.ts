@@ -106,7 +106,7 @@ export class PeerRequests {
     return bytes.length
   }
 
-  /** Returns the batches that this replica holds, except those on their way to the peer (rule L9). */
+  /** Returns the requested batches that this replica holds, except those already in transit to the peer (rule L9). */
   #batchesToSend(peer: ReplicaId, requested: readonly Digest[]): readonly Digest[] {
     const { store, uplink } = this.#modules
     return [...new Set(requested)].filter(

@@ -41,8 +41,8 @@ export const WASTE_MS_PER_SECOND = {
    */
   tasks: 10,
   /**
-   * CPU time for the answers of a peer, or of a configured address, during voter discovery.
-   * @limit ms per second: It is not asked until its budget recovers.
+   * CPU time for processing the responses from one peer or configured address during voter discovery.
+   * @limit ms per second: The replica sends it no requests until its budget recovers.
    */
   views: 5,
 } as const

@@ -236,14 +236,14 @@ export class Submissions {
     return this.#backlog.size
   }
 
-  /** How long clients waited for their latest receipts. Absent without receipts in the last minute. */
+  /** How long clients waited for their latest receipts, or `undefined` if there were no receipts in the last minute. */
   get latency(): Latency | undefined {
     return this.#latencies.latest
   }
 
   /**
-   * Returns the retry delay if this replica is too busy for a transaction, or `undefined` to admit it. The replica's
-   * own governance calls are always admitted, because the network depends on them.
+   * Returns the retry delay if this replica is too busy for a transaction, or `undefined` to let it proceed. The
+   * replica's own governance calls are exempt from this check, because the network depends on them.
    */
   #retryAfterMs({ id, bytes }: Transaction, { client }: Submitter, turn: Turn | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined

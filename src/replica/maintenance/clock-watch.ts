@@ -49,7 +49,10 @@ export class ClockWatch {
     this.#samples.set(from, { aheadMs: clock.nowMs() - roundTripMs / 2 - peerMs, atMs })
   }
 
-  /** How far this clock is ahead of most peers, in ms. Negative if it is behind, and 0 while nothing is known. */
+  /**
+   * How far this clock is ahead of most peers, in ms. Negative if it is behind, and 0 unless at least f + 1 peers have
+   * recent samples.
+   */
   get aheadMs(): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const recent: number[] = []
