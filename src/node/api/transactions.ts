@@ -158,10 +158,10 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       const { params, query } = request
       await atLeast(modules, query)
       const location = modules.ledger.locate(params.id, Infinity)
-      if (location === undefined) throw unknownTransaction(modules, params.id)
+      if (location === undefined) throw unknownTransaction(modules, params.id, query)
       await modules.gate.reached(location.height, 'state/not-final')
       const block = loadFinalBlock(modules.ledger, context.sha256, location.height)
-      if (block === undefined) throw unknownTransaction(modules, params.id)
+      if (block === undefined) throw unknownTransaction(modules, params.id, query)
       markUnchanging(reply, params.id)
       if (clientHas(request, params.id)) return reply.code(304).send()
       return reply.type('application/json').send(receiptFile(modules, block, location.index))
@@ -212,13 +212,16 @@ function transactionIn({ context, ledger }: RouteModules, height: Height, id: Di
 /**
  * Returns the error for a transaction that was not found. If blocks are pruned or damaged, it must not claim that the
  * transaction never existed.
+ *
+ * Clients, including released ones, pass `minHeight` to establish that an expired transaction never executed. They take
+ * `transaction/not-held` to mean that no block from the oldest one on contains it, so damage needs a different code.
  */
-function unknownTransaction({ ledger }: RouteModules, id: string): ProblemError {
+function unknownTransaction({ ledger }: RouteModules, id: string, { minHeight }: MinHeightQuery = {}): ProblemError {
   const oldest = ledger.oldest()
   const damaged = ledger.damaged()[0]?.from
   if (damaged !== undefined)
     return new ProblemError(
-      'transaction/not-held',
+      minHeight === undefined ? 'transaction/not-held' : 'ledger/corrupt',
       `no transaction ${id} in the intact blocks; block ${damaged} is damaged here`,
     )
   if (oldest === 1) return new ProblemError('transaction/unknown', `no transaction ${id}`)

@@ -1,4 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
+import { nativeSuite } from '../../../../src/base/crypto/native.js'
+import { EtalonClient } from '../../../../src/client/index.js'
 import { heightKey } from '../../../../src/ledger/keyspaces.js'
 import { heightsFrom } from '../../../../src/protocol/types/index.js'
 import { InProcessNetwork, until } from '../../../support/in-process.js'
@@ -67,6 +69,28 @@ it('H5: the API reports the damage instead of claiming that a transaction does n
     code: 'transaction/not-held',
     detail: expect.stringContaining('block 1 is damaged'),
   })
+})
+
+it('H5: a client is never told that a transaction in a damaged block did not execute', async () => {
+  await start(1, 1)
+  const now = Date.now.bind(Date)
+  const clock = vi.spyOn(Date, 'now')
+  const transactions = []
+  // Blocks 1 and 3 lie outside the validity period of the transaction in block 2.
+  for (const step of [1, 2]) {
+    clock.mockImplementation(() => now() + 2 * step * network.genesis.parameters.dedupWindowMs)
+    transactions.push(await entry(`step ${step}`))
+    expect((await network.submit(0, transactions.at(-1))).block.sealed.header.height).toBe(1 + step)
+  }
+  await network.stop(0)
+  await spoil(0, [2])
+  const { ledger } = await network.start(0)
+  const [inDamagedBlock, inIntactBlock] = transactions
+  // The newest part of the index is rebuilt from the blocks at startup, so it lacks this transaction.
+  expect(ledger.locate(inDamagedBlock.id, Infinity)).toBeUndefined()
+  const client = new EtalonClient({ genesis: network.genesis, urls: [await network.serve(0)], suite: nativeSuite })
+  await expect(client.outcome(inDamagedBlock)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
+  expect(await client.receipt(inIntactBlock.id)).toMatchObject({ height: 3 })
 })
 
 it('H6: a replica executes nothing until a peer has repaired a damaged block in its deduplication window', async () => {
