@@ -56,7 +56,9 @@ export class RestartingNode {
     try {
       const { url } = await restarting.#open()
       // Keep the API port that was assigned, so that clients can still reach the node after a restart.
-      restarting.#config = { ...config, api: { ...config.api, port: Number(new URL(url).port) } }
+      // `URL` omits the default ports 80 and 443, so read the port from it only if the system chose one.
+      const port = config.api.port === 0 ? Number(new URL(url).port) : config.api.port
+      restarting.#config = { ...config, api: { ...config.api, port } }
       restarting.#isStarted = true
       return restarting
     } catch (error) {
