@@ -14,12 +14,11 @@ import { readTextFile } from '../../node/files/whole-file.js'
 
 /** Reads a file with one JSON record per line, as `meter sign` prints them. @throws EtalonError `records/invalid` */
 export function readRecords(path: string): readonly BareRecord[] {
-  const lines = readTextFile(path)
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-  return lines.map((line, index) => {
+  const lines = readTextFile(path).split('\n')
+  return lines.flatMap((line, index) => {
+    if (line.trim() === '') return []
     const record = parseRecord(line)
-    if (record !== undefined) return record
+    if (record !== undefined) return [record]
     const remedy = 'Write one JSON object per line, as printed by `etalon meter sign`.'
     throw new EtalonError('records/invalid', `line ${index + 1} of ${path} is not a record`, { remedy })
   })

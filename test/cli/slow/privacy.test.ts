@@ -1,6 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { recipientsOf } from '../../../src/apps/privacy/documents.js'
+import { toHex } from '../../../src/base/bytes.js'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { EtalonClient, sealDocument } from '../../../src/client/index.js'
 import { NodeCluster } from '../../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
@@ -120,6 +124,16 @@ describe('for confidential documents, etalon privacy', () => {
     )
     const read = await privacy('unseal', later, '--secret', own)
     expect([read.exit, read.stderr]).toEqual([1, expect.stringContaining('the ledger contains a DIFFERENT document')])
+  })
+
+  it('reports an envelope whose document was never published', async () => {
+    const urls = cluster.running().map(({ url }) => url)
+    const client = new EtalonClient({ genesis: cluster.genesis, urls, suite: nativeSuite })
+    const place = { networkId: toHex(client.light.networkId), document: 'unpublished' }
+    const sealed = sealDocument(place, [{ name: 'a', value: '1' }], await recipientsOf(client, ['nmi/admin']))
+    writeFileSync(at('unpublished.json'), sealed.envelope)
+    const read = await privacy('unseal', at('unpublished.json'), '--secret', own)
+    expect([read.exit, read.stderr]).toEqual([1, expect.stringContaining('the ledger contains NO document')])
   })
 
   it('rejects invalid usage and invalid files', async () => {

@@ -62,11 +62,9 @@ export const unseal = reading('unseal')
       { document, published, fields: shown },
       columns(shown.map(({ name, value }) => [name, value])),
     )
-    say(
-      published
-        ? `published by ${record.organization}/${record.member}`
-        : 'the ledger contains a DIFFERENT document with this name',
-    )
+    if (record === undefined) say('the ledger contains NO document with this name')
+    else if (published) say(`published by ${record.organization}/${record.member}`)
+    else say('the ledger contains a DIFFERENT document with this name')
     failUnless(published)
   })
 

@@ -1,0 +1,11 @@
+import { writeFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { readRecords } from '../../../src/apps/meters/batch-file.js'
+import { temporaryFolder } from '../../cli/support.js'
+
+const at = temporaryFolder()
+
+it('the error for an invalid line in a batch file counts blank lines too', () => {
+  writeFileSync(at('records.jsonl'), '\r\n\nnot a record\n')
+  expect(() => readRecords(at('records.jsonl'))).toThrow('line 3 of ')
+})
