@@ -103,8 +103,8 @@ describe('a charge detail record', () => {
     expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
   })
 
-  it('is found inside a list that has a total_energy field of its own', async () => {
-    const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
+  it('is compared using its own total_energy, and not that of the list that contains it', async () => {
+    const { chargeDetails } = await verdictOf(`{"total_energy":99,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])
   })
 

@@ -380,6 +380,14 @@ describe('admission', () => {
     expect(chain.runtime.admit(entry, chain.state, 1)).toBeUndefined()
   })
 
+  it('refuses an enrolled key that is presented with a different key type', () => {
+    const chain = new Chain()
+    const entry = transaction('logbook.append', { from: 'maker', args: { category: 'a', subject: 'b' } })
+    const codeWith = (keyType: string) =>
+      chain.runtime.admit({ ...entry, authentication: { ...entry.authentication, keyType } }, chain.state, 1)?.code
+    expect([codeWith('p256'), codeWith('ed25519')]).toEqual([undefined, 'identity/unknown-key'])
+  })
+
   it('refuses a key that is not enrolled', () => {
     const chain = new Chain()
     const publicKey = p256Key(1).compressed
