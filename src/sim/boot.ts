@@ -31,7 +31,9 @@ const CARE_MS = 60_000
 /** Ticks and statuses are less frequent than in a real node, because they take most of the simulation's time. */
 const CALM_TIMINGS = { tickMs: 200, statusMs: 2_000 } as const
 
-/** Size of the range of instance numbers that each machine gets. Separate ranges keep the numbers from colliding. */
+/**
+ * Number of process ids (the `instance` option) reserved for each machine, so that no two processes get the same id.
+ */
 const INSTANCES_OF_MACHINE = 1_000_000
 
 /**
@@ -177,7 +179,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
 
 /**
  * Fails the history if the replica logs an error that it caught in a callback or a submission. In a simulation, such an
- * error always indicates a bug, and the checkers themselves run in callbacks.
+ * error always indicates a bug. The checkers also run in callbacks, so their failures would otherwise be swallowed.
  */
 function failOnSurvived({ onHalt }: Life, { callback, problem }: LogFields, message: string): void {
   if (callback !== undefined || message === 'a submission failed') onHalt(new Error(String(problem)))

@@ -310,7 +310,8 @@ export class History {
   }
 
   /**
-   * Waits until all correct replicas reach a height. A client may get a receipt just before its replica has the block.
+   * Waits until all correct replicas have written a height. This is necessary because a client can get a receipt for a
+   * final block that has not been written yet.
    */
   async #catchUp(height: Height): Promise<void> {
     const { scheduler } = this.world
@@ -394,7 +395,7 @@ export class History {
     if (running !== undefined && !this.#chain.knows(certificate.view)) this.#chain.learn(running.ledger)
   }
 
-  /** Inspects every machine at intervals. */
+  /** Periodically checks resource bounds, records coverage, and notes which machines have recovered. */
   #look(): void {
     const { world } = this
     world.scheduler.after(LOOK_MS, () => {

@@ -61,7 +61,7 @@ export interface Machine {
   forgetful: boolean
   /** Set if its disk is an old copy and no peer has revealed this yet. */
   oldDisk: OldDisk | undefined
-  /** Set if it is Byzantine. The strategy rewrites the messages that its replica sends. */
+  /** Set if it runs a Byzantine strategy, which rewrites the messages that its replica sends. */
   adversary: Adversary | undefined
   /** Set if its disk was emptied or replaced with an old copy. It counts as faulty until it has caught up. */
   recovering: boolean
@@ -136,8 +136,8 @@ const HALTS_OF_FAILING_DISK = ['wal/broken', 'ledger/write-failed', 'EIO']
 const HALTS_OF_DAMAGED_DISK = ['wal/corrupt', 'ledger/corrupt', 'ledger/state-damaged']
 
 /**
- * Returns whether a replica may halt with this code. The only valid reasons are a failed or damaged disk, blocks that a
- * recovery abandoned, and Byzantine behaviour.
+ * Returns whether a replica may halt with this code. A machine marked `byzantine` or `forgetful` may halt with any
+ * code. For the others, the only valid reasons are a failed or damaged disk, and blocks that a recovery abandoned.
  */
 export function mayHalt(machine: Machine, code: string): boolean {
   if (machine.byzantine || machine.forgetful) return true

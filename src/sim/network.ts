@@ -27,7 +27,10 @@ export interface LinkQuality {
   tailMs: number
   /** While set, the link silently drops every frame. */
   cut: boolean
-  /** Maximum bytes in flight per traffic class. `send` refuses frames beyond that. */
+  /**
+   * Maximum bytes in flight per traffic class. `send` refuses a frame that would exceed it, unless nothing of that
+   * class is in flight.
+   */
   outboxBytesMax: number
 }
 

@@ -121,8 +121,8 @@ export class SimProcess {
   }
 
   /**
-   * Runs code in this process, now or when it resumes. An exception is reported as a failure of the process, not of the
-   * simulator.
+   * Runs code in this process. The code is deferred while the process is paused, busy or slowed down, and dropped if it
+   * is dead. An exception is reported as a failure of the process, not of the simulator.
    */
   run(code: () => void): void {
     if (this.#dead) return

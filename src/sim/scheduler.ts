@@ -79,7 +79,10 @@ export class Scheduler {
     this.#soon.push(run)
   }
 
-  /** Advances time up to and including an instant, or until a condition holds at the end of an instant. */
+  /**
+   * Runs all events up to and including `endMs`, or until `done` returns true. `done` is checked between groups of
+   * simultaneous events, once their promises have settled.
+   */
   runUntil(endMs: SimMs, done: () => boolean = () => false): Promise<void> {
     return repeatSettled(() => !done() && this.#advance(endMs))
   }
@@ -116,12 +119,15 @@ export class Scheduler {
   }
 }
 
-/** Number of steps that share one turn of the event loop, and therefore one system call. */
+/**
+ * Number of steps queued per turn of Node's event loop. Batching them saves time, because each turn costs a system
+ * call.
+ */
 const STEPS_PER_TURN = 64
 
 /**
- * Repeats a step until it returns `false`. Each step runs in its own `setImmediate` callback. Between two of these,
- * Node runs all pending promise callbacks and reports unhandled rejections.
+ * Repeats a step until it returns `false`. Each step after the first runs in its own `setImmediate` callback. Between
+ * two steps, Node runs all pending promise callbacks and reports unhandled rejections.
  */
 function repeatSettled(step: () => boolean): Promise<void> {
   return new Promise((resolve, reject) => {

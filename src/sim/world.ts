@@ -50,7 +50,7 @@ export interface WorldEvents {
   readonly written: (machine: Machine, block: SeenBlock) => void
   readonly final: (machine: Machine, block: FinalBlock) => void
   readonly counted: (machine: Machine, name: string) => void
-  /** Called when a replica halts, with the error code. */
+  /** Called with the error code when a replica halts, unless the cause is a full disk. */
   readonly halted: (machine: Machine, code: string) => void
 }
 
@@ -255,8 +255,8 @@ export class World {
   }
 
   /**
-   * Records a replica's counter. It is a violation if a counter reports misbehaviour or data loss that cannot have
-   * happened, because correct replicas never contradict themselves.
+   * Records a replica's counter. Reports a violation if the counter indicates misbehaviour although no machine is
+   * Byzantine, or lost blocks or votes although this machine is correct.
    */
   #onCount(machine: Machine, name: string, amount: number): void {
     this.count(name, amount)
@@ -307,7 +307,10 @@ export class World {
     if (problem !== undefined) this.violate('broken-promise', from, problem)
   }
 
-  /** Ends the process after its replica halted or threw an error, as a real node does. */
+  /**
+   * Ends the process after its replica halted or threw an error, as a real node does. If the disk is full, it waits for
+   * free space and restarts instead.
+   */
   #onHalt(machine: Machine, process: SimProcess, error: unknown): void {
     if (process.dead) return
     if (isDiskFull(error)) {
@@ -422,7 +425,7 @@ export class World {
     for (const { oldDisk } of this.machines) if (oldDisk !== undefined) oldDisk.mustBeTold = false
   }
 
-  /** Cuts the machine's power. Unsynced data is lost or torn. */
+  /** Cuts the machine's power. Unsynced data may be lost or torn. */
   losePower(machine: Machine): void {
     if (machine.process !== undefined) {
       machine.process.kill()

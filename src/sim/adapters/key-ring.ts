@@ -22,7 +22,7 @@ export class SimKeyRing implements KeyRing {
   }
 
   next(isSpent: (publicKey: string) => boolean = () => false): string {
-    // A key created for a recovery may not be used in any other view.
+    // Skip unused recovery keys, because they are reserved for the view that a recovery starts.
     const last = this.#keys.findLast(({ publicKey }) => !this.#unused.has(publicKey))
     if (last !== undefined && !this.#named.includes(last.publicKey) && !isSpent(last.publicKey)) return last.publicKey
     return this.#make()

@@ -27,7 +27,10 @@ const CHOOSE_MS = 100
 /** What the coalition has agreed on for a regency that one of its members leads. */
 interface Plot {
   readonly leader: Tools
-  /** Just enough correct replicas to form a quorum together with the coalition. The others receive different values. */
+  /**
+   * Just enough correct replicas to form a quorum together with the coalition. The leader proposes one value to them,
+   * and a different value to all other replicas.
+   */
   readonly favoured: readonly ReplicaId[]
   /** The replicas that receive the coalition's ACCEPTs: none, one, or all of `favoured`. */
   readonly told: readonly ReplicaId[]
@@ -40,9 +43,9 @@ interface Plot {
  * Byzantine replicas in a fixed view that share their keys and every message they receive, and try to overturn a
  * decision.
  *
- * Under a correct leader, they never vote, and always request a leader change. When a member leads, it gets a value
- * decided without most replicas learning of the decision, and then resigns. The next member to lead builds the valid
- * SYNC with the fewest locks, and proposes a different value.
+ * Under a correct leader, they never vote, and always request a leader change. When a member leads, it usually gets a
+ * value decided without most replicas learning of the decision, and then resigns. The next member to lead builds a
+ * valid SYNC from the STOPDATA messages that claim the lowest heights, and proposes a different value.
  */
 export class Coalition {
   readonly #members = new Map<ReplicaId, Tools>()
@@ -127,8 +130,8 @@ export class Coalition {
   #accept({ leader, favoured, told, accepted }: Plot, accept: Accept): void {
     if (accepted.has(accept.header)) return
     accepted.add(accept.header)
-    // A frame that the leader sends to itself reaches no other replica. The checks still count it, because the
-    // coalition could reveal the certificate at any time.
+    // Always send the ACCEPTs to the leader itself, so that the simulator's checks see them even if no other replica
+    // does. They must count towards a decision, because the coalition could reveal the certificate at any time.
     for (const bytes of this.#signAll(accept)) for (const to of [leader.self, ...told]) leader.send(to, bytes)
     if (told.length === favoured.length) return
     leader.count('coalition.hidden-votes')

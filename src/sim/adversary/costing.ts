@@ -38,8 +38,8 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
 }
 
 /**
- * Bytes of the maximum message size that the padding leaves free. They are enough for the other fields of one STOPDATA
- * without locks, but not for a second STOPDATA.
+ * Number of bytes by which the padding falls short of the maximum message size. This leaves room for the other fields
+ * of one STOPDATA without locks, but not for a second STOPDATA.
  */
 const UNPADDED_BYTES = 256
 

@@ -82,13 +82,13 @@ function withLock({ message, proofs }: Lie, { random, members }: Tools, proven: 
   }
 }
 
-/** Returns the SYNC that a leader sends instead of its real one, if any. */
+/** Returns the forged SYNC that a leader sends instead of its real one, or `undefined` to send the real one. */
 type Forge = (sync: Sync) => Sync | undefined
 
 /**
- * An adversary that withholds its ACCEPTs, so that a decision needs the other replicas' votes and few replicas learn of
- * it. When it leads a new regency, it forges its SYNC, and proposes different values at the heights that the forged
- * SYNC leaves unbound.
+ * An adversary that withholds its regular ACCEPTs, so that a decision needs the other replicas' votes and few replicas
+ * learn of it. When it leads a new regency, it forges its SYNC, and proposes its own value at the first open heights,
+ * regardless of any locks.
  */
 class Usurper {
   readonly #tools: Tools

@@ -52,7 +52,8 @@ export class Mutator {
   }
 
   /**
-   * Selects the next field to change. Fields take turns from a random start, because some kinds of messages are rare.
+   * Selects the next field to change, round-robin from a random start. Some message kinds are so rare that picking at
+   * random would leave fields untested.
    */
   nextField(kind: MessageKind): string {
     const fields = [...BODY_FIELDS[kind], ...ENVELOPE_FIELDS]
@@ -66,7 +67,7 @@ export class Mutator {
     return { message: this.#change(message, field), proofs }
   }
 
-  /** Returns a random replacement for a number, which is either close to it or far from it. */
+  /** Adds a random offset to a number, usually a small one but sometimes a million. The result is never negative. */
   #near(value: number): number {
     return Math.max(0, value + this.#random.pick([-8, -1, 1, 2, 17, 1_000_000]))
   }

@@ -22,7 +22,7 @@ export const DRAWN_STRATEGIES = [
   'slow-leader',
   /** As leader, proposes only empty values. */
   'empty-leader',
-  /** As leader, omits the batches of one lane, or names only old ones. */
+  /** As leader, omits one lane's batches from its proposals, and sometimes substitutes an old batch from that lane. */
   'censor-lane',
   /** As leader, proposes values that exceed the network's bounds. */
   'oversize-proposal',
@@ -44,11 +44,14 @@ export const DRAWN_STRATEGIES = [
   'drip-snapshot',
   /** Resends old messages. */
   'replay',
-  /** Is killed and restarted with an emptied log, and claims to be intact. */
+  /** Is repeatedly killed and restarted with an empty log, and keeps voting as if it had lost nothing. */
   'amnesia',
 ] as const
 
-/** All strategies. Those listed here, after `DRAWN_STRATEGIES`, are used only when they are selected by name. */
+/**
+ * All strategies. Those that follow `DRAWN_STRATEGIES` are used only when `--strategy` or a search plan names them
+ * explicitly.
+ */
 export const STRATEGIES = [
   ...DRAWN_STRATEGIES,
   /** Colludes with all other replicas that use this strategy to overturn a decided value (rules R4 to R7). */

@@ -2,7 +2,7 @@ import { governanceKeys, type ViewRecord } from '../../contracts/index.js'
 import type { StateReader } from '../../protocol/ports.js'
 import type { Batch, Height, Transaction } from '../../protocol/types/index.js'
 
-/** Checks blocks against the proposal bounds in the state of their height (rule N1). */
+/** Checks each block against the proposal bounds that were in effect at its height (rule N1). */
 export class ProposalBoundsCheck {
   #views: readonly ViewRecord[] = []
 

@@ -30,8 +30,8 @@ import { ProposalBoundsCheck } from './bounds-check.js'
 export type Problem = string | undefined
 
 /**
- * Checks agreement: all replicas must have the block that was first observed at a height. A block that a certificate
- * names is binding in the same way, even if it was never observed.
+ * Checks agreement: all replicas must have the block that was first observed at a height. A block counts as observed
+ * once a certificate names it, even if no replica has written it.
  */
 export class Agreement {
   readonly #hashes = new Map<Height, Digest>()
@@ -240,8 +240,8 @@ export interface Bounds {
 export function boundsOf(n: number, window: number, laneBatchesMax: number, waitingMax: number): Bounds {
   // A batch that exceeds its lane's limit is kept only while an open instance refers to it.
   const named = 3 * window * VALUE_BATCHES_MAX
-  // Instances stay open for blocks that were executed but not yet written, including those of the last fetch, and for
-  // two windows above the height that is both final and executed.
+  // Instances stay open for blocks that were executed but not yet written, including the most recently fetched ones.
+  // They may also be open for up to two windows above the highest block that is both final and executed.
   const openInstances = 3 * window + UNWRITTEN_MAX + LIMITS.fetchBlocksMax
   const pendingBatches = n * laneBatchesMax + named
   return { openInstances, pendingBatches, heldBatches: pendingBatches, waiting: waitingMax }

@@ -66,8 +66,8 @@ export function serviceMsMax(terms: ServiceTerms): SimMs {
 }
 
 /**
- * Returns how many blocks may become final before a batch that every replica holds is included: K plus one window for
- * each leader.
+ * Returns how many blocks may become final before a batch that every replica holds is included. Each faulty leader, and
+ * then the first correct one, may take `dutyProposals` blocks plus one window.
  */
 export const servedBlocksMax = (terms: ServiceTerms): number =>
   (terms.faulty + 1) * (dutyProposals(terms) + terms.window)
@@ -97,8 +97,8 @@ export class LivenessCheck {
   }
 
   /**
-   * Lets the network settle. Then each correct replica receives the given number of transactions, and each must be
-   * served.
+   * Lets the network settle, then submits `amount` transactions to each correct voter. Checks that every transaction
+   * that is not refused becomes final in time.
    */
   async serve(amount: number, failed: () => boolean): Promise<void> {
     const { scheduler } = this.#world

@@ -6,7 +6,10 @@ import type { Address } from '../network.js'
 
 export type MessageListener = (from: Address, signed: Signed) => void
 
-/** Reports each consensus message that a machine sends. A message to several peers is reported only once. */
+/**
+ * Reports each consensus message that a machine sends. Consecutive sends of the same frame, as in a broadcast, are
+ * reported only once.
+ */
 export class MessageTap {
   readonly codec: CodecContext
   readonly #listeners: MessageListener[] = []

@@ -14,7 +14,8 @@ import {
 export type OnHeld = (held: HeightRanges, damaged: HeightRanges) => void
 
 /**
- * A ledger that reports every block that became durable, and which blocks it holds after opening and after each change.
+ * A ledger that reports each appended block once it is durable. It also reports which blocks it holds, after opening
+ * and after each append, fill, adoption or pruning.
  */
 export class ObservedLedger implements Ledger {
   readonly #ledger: Ledger

@@ -14,7 +14,7 @@ import type {
 import type { Address } from '../network.js'
 import type { Problem } from './checkers.js'
 
-/** Maximum number of instances remembered per replica. This covers several windows. */
+/** Approximate number of instances remembered per replica, at four messages each. This covers several windows. */
 const INSTANCES_MAX = 256
 
 /** What one replica has sent in one view. */

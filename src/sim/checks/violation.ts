@@ -32,7 +32,7 @@ export type ViolationKind =
   | 'unserved'
   /** A leader was replaced without a fault. */
   | 'needless-change'
-  /** A resource grew beyond its bound. */
+  /** A resource grew beyond its bound or was not released, or execution blocked the event loop for too long. */
   | 'bound'
   /** A replica reported misbehaviour, lost blocks or lost votes, although no fault in the history explains that. */
   | 'accused'

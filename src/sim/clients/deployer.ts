@@ -19,7 +19,10 @@ function govern(organization: number, method: string, args: unknown): Call {
   return { organization, who: 'admin', contract: 'governance', method, args }
 }
 
-/** Organizations that keep deploying, replacing and retiring code, while clients call it and query every replica. */
+/**
+ * Simulates organizations that keep deploying, replacing and retiring code, while clients call it and query every
+ * correct replica.
+ */
 export class Deployer {
   readonly #world: World
   readonly #random: Random
@@ -46,8 +49,8 @@ export class Deployer {
   }
 
   /**
-   * Yields successive calls to `governance`, and receives their results. A lost call is not repeated. If a change is
-   * not approved as a result, the generator moves on to the next change.
+   * Yields successive calls to `governance`, and receives their results. A lost call is not retried. If that leaves a
+   * change unapproved, the generator moves on to the next change.
    */
   *#deployments(): Generator<Call, never, unknown> {
     const running = new Set<string>()

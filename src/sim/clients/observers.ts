@@ -12,7 +12,7 @@ import type { Workload } from './workload.js'
 const ADMISSION_MS_MAX = 1_800_000
 const STEP_MS = 50_000
 
-/** Adds stopped machines for observers, which belong to the founding organizations in turn. */
+/** Adds a stopped machine for each observer, and assigns them to the founding organizations round-robin. */
 export function addObservers(world: World, count: number): void {
   for (let index = 0; index < count; index++) {
     const peerId = `observer${index}`

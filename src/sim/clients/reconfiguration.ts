@@ -19,8 +19,8 @@ const PATIENCE_MS_MAX = 600_000
 const REPLICAS_MAX = 7
 const REPLICAS_MIN = 4
 /**
- * The probability that a vote changes the proposal bounds. The proposed cost bounds, from `COST_MIN` and `COST_SPREAD`,
- * are low enough for a history's few transactions to reach them.
+ * The probability that the next change alters the proposal bounds instead of the membership. `COST_MIN` and
+ * `COST_SPREAD` give cost bounds that are low enough for a history's few transactions to reach.
  */
 const BOUNDS_CHANCE = 0.3
 const COST_MIN = 2
@@ -109,7 +109,7 @@ export class Reconfiguration {
     const replica = { organization: organizationName(organization), consensusKey: keys.next(), addresses: [] }
     const change = { kind: 'add', ...replica, peerId: `joiner${this.#joiners}` }
     this.#propose(organization, [change], ({ proposal, replicas: [id = 0] }, untilMs) => {
-      // The new replica's id comes from the receipt, so a proposal without a receipt is ignored.
+      // Start the machine only now, because the new replica's id comes from the proposal's receipt.
       const machine = world.addMachine(id, organization, keys)
       world.note(machine.address, 'operator', `wants to join for org${organization}`)
       world.start(machine)
@@ -143,7 +143,7 @@ export class Reconfiguration {
     })
   }
 
-  /** All organizations vote in turn until the proposal is decided. */
+  /** Has each organization that runs a replica vote in turn, until the proposal has enough approvals. */
   #vote(proposal: number, untilMs: SimMs, onApproved: () => void, voters = [...this.#members.keys()]): void {
     const [voter, ...others] = voters
     if (voter === undefined) {
@@ -177,7 +177,10 @@ export class Reconfiguration {
     else scheduler.after(LOOK_MS, () => this.#awaitReady(proposal, untilMs, onApproved))
   }
 
-  /** Calls a `governance` method until there is a receipt. `onResult` gets `undefined` if the call was refused. */
+  /**
+   * Calls a `governance` method, and retries until there is a receipt. `onResult` gets `undefined` if the call was
+   * refused. Gives up without calling `onResult` after `untilMs` or `stop()`.
+   */
   #call(organization: number, method: string, args: object, untilMs: SimMs, onResult: (result: unknown) => void): void {
     const { scheduler } = this.#world
     if (this.#stopped) return

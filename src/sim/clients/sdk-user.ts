@@ -77,8 +77,9 @@ export class SdkUser {
   }
 
   /**
-   * Checks the client's behaviour after a recovery. `kept` is a write at or below the recovery's base, and `left` are
-   * the writes that it abandoned.
+   * Checks the client's behaviour after a recovery.
+   * @param kept a write at or below the recovery's base height
+   * @param left the writes that the recovery abandoned
    * @param published the recovery statement, if the program receives it from the operators
    */
   async checkRecovery(kept: Written, left: readonly Written[], published?: ViewLink): Promise<void> {

@@ -93,8 +93,8 @@ export class Workload {
   }
 
   /**
-   * Creates a transaction and submits it to a replica, and to others if there is no answer, until it is final or
-   * expired. If `first` lists any replicas, the first attempt goes to one of them.
+   * Creates a transaction and submits it to a random replica every few seconds, even after a refusal, until it is final
+   * or expired. The first attempt goes to one of the replicas in `first`, if any of them can accept it.
    */
   submit(call?: Call, first?: readonly Address[]): Submission {
     const { scheduler } = this.#world
@@ -123,7 +123,7 @@ export class Workload {
     return served
   }
 
-  /** Clients send transactions in quick succession for a while, so that many instances are open at once. */
+  /** Submits `amount` transactions, `pauseMs` apart, to keep many consensus instances open at once. */
   stream(amount: number, pauseMs: SimMs): void {
     for (let i = 0; i < amount; i++) this.#world.scheduler.after(i * pauseMs, () => this.submit())
   }

@@ -15,8 +15,8 @@ export interface ConformanceWorld {
 
 /**
  * Checks every correct replica of a world against the specification. The counters `spec.ACTION` count the checked
- * steps. `spec.exempt` counts the messages of Byzantine machines, which include twins and machines whose old disk has
- * not been detected.
+ * steps. `spec.exempt` counts the messages of Byzantine machines. These include twins, and machines that were restored
+ * from an old disk and have not yet detected it.
  */
 export class Conformance {
   readonly #world: ConformanceWorld

@@ -52,7 +52,10 @@ export class Monitor {
     this.#modules = modules
   }
 
-  /** Starts a new process. @returns its log, which reports to this monitor */
+  /**
+   * Starts monitoring a new process.
+   * @returns a wrapper around `log` that reports every change to this monitor
+   */
   start(log: WriteAheadLog, votesLost: boolean): WriteAheadLog {
     const { codec } = this.#modules
     const records = recordsIn(codec, log.records())

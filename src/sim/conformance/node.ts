@@ -38,7 +38,7 @@ export class SpecNode {
   readonly headers = new Map<Height, Digest>()
   /** The last WRITE at each height that this process must remember. */
   readonly writes = new Map<Height, { readonly regency: Regency; readonly digest: Digest }>()
-  /** The SYNCs that have arrived for each regency. A Byzantine leader may send several. */
+  /** The last four SYNCs that have arrived for each regency. A Byzantine leader may send several. */
   readonly syncs = new Map<Regency, Sync[]>()
   /** The lowest height and regency that each member has reported to this process. */
   readonly answers = new Map<ReplicaId, { readonly height: Height; readonly regency: Regency }>()

@@ -1,6 +1,6 @@
 import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../protocol/types/index.js'
 
-/** Records the votes and requests that each replica has actually sent. This determines which certificates can exist. */
+/** Records the WRITEs and STOPs that each replica has actually sent. This determines which certificates can exist. */
 export class Sent {
   /**
    * Returns whether a replica is Byzantine. In the specification, such a replica counts as having sent every possible

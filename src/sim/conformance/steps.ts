@@ -124,7 +124,10 @@ export class Steps {
     return problem
   }
 
-  /** Checks an outgoing status, which other replicas may count as an answer to their request. */
+  /**
+   * Checks an outgoing status against the specification's `answer` action. An abstaining replica may rely on it to
+   * determine when it can vote again.
+   */
   answer({ final: h, regency, requested }: PeerStatus): Problem {
     const g = Math.max(regency, requested)
     const { final, regency: installed } = this.node
@@ -201,8 +204,8 @@ export class Steps {
   }
 
   /**
-   * Checks an outgoing ACCEPT by following its header chain down through the log. At the floor, the header hash
-   * represents all the values up to that height.
+   * Checks an outgoing ACCEPT by following its header chain down through the log to its floor (see `#floors`). The
+   * header hash at the floor stands in for all the values up to that height.
    */
   #sendAccept(message: Accept): Problem {
     const { height: k, regency: r } = message

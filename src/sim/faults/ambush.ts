@@ -29,7 +29,7 @@ export class Ambush {
     this.#armed = fault
   }
 
-  /** Ends the ambush, whether or not it was triggered. */
+  /** Cancels the ambush if it has not been triggered yet. Links that it has already cut stay cut. */
   disarm(fault: Fault): void {
     if (this.#armed === fault) this.#armed = undefined
   }

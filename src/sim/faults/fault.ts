@@ -23,7 +23,8 @@ export const FAULT_KINDS = [
   'kill',
   'restart',
   /**
-   * Unsynced data may be lost or damaged. As in LevelDB, a batch may be lost even if a later one was synced (ADR 9).
+   * A power cut, in which unsynced data may be lost or damaged. As in LevelDB, a write batch may be lost even if a
+   * later one was synced (ADR 9).
    */
   'power',
   'power-all',

@@ -4,7 +4,10 @@ import type { Fault } from './fault.js'
 
 type Change = (quality: LinkQuality) => void
 
-/** Applies network faults. They may overlap, so all except `disconnect` last until the heal or the next `split`. */
+/**
+ * Applies network faults. They may overlap, so all except `disconnect` last until the links are reset by the heal, the
+ * next `split`, or an ambush.
+ */
 export class LinkFaults {
   readonly #world: World
 

@@ -11,7 +11,7 @@ import { MUTANTS } from './mutants.js'
 
 type Plans = NonNullable<Mutant['plans']>
 
-/** Seeds tried per bug. The first failure ends the search. */
+/** Maximum number of seeds tried per bug. The first failure ends the search. */
 const SEEDS_MAX = 24
 const HOURS = 0.25
 const RUN_MS_MAX = 1_800_000
@@ -31,7 +31,10 @@ const COPIED = [
 export interface MutantResult {
   readonly name: string
   readonly found: boolean
-  /** Kind of the first violation, and the seed that reveals it. The kind is `test` if a test failed. */
+  /**
+   * Kind of the first violation, which `seed` reproduces. It is `test` if a test failed, and `no-result` if no check
+   * ran.
+   */
   readonly kind?: string
   readonly seed?: number
   /** The assertion in production code that failed before any check noticed the bug. */

@@ -30,7 +30,10 @@ export interface BatchResult {
   readonly faults: Readonly<Record<string, number>>
   /** Number of histories that failed because of a safety violation or a bug. */
   readonly violations: number
-  /** Number of histories in which progress did not resume, or did not resume in time. */
+  /**
+   * Number of histories in which progress did not resume in time, a transaction was served too late, or a leader was
+   * replaced needlessly.
+   */
   readonly stuck: number
   readonly eventsPerSecond: number
   /** Simulated time divided by real time, over all cores. */
@@ -54,8 +57,8 @@ export interface BatchResult {
 const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
  * Number of seeds per generation. In each generation, a share of the seeds (`MUTATED_SHARE`) mutate a plan that reached
- * a new state in an earlier generation. The same options therefore produce the same plans, in whatever order the
- * workers finish.
+ * a new state. They draw only on earlier generations, so the same options produce the same plans regardless of the
+ * order in which the workers finish.
  */
 const GENERATION_SEEDS = 32
 const MUTATED_SHARE = 0.25

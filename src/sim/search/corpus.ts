@@ -99,7 +99,10 @@ function swapRounds(plan: Plan, random: Random): Plan {
   return { ...plan, rounds }
 }
 
-/** Prepends a round from another plan, without its lasting faults. */
+/**
+ * Prepends a round from another plan, without its lasting faults or `leftBehind`. Does nothing if the plans differ in
+ * their number of replicas or adversaries.
+ */
 function spliceRound(plan: Plan, other: Plan, random: Random): Plan {
   const round = other.rounds[random.below(other.rounds.length)]
   if (round === undefined || other.n !== plan.n || adversariesOf(plan) !== adversariesOf(other)) return plan

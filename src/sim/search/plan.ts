@@ -13,25 +13,27 @@ export interface Plan {
   readonly n: number
   /** Number of observers, at the addresses after those of the replicas and their twins. */
   readonly observers?: number
-  /** Number of organizations, if the network is to grow and shrink among them. */
+  /** Number of organizations. If it exceeds `n`, their replicas join and leave the network during the history. */
   readonly organizations?: number
   /** Time between two view changes if the network grows and shrinks, in ms. A few minutes by default. */
   readonly changePauseMs?: number
-  /** Whether views end under load and across restarts (view-ends.ts). */
+  /** Whether to add load, and sometimes restart all replicas, just before each view ends (view-ends.ts). */
   readonly strikesViewEnds?: boolean
-  /** Snapshots and pruning, if replicas do not keep everything. */
+  /** Options for snapshots and pruning. By default, replicas keep every block. */
   readonly snapshots?: SimSnapshots
   /** Network parameters that differ from the defaults. */
   readonly parameters?: Partial<NetworkParameters>
   /** Log growth that triggers a compaction, in bytes. */
   readonly logBytesMax?: number
-  /** Maximum size of the blocks or snapshot chunks in one reply to a peer, in bytes. */
+  /**
+   * Size limit for the blocks or snapshot chunks in one reply to a peer, in bytes. A reply's first item may exceed it.
+   */
   readonly answerBytesMax?: number
   /** Whether disks may fill up. If so, each log reserves space. */
   readonly disksFill?: boolean
   /** CPU time per transaction, in ms. Zero by default. */
   readonly transactionMs?: number
-  /** The organizations deploy and replace code, and clients use it. */
+  /** Whether the organizations deploy and replace contract code while clients call it. */
   readonly deploysCode?: boolean
   /** Whether programs embed the replicas, making ordered calls and fresh reads. */
   readonly embeds?: boolean
@@ -57,11 +59,14 @@ const ROOM_BYTES = [0, 2_000, 20_000, 100_000] as const
 const BUSY_CHANCE = 0.1
 const TRANSACTION_MS = [1, 2, 4, 6] as const
 /**
- * Default limit on the transactions per proposal when execution takes CPU time. It keeps a full proposal short enough
- * for the timeouts that depend on its cost.
+ * Default limit on the transactions per proposal when execution takes CPU time. Some timeouts grow with the execution
+ * time of a full proposal, so this keeps them short.
  */
 const BUSY_TRANSACTIONS_MAX = 16
-/** Share of histories in which the network loses so many disks that it needs a recovery. */
+/**
+ * Share of the eligible histories (see `withRecovery`) in which the network loses so many disks that it needs a
+ * recovery.
+ */
 const RECOVERY_CHANCE = 0.06
 /** Share of histories with small replies to replicas that lack blocks, and the possible reply sizes, in bytes. */
 const SHORT_ANSWERS_CHANCE = 0.15
@@ -69,17 +74,20 @@ const SHORT_ANSWERS_BYTES = [1, 5_000, 20_000] as const
 /** Share of histories that cut the power while certificates are only in memory, and the possible stall times, in ms. */
 const UNWRITTEN_CHANCE = 0.15
 const STALL_MS = [300, 1_500, 5_000] as const
-/** Share of histories with a fixed view that deploy code. */
+/**
+ * Share of histories with a fixed view that deploy code. None does if `dense`, `grows`, `strategy`, `voters` or
+ * `observers` is set.
+ */
 const CODE_CHANCE = 0.2
 /** Share of histories with limited links, and the possible speeds, normally and during congestion, in Mbit/s. */
 const LIMITED_LINKS_CHANCE = 0.25
 const LINE_MBIT = [1, 2, 10, 50] as const
 const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
-/** Number of large entries that each congested replica receives. */
+/** Possible numbers of large logbook entries that clients upload to each congested replica. */
 const UPLOADS = [0, 10, 40, 120] as const
 /**
- * Each feature draws from its own salted generator, so adding one does not disturb the draws of the others. The seeds
- * that reveal planted bugs depend on that.
+ * Salts for the seed. Each feature draws from its own salted generator, so adding a feature does not change the random
+ * choices of the others. This keeps the seeds that reveal planted bugs valid.
  */
 const FULL_DISKS_SALT = 0xd1c9
 const BUSY_SALT = 0xb7ce
@@ -112,7 +120,10 @@ export const SCENARIOS = [
   'amnesia',
   /** Ambushes leave locks behind, and a Byzantine leader sends SYNCs with defects (rules R6 and R7). */
   'botched-syncs',
-  /** Like `byzantine-change`, with fewer views, which end under load and across restarts (view-ends.ts). */
+  /**
+   * Like `byzantine-change`, but with fewer views. Extra load, and sometimes a restart of all replicas, is timed to hit
+   * the end of each view (view-ends.ts).
+   */
   'view-ends',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
@@ -147,8 +158,8 @@ const STEERED_MS = 14_000
 /** Sets the pause between view changes in a scenario: the pause is the history's duration divided by this number. */
 const CHANGES = 30
 /**
- * Replaces `CHANGES` in the `view-ends` scenario, which dense seeds also use. Each view change costs about a hundred
- * blocks.
+ * Used instead of `CHANGES` in the `view-ends` scenario. It is lower to keep dense runs fast, because they include this
+ * scenario and each view change takes about a hundred blocks.
  */
 const VIEW_ENDS = 8
 /** Time between two view changes if both `grows` and `voters` are set, in ms. */
@@ -344,7 +355,10 @@ function smallBounds(random: Random): Partial<NetworkParameters> {
   return random.chance(0.5) ? { proposalTransactionsMax: 4 + random.below(12) } : { window: random.pick([2, 4, 16]) }
 }
 
-/** Gives a third of the histories with a fixed view a Byzantine replica, and removes their other lasting faults. */
+/**
+ * Adds a Byzantine replica to a network of at least four, and removes the plan's lasting faults. This always happens if
+ * `strategy` is given, and otherwise in a third of the histories with a fixed view.
+ */
 function withAdversary({ organizations, ...plan }: Plan, random: Random, strategy: Strategy | undefined): Plan {
   const { n } = plan
   const grows = organizations !== undefined && strategy === undefined
@@ -352,7 +366,7 @@ function withAdversary({ organizations, ...plan }: Plan, random: Random, strateg
     return grows ? { organizations, ...plan } : plan
   const chosen = strategy ?? random.pick(DRAWN_STRATEGIES)
   const rounds = plan.rounds.map(({ faults, ...round }) => ({ ...round, faults: besideAdversary(faults, n) }))
-  // This strategy needs pruning, because otherwise no replica would ever download a snapshot.
+  // `drip-snapshot` needs pruning, because otherwise no replica would ever download a snapshot.
   const snapshots = chosen === 'drip-snapshot' ? { snapshots: { everyBlocks: 10, retainBlocks: 1 } } : {}
   return { ...plan, ...snapshots, rounds, adversaries: [{ target: random.below(n), strategy: chosen }] }
 }

@@ -10,10 +10,16 @@ const REST_MS_MIN = 1_000
 /** Minimum duration of a fault, in ms. It also bounds the random delay before a sequence of faults starts. */
 const FAULT_MS_MIN = 300
 
-/** Share of rounds that consist only of ambushes or blackouts, in networks of at least four. */
+/**
+ * Probability that a round consists only of ambushes, in networks of at least four replicas. `BLACKOUTS_CHANCE` is the
+ * probability that any other round consists only of blackouts.
+ */
 const AMBUSHES_CHANCE = 0.13
 const BLACKOUTS_CHANCE = 0.1
-/** Share of rounds in which an operator restarts all replicas in turn. */
+/**
+ * Probability that an operator restarts all replicas in turn, for a round without ambushes or blackouts in a network of
+ * at least four.
+ */
 const ROLLING_CHANCE = 0.05
 const AMBUSH_MS_MIN = 800
 const AMBUSH_MS_SPREAD = 3_200
@@ -88,7 +94,7 @@ export class Planner {
     return this.mixedFaults(lastsMs)
   }
 
-  /** Draws one to six random faults, excluding the kinds that need a dedicated round. */
+  /** Draws one to six random faults. Of the `SPECIAL` kinds, it draws only the lasting ones, and only rarely. */
   mixedFaults(lastsMs: SimMs): readonly Fault[] {
     const faults = Array.from({ length: 1 + this.#random.below(6) }, () => this.#fault(lastsMs))
     return faults.sort((a, b) => a.at - b.at)
@@ -109,8 +115,8 @@ export class Planner {
   }
 
   /**
-   * Draws faults that make a replica lose its votes, followed by another while it abstains or just afterwards: the
-   * replica stops or crashes, or the leader changes (rules D3, D4 and T2).
+   * Draws a fault that makes a replica lose its votes, and a second fault that strikes while the replica abstains or
+   * just afterwards. The second is a restart, a power cut or an ambush (rules D3, D4 and T2).
    * @param faultyDisk the only replica that may lose its disk
    */
   amnesia(faultyDisk: Address): readonly Fault[] {

@@ -45,7 +45,7 @@ export async function runExperiment(
   const world = createWorld(settings, bootReplica)
   const { scheduler } = world
   for (const machine of world.machines) if (!late.includes(machine.id)) world.start(machine)
-  // With no event pending, time would jump to the end before the replicas have booted.
+  // Schedule a dummy event. With none pending, time would jump to `SETTLE_MS` before the replicas have booted.
   scheduler.after(1, () => undefined)
   await scheduler.runUntil(SETTLE_MS)
 

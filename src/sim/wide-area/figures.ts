@@ -39,7 +39,10 @@ export interface Figures extends Service {
   readonly dataPerNeeded: number | undefined
   /** Average consensus traffic sent per live replica. */
   readonly voteMbit: number
-  /** Share of the bulk uploaders' uplinks that carried their final transactions. */
+  /**
+   * Share of the bulk uploaders' uplink capacity that did useful work, counting one copy of each final transaction per
+   * live peer.
+   */
   readonly uploadShareOfUplink: number | undefined
   readonly uploadRefused: number | undefined
   readonly uploadExpired: number | undefined
