@@ -61,7 +61,10 @@ export interface ReplicaOptions {
    * empty.
    */
   readonly today?: DayCount
-  /** Called once if the replica halts by itself: a failed or full disk, or a divergence. */
+  /**
+   * Called once if the replica halts by itself, for example because of a failed or full disk, damaged state or a
+   * divergence.
+   */
   readonly onHalt?: (error: unknown) => void
   /** Called with every event before the replica handles it. It must not throw. */
   readonly observe?: (event: ReplicaEvent) => void
@@ -91,7 +94,7 @@ export type FrameClass = (typeof FRAME_CLASSES)[number]
 export interface Spending {
   /** Number of signature checks. */
   readonly checks: number
-  /** Bytes read from the peer, or sent to it in answer to a fetch. */
+  /** Bytes read from the peer, or sent to it in response to its requests. */
   readonly bytes: number
 }
 
@@ -115,7 +118,10 @@ export interface LedgerMaintenanceOptions {
   readonly retainBlocks?: number
   /** How long pruning waits for a full replica, in ms. Default: 30 days. */
   readonly pruneWaitMs?: number
-  /** Minimum interval between two maintenance steps, in ms. Default: every tick. */
+  /**
+   * Minimum interval between two runs of pruning, and between two runs of the scrub, in ms. Default: 0, so both may run
+   * on every maintenance tick.
+   */
   readonly careMs?: number
 }
 

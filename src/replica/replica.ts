@@ -124,8 +124,9 @@ export class Replica implements ReplicaInterface {
   }
 
   /**
-   * Calls back once the final blocks include every write that was acknowledged anywhere before now (rule F2).
-   * @returns a function that abandons the read
+   * Calls back once the final blocks include every write that was acknowledged anywhere before now (rule F2), or with a
+   * refusal if the replica halts or stops first.
+   * @returns a function that cancels the read
    */
   awaitFresh(onFresh: OnFresh): () => void {
     return this.#parts.reads.begin(this.#shield('awaitFresh', onFresh))
@@ -145,8 +146,8 @@ export class Replica implements ReplicaInterface {
   }
 
   /**
-   * Reports the blocks that become final while this process runs, before they are written. It jumps across a snapshot,
-   * and can repeat heights after a crash. `Node.blocks` yields every height once.
+   * Reports the blocks that become final while this process runs, before they are written. Heights can be skipped when
+   * the replica adopts a snapshot, and repeated after a crash. `Node.blocks` yields every height exactly once.
    * @returns a function that removes the listener
    */
   onFinal(listener: (block: FinalBlock) => void): () => void {
@@ -244,7 +245,10 @@ export class Replica implements ReplicaInterface {
     return networkOf(this.#parts)
   }
 
-  /** Returns the newest ACCEPT and STOPDATA of a member that this replica received since its start (rule T1). */
+  /**
+   * Returns the newest ACCEPT and STOPDATA that a member signed in the current view, among those that this process has
+   * received (rule T1).
+   */
   votesHeld(of: ReplicaId): ReturnType<NewestVotes['of']> {
     return this.#parts.ownVotes.newest.of(of, this.context.views.current.view.id)
   }

@@ -28,7 +28,11 @@ export function sendFrame(
   return to.filter((replica) => transport.send(replica, traffic, bytes))
 }
 
-/** Sends a frame to one peer. @returns the number of bytes, or 0 if the outbox of the peer is full */
+/**
+ * Sends a frame to one peer.
+ * @returns the number of bytes, or 0 if the transport did not queue the frame, for example because the peer's outbox is
+ * full
+ */
 export function trySendFrame(
   { counters, transport }: Modules,
   to: ReplicaId,

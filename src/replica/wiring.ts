@@ -58,8 +58,8 @@ export type ReplicaParts = ReturnType<typeof wire>
 
 /**
  * Constructs a replica's components in dependency order. A component is given only those built before it. To reach
- * later ones it reports an event, which `Replica` dispatches. The auditor is the exception: it queries `Observing`
- * through a callback.
+ * later ones it reports an event or calls `rebase`, both of which `Replica` handles. The auditor is the exception: it
+ * queries `Observing` through a callback.
  * @param log the contents of the write-ahead log at startup
  */
 export function wire(

@@ -11,8 +11,8 @@ export const FREE_BYTES_MIN = 256 * 1024 * 1024
 export const ROOM_CHECK_MS = 1_000
 
 /**
- * Upper bound on the disk reserve that old blocks may not use. The reserve comes on top of the minimum free space. It
- * is three times that minimum, and at least 64 MiB.
+ * Upper bound on the disk reserve that old blocks may not use. The reserve is three times the minimum free space, at
+ * least 64 MiB, and comes on top of that minimum.
  * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3

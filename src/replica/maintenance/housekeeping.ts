@@ -6,7 +6,7 @@ import type { ReplicaParts } from '../wiring.js'
 
 /** Interval for expiring submissions and for checking the disk, keys and round-trip times, in ms. */
 const SWEEP_MS = 1_000
-/** Interval of maintenance steps, in ms. */
+/** Interval for ledger maintenance, such as pruning, scrubbing, repair and backfill, in ms. */
 const MAINTENANCE_MS = 500
 
 /**

@@ -68,7 +68,7 @@ export class Pruning {
       })
   }
 
-  /** Waits for the current step. */
+  /** Waits for any pruning step in progress, and then saves the peers' claims for the next run. */
   async stop(): Promise<void> {
     await this.#running
     // Ignore a failed save. Stale peer claims only make the next run keep more blocks.

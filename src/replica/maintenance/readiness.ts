@@ -85,7 +85,10 @@ export class Readiness {
     if (said !== undefined) this.heard(this.#context.self, said)
   }
 
-  /** Submits a replica's readiness statement to `governance`, unless a recent one is already recorded. */
+  /**
+   * Submits a replica's readiness statement to `governance`, unless a recent one is already recorded. Only voters
+   * submit, at the pace set by `CARRY_MS`.
+   */
   heard(replica: ReplicaId, { signature, ...said }: SignedReady): void {
     const { clock, cores, submissions } = this.#modules
     const candidates = this.#candidates(replica)
@@ -102,8 +105,8 @@ export class Readiness {
   }
 
   /**
-   * Returns whether this replica is caught up: it is in the newest known view, has heard from a member, and at most f
-   * members (who may be lying) claim to be a view or more than a window ahead.
+   * Returns whether this replica is caught up: it is in the newest known view, is a member or has a status from one,
+   * and at most f members (who may be lying) claim to be in a later view or more than a window ahead.
    */
   #isCaughtUp(): boolean {
     const { chain, peers } = this.#modules

@@ -23,7 +23,7 @@ const OBSERVERS_KEY = `${GOVERNANCE}/${observerList.key}`
 const DISCONNECTED = `${GOVERNANCE}/${disconnected.prefix}`
 const ORGANIZATIONS = `${IDENTITY}/${organizations.prefix}`
 
-/** Returns the observers that votes have admitted. */
+/** Returns the observers admitted by governance votes, except those of expelled organizations. */
 export function observersIn(state: StateReader): readonly ObserverRecord[] {
   const listed = readRecord<readonly ObserverRecord[]>(state.get(OBSERVERS_KEY)) ?? []
   return listed.filter(({ organization }) => expulsionOf(state, organization) === undefined)

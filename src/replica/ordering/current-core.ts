@@ -193,15 +193,16 @@ export class CurrentCore {
       this.#needsNewLog = false
       this.markKeyUsed()
     }
-    // The new core asks for earlier votes in every new view, because a replica that is catching up may already have
-    // voted there.
+    // Unless its key is unused, the new core asks for earlier votes in every new view, because a replica that is
+    // catching up may already have voted there.
     this.#core = this.#newCore(records, asks)
     this.#changing = undefined
   }
 
   /**
-   * Returns the log records that the new core inherits from the old one. Votes carry over only within the same view. A
-   * lost disk also carries over into a new view if the replica is still abstaining because of it.
+   * Returns the log records that the new core inherits from the old one. Votes carry over only within the same view.
+   * The `lost` record, which marks lost votes, also carries over into a new view if the replica must still abstain
+   * because of it.
    */
   #carriedOver(before: ViewId, after: ViewId): readonly WalRecord[] {
     const records = this.#core.durableRecords()

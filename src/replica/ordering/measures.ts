@@ -104,7 +104,10 @@ export class Measures {
     this.#syncMs = average(this.#syncMs, ms)
   }
 
-  /** Time that this replica needs for a proposal with this number of transactions, in ms. */
+  /**
+   * Estimates the time to execute and sync a proposal with this number of transactions, in ms, capped at
+   * `PROPOSAL_MS_MAX`.
+   */
   proposalMs(transactions: number): number {
     return Math.min(transactions * this.#transactionMs + this.#syncMs, PROPOSAL_MS_MAX)
   }

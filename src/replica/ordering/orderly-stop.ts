@@ -69,8 +69,9 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
 }
 
 /**
- * Resigns if this replica leads, and waits until the others have installed the next regency. A fixed pause could be too
- * short for the STOP to arrive over a slow link.
+ * Resigns if this replica is the leader, and waits until the next regency is installed, because a fixed pause could be
+ * too short for the STOP to arrive over a slow link. Gives up after `HAND_OVER_MS_MAX`, or if too few voters are
+ * connected for a quorum.
  */
 async function stepDown({ clock, context, cores, health, runner, transport }: ReplicaParts): Promise<void> {
   const { core } = cores

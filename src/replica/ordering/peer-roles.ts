@@ -41,7 +41,7 @@ export class PeerRoles {
     this.#modules = modules
   }
 
-  /** Reads the peers from the views and the final state. */
+  /** Recomputes the admitted peers from the views and the final state, and updates the transport's peer list. */
   update(): void {
     const { chain, clock, transport } = this.#modules
     const { self, views } = this.#context

@@ -42,8 +42,9 @@ export function neededHeight(records: Iterable<WalRecord>, window: number): Heig
 }
 
 /**
- * Walks down from `highest`, and returns the first height without an ACCEPT from the same or a later regency. A replica
- * accepts all heights above its ledger tip in the same regency (rule N5), so that height must have been in the ledger.
+ * Walks down from `highest`, and returns the first height that has no ACCEPT, or whose ACCEPT is from an earlier
+ * regency than the ACCEPT one height above. A replica accepts all heights above its ledger tip in the same regency
+ * (rule N5), so the returned height must have been in the ledger.
  */
 function heightBelow(highest: Height, accepts: ReadonlyMap<Height, Regency>): Height {
   let height = highest

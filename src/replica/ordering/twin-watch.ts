@@ -15,7 +15,7 @@ const INSTANCES_MAX = 4
 const REPORT_MS = 5_000
 /**
  * How long connected peers may stay silent before this process assumes that they are talking to another process with
- * the same key, in ms.
+ * the same key, in ms. The first `DEAD_LINK_MS` after the last contact do not count.
  */
 const SHADOWED_MS = 10_000
 /** How long a dead connection can still appear open: one ping interval plus one ping timeout, in ms. */

@@ -45,8 +45,8 @@ function recallStatuses({ context, measures, peers, report, roles }: ReplicaPart
 }
 
 /**
- * Starts a fresh log for a new view. The previous view's votes and batches are discarded, its keys are erased, and
- * pending client transactions are repacked into new batches (rule V3).
+ * Starts a fresh log for a new view. The previous view's votes and batches are discarded, keys that are no longer in
+ * use are erased, and pending client transactions are repacked into new batches (rule V3).
  */
 async function beginLog(parts: ReplicaParts, records: readonly WalRecord[]): Promise<void> {
   const { context, keys, lane, runner, store, wal, watchdog } = parts

@@ -33,7 +33,7 @@ import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
 
 /** A view with the data that replicas derive from it. */
 export interface ViewInForce extends ScheduledView {
-  /** The view's hash. The last header before the view commits to it. */
+  /** The view's hash. The last header before the view commits to it, unless a recovery started the view. */
   readonly hash: Digest
   readonly members: Members
   /** The recovery statement that started this view, if any (rule T3). */
@@ -111,7 +111,7 @@ export class ViewSchedule {
 
   /**
    * Inserts a recovered view in place of the scheduled successors of the old one. Ignores it if the old view is
-   * unknown.
+   * unknown, or starts at a later height than the recovered one.
    */
   #recover(link: RecoveryLink, height: Height): void {
     const { id } = link.view
@@ -147,7 +147,7 @@ export class ViewSchedule {
     return from === height ? recovery : undefined
   }
 
-  /** Returns whether a consensus key belongs to a view with a lower id. */
+  /** Returns whether a consensus key is used in any view whose id is less than `below`. */
   isKnownKey(consensusKey: string, below: ViewId): boolean {
     return this.#views.some(
       ({ view }) => view.id < below && view.replicas.some((replica) => replica.consensusKey === consensusKey),
@@ -261,7 +261,7 @@ export class ViewSchedule {
     return this.#views.find(({ view }) => view.id === id)
   }
 
-  /** Returns the last height of the current view, once a final block has determined it. */
+  /** Returns the last height of the current view, once a final block, a view link or a recovery has determined it. */
   lastHeight(): Height | undefined {
     const next = this.byId(this.#current.view.id + 1)
     return next && next.from - 1

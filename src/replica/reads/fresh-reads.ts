@@ -21,8 +21,8 @@ const NON_VOTER_ROUND_COST = 10
 const ASK_AGAIN_MS = 100
 
 /**
- * Callback of a fresh read, called exactly once. A call without a refusal means that the local final blocks include
- * every write acknowledged before the read began.
+ * Callback of a fresh read, called exactly once unless the read is cancelled. A call without a refusal means that the
+ * local final blocks include every write acknowledged before the read began.
  */
 export type OnFresh = (refusal?: OwnRefusal) => void
 

@@ -118,7 +118,7 @@ export class Recoveries {
   }
 }
 
-/** Returns the checks for a link to the view with this id. */
+/** Returns the context and callbacks needed to verify a link to the view with this id. */
 export function recoveryChecks(
   { networkId, suite, views }: ReplicaContext,
   ingress: Ingress,

@@ -5,7 +5,7 @@ import type { Counters, Logger } from '../../protocol/ports.js'
 export const TWIN_REMEDY =
   'Another process uses the key of this replica, so it votes no more: stop both, find the data folder that was used last, and start that one alone.'
 
-/** Logs why this replica abstains. */
+/** Logs why this replica abstains, or that it votes again. */
 export function reportAbstention(
   { counters, logger }: { readonly counters: Counters; readonly logger: Logger },
   effect: Extract<Effect, { kind: 'abstention' | 'unknown-vote' }>,

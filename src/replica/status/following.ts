@@ -25,8 +25,8 @@ const LOST_CANDIDATE =
   'This replica cannot join: its data folder was replaced, or seeded by an earlier release, so it would have to abstain. Give it new keys, and propose it again (docs/how-to/change-replicas.md).'
 
 /**
- * Explains why this replica is not voting, and what to do about it. Returns `undefined` for a voter, or for an observer
- * that is keeping up.
+ * Explains why this replica is not voting, and what to do about it. Returns `undefined` for a voter in the newest known
+ * view, for an observer that is keeping up, and while a recovery leaves the replica's role unknown.
  */
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
   const { chain, context, cores, ledger, observing, peers } = parts

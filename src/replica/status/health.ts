@@ -1,4 +1,4 @@
-/** Whether a replica is running. It is `halted` after an error that only an operator can resolve. */
+/** Whether a replica is running. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
 export type HealthState = 'running' | 'halted' | 'stopped'
 
 /**

@@ -43,7 +43,8 @@ export class LinkWatch {
       const unheard = this.#unheardBy(voter.replica, view, voters, nowMs)
       return unheard === undefined ? [] : { ...voter, unheard }
     })
-    // Ignore a voter that no other voter can reach. It is down, and the status already reports that.
+    // Ignore a voter that has no report of its own and from which no other voter receives anything. It is down, and the
+    // status already reports that.
     const running = new Set(voters.filter((voter) => reports.some(({ unheard }) => !unheard.includes(voter))))
     const seconds = new Map<string, number>()
     const missing: MissingLinks[] = []

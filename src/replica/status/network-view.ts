@@ -21,7 +21,10 @@ export interface OwnState {
   readonly id: ReplicaId
   readonly silent?: Abstention
   readonly silentUntil: Height
-  /** Why this replica is not a voter. Absent if it is one. */
+  /**
+   * Why this replica is not voting (see `followingText`). Absent if there is nothing to explain, as for a voter or an
+   * observer that is keeping up.
+   */
   readonly following?: string
   /** Set if the other members are sending to another process that has this replica's key (rule T5). */
   readonly isShadowed?: boolean

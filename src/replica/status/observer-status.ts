@@ -3,8 +3,8 @@ import type { Height, OperatedReplica } from '../../protocol/types/index.js'
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {
   /**
-   * How far the observer's ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few
-   * voters have sent it a status.
+   * How far the observer's ledger lags, in ms, or 0 if it has every block that at least f + 1 voters report. Absent
+   * while too few voters have sent it a recent status.
    */
   readonly lagMs?: number
   /**

@@ -15,8 +15,8 @@ import type { ObserverStatus, ObserverSummary } from './observer-status.js'
 import type { PeerStatuses } from './peer-statuses.js'
 
 /**
- * Time by which a replica lags behind the voters.
- * @limit ms: It is unhealthy, and marks its answers as stale.
+ * Time by which a replica may lag behind the voters.
+ * @limit ms: The replica is unhealthy, and marks its responses as stale.
  */
 export const OBSERVER_LAG_MS_MAX = 5_000
 
@@ -42,7 +42,7 @@ export class Observing {
   readonly #modules: ObservingModules
   readonly #peerId: string
   readonly #options: ReplicaOptions['observer']
-  /** When this replica last had every block that the voters reported, on the monotonic clock. */
+  /** When this replica last had every block that at least f + 1 voters reported, on the monotonic clock. */
   #caughtUpMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, modules: ObservingModules, { peerId = '', observer }: ReplicaOptions) {
@@ -129,7 +129,10 @@ export class Observing {
     return this.#modules.roles.own === 'removed'
   }
 
-  /** Explains why this observer does not keep up. Returns `undefined` if it does. */
+  /**
+   * Explains why this observer does not keep up, or that it was promoted and must be reconfigured. Returns `undefined`
+   * otherwise.
+   */
   advice(): string | undefined {
     const { lagMs } = this.status() ?? {}
     if (lagMs === undefined) {

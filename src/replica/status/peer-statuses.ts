@@ -11,8 +11,8 @@ export interface HeardStatus {
 }
 
 /**
- * Holds each peer's latest status and its highest accepted height, for the components that need to know how far peers
- * are. These are unverified claims.
+ * Holds each peer's latest status and its highest accepted height, for the components that track the peers' progress.
+ * These are unverified claims.
  *
  * Invariant: `withoutFlowControl` contains exactly the peers whose stored status has no `links` field.
  */
@@ -38,7 +38,7 @@ export class PeerStatuses {
     this.#accepted.set(from, Math.max(this.acceptedBy(from), height))
   }
 
-  /** Returns the highest height that a peer accepted; 0 if none of its votes has arrived. */
+  /** Returns the highest height that a peer accepted, or 0 if no ACCEPT from it has been recorded. */
   acceptedBy(peer: ReplicaId): Height {
     return this.#accepted.get(peer) ?? 0
   }

@@ -33,7 +33,7 @@ export class QuorumWatch {
     return !this.#hadQuorum && this.#clock.monotonicMs() - this.#startedMs < FIRST_STATUSES_MS
   }
 
-  /** Logs any change in the quorum's state. Called periodically. */
+  /** Logs when the quorum is lost or regained. A missing quorum is ignored during startup. Called periodically. */
   check({ quorum, voting, needed, advice }: NetworkView): void {
     const isPresent = quorum === 'present'
     this.#hadQuorum ||= isPresent

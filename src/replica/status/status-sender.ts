@@ -91,7 +91,10 @@ export class StatusSender {
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'status', status })
   }
 
-  /** Notes that a peer has fetched the blocks up to a height. */
+  /**
+   * Records that an observer has fetched the blocks up to a height, so that it is notified of newer ones. Other peers
+   * are ignored.
+   */
   served(peer: ReplicaId, height: Height): void {
     if (!this.#modules.roles.observers.has(peer)) return
     this.#served.set(peer, height)

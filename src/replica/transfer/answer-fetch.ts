@@ -10,11 +10,15 @@ import type { BatchStore } from '../intake/batch-store.js'
 const RECORD_OVERHEAD_BYTES = 1_024
 
 /**
- * Maximum bytes of blocks read for one reply, including batches that are left out because the peer already has them.
+ * A reply takes no further block bodies once the blocks read for it exceed this many bytes. That includes batches that
+ * are left out because the peer already has them.
  */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 
-/** A reply, and the bytes read to produce it. The larger of the two sizes is charged to the peer's budget. */
+/**
+ * A reply, and the bytes read to produce it. The peer's budget is charged the encoded reply's size or `readBytes`,
+ * whichever is larger.
+ */
 export interface Answered {
   readonly reply: FetchReply
   readonly readBytes: number

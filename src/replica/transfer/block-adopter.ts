@@ -41,7 +41,10 @@ export class BlockAdopter {
     this.#longRun = new LongRun(context, modules.ingress)
   }
 
-  /** Height of the first block that is neither final here nor part of a proven run. */
+  /**
+   * Height of the next block to download: the first that is neither final at this replica nor already received under a
+   * verified certificate (see `LongRun`).
+   */
   get next(): Height {
     return Math.max(this.#longRun.next(this.#modules.chain.final), (this.#queued?.provenTo ?? 0) + 1)
   }

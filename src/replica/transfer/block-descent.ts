@@ -58,7 +58,8 @@ export class BlockDescent {
 
   /**
    * Verifies an encoded block, or a part of one.
-   * @returns the block once it is complete, `part` if more must follow, or `undefined` if the bytes are invalid
+   * @returns the block once it is complete, or `undefined` if the bytes are invalid. Returns `part` if more must
+   * follow, or if the block was skipped because no certificate covers it
    */
   take(bytes: Uint8Array): WholeBlock | 'part' | undefined {
     let isSkipped = false

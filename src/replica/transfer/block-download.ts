@@ -25,14 +25,14 @@ const FIRST_BLOCKS = 4
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 /**
  * Total size of the downloaded blocks that wait for earlier ones or for execution.
- * @limit bytes: Only the next block is requested. At twice this size, replies with later blocks are dropped.
+ * @limit bytes: Requests must start at the next needed block. At twice this size, replies further ahead are dropped.
  */
 const BUFFERED_BYTES_MAX = 16 * MIB
 /** Extra memory charged per buffered reply, in bytes, because its frame may keep a whole socket read buffer alive. */
 const REPLY_OVERHEAD_BYTES = 64 * KIB
 /**
- * How long a silent, slow or lying peer is avoided, in ms. During that time, it is asked only for blocks that no other
- * peer has.
+ * How long a silent, slow or lying peer is avoided, in ms. During that time, it is asked only if no reliable peer
+ * offers the next needed block.
  */
 const AVOID_MS = 10_000
 /** Time for which a peer is not asked at all after a useless reply, in ms. */
@@ -40,8 +40,9 @@ const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
 const DURING_SNAPSHOT_MS = 5_000
 /**
- * A request must cover at least this many times the number of extra blocks that the peer usually sends
- * (`Source.overlap`). The extra blocks overlap the next request, so this limits duplicate downloads.
+ * Where the gap and `LIMITS.fetchBlocksMax` allow, a request covers at least this many times the number of extra blocks
+ * that the peer usually sends (`Source.overlap`). The extra blocks overlap the next request, so this limits duplicate
+ * downloads.
  */
 const OVERLAP_FACTOR = 8
 

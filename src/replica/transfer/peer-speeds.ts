@@ -6,7 +6,10 @@ import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
 
 /** Minimum time before a request can be considered late, in ms. */
 const LATE_MS_MIN = 800
-/** A silent peer counts as late after this many times the fastest peer's last reply time. */
+/**
+ * Base timeout for a silent peer, as a multiple of the fastest peer's last reply time. `isSlow` applies the same factor
+ * to a reply's target time.
+ */
 const LATE_FACTOR = 4
 /** Longest wait for a peer that sends nothing, on top of its pause between replies, in ms. */
 const SILENT_MS_MAX = 10_000
@@ -149,7 +152,10 @@ export class PeerSpeeds {
     return silentMs >= waitMs && (heardMs >= pull.progressMs + waitMs || silentMs >= LOST_MS)
   }
 
-  /** Returns how long ago the last byte of the reply arrived, in ms. It polls the transport for progress. */
+  /**
+   * Returns the time since the reply's last byte arrived, or since the request was sent if none has, in ms. It polls
+   * the transport for progress.
+   */
   silentMs(pull: Pull): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const bytes = this.#modules.transport.arrivingBytes?.(pull.peer) ?? 0

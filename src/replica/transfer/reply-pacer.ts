@@ -81,7 +81,10 @@ export class ReplyPacer {
     this.#advanced = { height: modules.chain.final, atMs: Number.NEGATIVE_INFINITY }
   }
 
-  /** Serves a request now, or once the peer's previous reply has arrived. */
+  /**
+   * Serves a request now, or once the peer's previous reply has arrived and any pause has ended. Drops the request if
+   * the peer's queue is full.
+   */
   submit(peer: ReplicaId, purpose: Purpose, serve: Serve): void {
     const requester = this.#requester(peer)
     if (requester.waiting.size < WAITING_REQUESTS_MAX) requester.waiting.set(purpose, serve)
@@ -156,7 +159,7 @@ export class ReplyPacer {
   /**
    * Returns the pause before a peer's next reply, chosen so that all downloading peers together use as much of the
    * uplink as one would. If the last reply overran its target time, as a single large block can, the overrun is added
-   * to the pause.
+   * to the pause. The pause is at most `REST_MS_MAX`, and 0 while consensus is idle.
    */
   #restMs({ peer, size }: Requester, elapsedMs: number): number {
     if (this.#modules.clock.monotonicMs() - this.#advanced.atMs > ORDERING_MS) return 0

@@ -9,12 +9,15 @@ const QUEUE_MS = 80
 const BASE_MS_MAX = 300
 /** Size of a reply before any measurement, in bytes. */
 const FIRST_BYTES = 128 * KIB
-/** Minimum reply size. With smaller replies, requests and headers would use too much of the link. */
+/**
+ * Lower bound on the target size of a reply. With smaller replies, requests and headers would use too much of the link.
+ */
 export const REPLY_BYTES_MIN = 32 * KIB
-/** Maximum factor by which a reply may be larger than the previous one. */
+/** A measurement can raise the target size to at most this many times the size of the measured reply. */
 export const GROWTH = 4
 /**
- * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
+ * Maximum pause between two replies with blocks or snapshot chunks to one peer. The pause leaves room for votes and
+ * batches.
  * @limit ms: The next reply is sent.
  */
 export const REST_MS_MAX = 10_000

@@ -47,7 +47,10 @@ export class SnapshotServer {
   #held: Served[] = []
   #answers = 0
 
-  /** @param answerBytesMax maximum size of the chunks or blocks in an answer, in bytes */
+  /**
+   * @param answerBytesMax size limit for the chunks or blocks in a reply, in bytes. The first one is included even if
+   * it is larger
+   */
   constructor(
     context: ReplicaContext,
     modules: { ledger: Ledger; logger: Logger },
@@ -124,7 +127,10 @@ export class SnapshotServer {
     return oldest && snapshotFirstHeight(this.#context, this.#ledger, oldest.snapshot.sealed)
   }
 
-  /** Answers a request with the parts that are available here. An empty answer tells the peer that there are none. */
+  /**
+   * Builds a reply with the requested parts that this replica has. An empty reply tells the peer that there are none.
+   * @returns `undefined` if `ANSWERS_MAX` replies are already being built
+   */
   async answer(request: SnapshotRequest, bytesMax: number = this.#answerBytesMax): Promise<SnapshotReply | undefined> {
     if (this.#answers >= ANSWERS_MAX) return undefined
     this.#answers += 1

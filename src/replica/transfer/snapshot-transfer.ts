@@ -11,7 +11,7 @@ import { type PeerSpeeds, PULLS_MAX, type Pull } from './peer-speeds.js'
 import { SnapshotBlocks } from './snapshot-blocks.js'
 import { SnapshotPeers } from './snapshot-peers.js'
 
-/** Time after which a peer that has not begun its reply is skipped, in ms. */
+/** Minimum time that a peer has to begin its reply before it is skipped, in ms (see `PeerSpeeds.isLost`). */
 const FETCH_MS_MAX = 5_000
 /** Time to wait for a manifest, in ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
@@ -224,8 +224,8 @@ export class SnapshotTransfer {
   }
 
   /**
-   * Abandons the snapshot and requests another manifest. The fetched chunks stay, because a newer snapshot shares most
-   * of them.
+   * Abandons the snapshot. A later tick requests another manifest if a snapshot is still needed. The fetched chunks
+   * stay, because a newer snapshot shares most of them.
    */
   #abandon(job: Job, reason: string): void {
     this.#modules.logger.info({ height: job.height, reason }, 'snapshot transfer abandoned')

@@ -29,7 +29,8 @@ const WAIT_MS = 5_000
 const POLL_MS = 50
 
 /**
- * Serves the real API routes from a simulated replica. Only the HTTP server and the wait for a height are simulated.
+ * Serves the real transaction and read routes from a simulated replica. The HTTP server, the status route and the wait
+ * for a height are simulated.
  */
 export function simApi(running: Running, runtime: Runtime): (request: SimRequest) => Promise<SimAnswer> {
   const { replica, ledger, context, process } = running

@@ -89,7 +89,10 @@ export class Bandwidth {
     down.limit(downMbit)
   }
 
-  /** Whether any line has been given a speed. Until then, the network can deliver frames without using this class. */
+  /**
+   * Whether any line has been created, normally by giving it a speed. Until then, the network can deliver frames
+   * without using this class.
+   */
   get isInUse(): boolean {
     return this.#lines.length > 0
   }

@@ -190,7 +190,7 @@ export class SimDatabase {
     this.#forget()
   }
 
-  /** Forgets the writes that no power failure can lose. */
+  /** Forgets the writes before the oldest one that is not durable, because a power failure never has to undo them. */
   #forget(): void {
     const first = this.#written.findIndex(({ durable }) => !durable)
     this.#written = first < 0 ? [] : this.#written.slice(first)

@@ -125,7 +125,7 @@ export type DiskCopy = ReadonlyMap<string, Inode>
 /** The folder of one replica's write-ahead log. It outlives the replica's processes. */
 export class SimDisk {
   readonly health: DiskHealth = { ...GOOD_DISK }
-  /** Whether a write has failed since the process last started. */
+  /** Whether a write or sync has failed with `EIO` since the process last started. A full disk does not count. */
   failed = false
   /** Called at each `DiskStep`. A fault may kill the writing process from within this callback. */
   onStep: (step: DiskStep) => void = () => undefined
