@@ -52,35 +52,38 @@ describe('etalon backup', () => {
 it.each([
   ['its newest blocks', /\.log$/, 'not match the manifest'],
   ['its manifest', /^manifest/, 'manifest.json is missing'],
-])('a backup that has lost %s is reported by the commands ledger verify, export and ledger import', async (what, lost, detail) => {
-  const ofNode = await RealNode.create()
-  onTestFinished(() => ofNode.close())
-  // The second start moves the first block into a table, so the backup opens without its logs.
-  for (const payload of ['one', 'two']) {
-    await ofNode.append(await ofNode.start(), payload)
-    await ofNode.stop()
-  }
-  const [folder, own] = [ofNode.path('backup'), ['--config', ofNode.path('config.json')]]
-  await inProcess('backup', ...own, '--out', folder)
-  const source = ['--data', folder, '--genesis', ofNode.genesisPath, '--json']
-  expect((await inProcess('ledger', 'verify', ...source)).exit).toBe(0)
-  for (const name of readdirSync(folder, { recursive: true })) if (lost.test(name)) rmSync(`${folder}/${name}`)
-  expect(lastJson(await inProcess('ledger', 'verify', ...source))).toMatchObject({
-    holds: false,
-    problems: [{ code: 'backup/damaged', detail: expect.stringContaining(detail) }],
-  })
-  const exported = await inProcess('export', ...source, '--out', ofNode.path('blocks'))
-  rmSync(ofNode.path('data'), { recursive: true })
-  const imported = await inProcess('ledger', 'import', `${folder}/ledger`, ...own)
-  if (what === 'its manifest') {
-    // Nothing proves that a block is missing, so these commands only warn.
-    for (const { exit, stderr } of [exported, imported])
-      expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: .* is missing/m)])
-    return
-  }
-  expect(lastJson(exported)).toMatchObject({ error: { code: 'backup/damaged' } })
-  expect(imported.stderr).toMatch(/imported only blocks 1\n.*backup\/damaged/)
-})
+])(
+  'a backup that has lost %s is reported by the commands ledger verify, export and ledger import',
+  async (what, lost, detail) => {
+    const ofNode = await RealNode.create()
+    onTestFinished(() => ofNode.close())
+    // The second start moves the first block into a table, so the backup opens without its logs.
+    for (const payload of ['one', 'two']) {
+      await ofNode.append(await ofNode.start(), payload)
+      await ofNode.stop()
+    }
+    const [folder, own] = [ofNode.path('backup'), ['--config', ofNode.path('config.json')]]
+    await inProcess('backup', ...own, '--out', folder)
+    const source = ['--data', folder, '--genesis', ofNode.genesisPath, '--json']
+    expect((await inProcess('ledger', 'verify', ...source)).exit).toBe(0)
+    for (const name of readdirSync(folder, { recursive: true })) if (lost.test(name)) rmSync(`${folder}/${name}`)
+    expect(lastJson(await inProcess('ledger', 'verify', ...source))).toMatchObject({
+      holds: false,
+      problems: [{ code: 'backup/damaged', detail: expect.stringContaining(detail) }],
+    })
+    const exported = await inProcess('export', ...source, '--out', ofNode.path('blocks'))
+    rmSync(ofNode.path('data'), { recursive: true })
+    const imported = await inProcess('ledger', 'import', `${folder}/ledger`, ...own)
+    if (what === 'its manifest') {
+      // Nothing proves that a block is missing, so these commands only warn.
+      for (const { exit, stderr } of [exported, imported])
+        expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: .* is missing/m)])
+      return
+    }
+    expect(lastJson(exported)).toMatchObject({ error: { code: 'backup/damaged' } })
+    expect(imported.stderr).toMatch(/imported only blocks 1\n.*backup\/damaged/)
+  },
+)
 
 describe('etalon restore', () => {
   it('refuses to overwrite the data of a replica', async () => {

@@ -35,15 +35,18 @@ describe('the chunked table reader', () => {
     return TableFile.open(at('table.csv'))
   }
 
-  it.each(['utf8', 'utf16le', 'latin1'] as const)('yields the same rows as parsing the whole %s file at once', async (encoding) => {
-    const row = `m;"${'x'.repeat(1_000)}\r\nb"\r\n`
-    const head = `id;note\r\n${row.repeat(250)}m;`
-    // A line break spans two pieces, and only the second piece shows that the text is not ASCII.
-    const bytes = Buffer.from(`${head.padEnd(256 * 1024 - 1, 'y')}\r\nZähler;ü\r\n`, encoding)
-    const rows = await rowsIn(await open(bytes))
-    expect(rows).toEqual(rowsOf(tableText(bytes)))
-    expect(rows.at(-1)).toEqual({ line: 503, cells: ['Zähler', 'ü'] })
-  })
+  it.each(['utf8', 'utf16le', 'latin1'] as const)(
+    'yields the same rows as parsing the whole %s file at once',
+    async (encoding) => {
+      const row = `m;"${'x'.repeat(1_000)}\r\nb"\r\n`
+      const head = `id;note\r\n${row.repeat(250)}m;`
+      // A line break spans two pieces, and only the second piece shows that the text is not ASCII.
+      const bytes = Buffer.from(`${head.padEnd(256 * 1024 - 1, 'y')}\r\nZähler;ü\r\n`, encoding)
+      const rows = await rowsIn(await open(bytes))
+      expect(rows).toEqual(rowsOf(tableText(bytes)))
+      expect(rows.at(-1)).toEqual({ line: 503, cells: ['Zähler', 'ü'] })
+    },
+  )
 
   it('reports the line of an unclosed quote, and gives up once the row exceeds the length limit', async () => {
     await expect(rowsIn(await open('id,key\na,b\nc,"d\ne,f\n'))).rejects.toThrow('line 3: a quote is not closed')

@@ -53,14 +53,17 @@ describe('D4: after a graceful restart, a barred replica', () => {
 describe('T2: after a disk loss, the voting bounds', () => {
   // Three of seven answer while their own disks are lost, one after the other, and two others lag. There are never more
   // than two faults at once. Before its loss, this replica voted at height 20, which was certified without the two.
-  it.each(['lost', 'following', 'twin'] as const)('are not taken from members that abstain with reason "%s"', (abstention) => {
-    const one = lostOf(7)
-    for (const id of [0, 1, 3]) one.hear(id, { abstention })
-    for (const id of [4, 5]) one.hear(id, {})
-    one.wait(5_000)
-    follow(one, 19)
-    expect(rivalWrites(one, 20)).toEqual([])
-  })
+  it.each(['lost', 'following', 'twin'] as const)(
+    'are not taken from members that abstain with reason "%s"',
+    (abstention) => {
+      const one = lostOf(7)
+      for (const id of [0, 1, 3]) one.hear(id, { abstention })
+      for (const id of [4, 5]) one.hear(id, {})
+      one.wait(5_000)
+      follow(one, 19)
+      expect(rivalWrites(one, 20)).toEqual([])
+    },
+  )
 
   it('are taken from barred members, because their logs are intact', () => {
     const one = lostOf(7)

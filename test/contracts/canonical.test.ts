@@ -94,18 +94,15 @@ describe('canonical JSON', () => {
   it.each<[Json, string]>([
     [0.5, 'a value'],
     [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
-  ])(
-    'gives the path of the invalid number in %j in the fault text, but not in the error message',
-    (value, place) => {
-      expect.assertions(2)
-      try {
-        encodeCanonical(value)
-      } catch (error) {
-        expect(String(error)).toBe('NotCanonical: a number is not an integer')
-        expect(faultText(error)).toBe(`${place} cannot be stored: a number is not an integer`)
-      }
-    },
-  )
+  ])('gives the path of the invalid number in %j in the fault text, but not in the error message', (value, place) => {
+    expect.assertions(2)
+    try {
+      encodeCanonical(value)
+    } catch (error) {
+      expect(String(error)).toBe('NotCanonical: a number is not an integer')
+      expect(faultText(error)).toBe(`${place} cannot be stored: a number is not an integer`)
+    }
+  })
 
   it('accepts the documented nesting depth', () => {
     expect(encodeCanonical(deep(JSON_DEPTH_MAX - 1))).toHaveLength(JSON_DEPTH_MAX * 2)

@@ -58,15 +58,18 @@ describe('a vote on version switches', () => {
   it.each([
     [11, 'approved', []],
     [12, 'void', ['2.2.0 20']],
-  ])('can cancel a switch only more than a window ahead (due in block 20, decided in block %i: %s)', async (height, status, expected) => {
-    const chain = start()
-    decide(chain, to('2.2.0', 20))
-    const { value } = propose(chain, CANCEL)
-    reach(chain, height - 2)
-    expect(approve(chain, value)).toBe(status)
-    expect(chain.height).toBe(height)
-    expect(await planned(chain)).toEqual(expected)
-  })
+  ])(
+    'can cancel a switch only more than a window ahead (due in block 20, decided in block %i: %s)',
+    async (height, status, expected) => {
+      const chain = start()
+      decide(chain, to('2.2.0', 20))
+      const { value } = propose(chain, CANCEL)
+      reach(chain, height - 2)
+      expect(approve(chain, value)).toBe(status)
+      expect(chain.height).toBe(height)
+      expect(await planned(chain)).toEqual(expected)
+    },
+  )
 
   it('cannot postpone a switch that is due within one window', async () => {
     const chain = start()

@@ -190,15 +190,18 @@ describe('an admin takeover', () => {
       expect(chain.send('governance.retireKeys', { ...sent, args }).code).toBe('governance/no-vote')
   })
 
-  it.each(['grid', 'rival'])('installs the new admin\'s key even if the organization "%s" has already enrolled that key', async (from) => {
-    const chain = start()
-    expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
-    decide(chain, await replacement())
-    expect(takeOver(chain, ['admin', 'operator', 'squatter']).value.isReplaced).toBe(true)
-    expect(chain.send('identity.retire', { from: 'rival', args: { name: 'squatter' } }).code).not.toBe('')
-    expect(acts(chain, signedBy(NEW))).toBe(true)
-    expect([(await record(chain)).admins, (await record(chain, 'rival')).admins]).toEqual([1, 1])
-  })
+  it.each(['grid', 'rival'])(
+    'installs the new admin\'s key even if the organization "%s" has already enrolled that key',
+    async (from) => {
+      const chain = start()
+      expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
+      decide(chain, await replacement())
+      expect(takeOver(chain, ['admin', 'operator', 'squatter']).value.isReplaced).toBe(true)
+      expect(chain.send('identity.retire', { from: 'rival', args: { name: 'squatter' } }).code).not.toBe('')
+      expect(acts(chain, signedBy(NEW))).toBe(true)
+      expect([(await record(chain)).admins, (await record(chain, 'rival')).admins]).toEqual([1, 1])
+    },
+  )
 
   it.each([
     ["the organization's admission, which is public", `etalon governance admission 1\ngrid\n${NEW.publicKey}`],

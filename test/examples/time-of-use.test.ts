@@ -44,16 +44,19 @@ describe.each([
     expect([shown.length, shown[0], shown.at(-1)]).toEqual([2 * periods, '2026-01-01 00:00:00', '2026-12-31 23:59:59'])
   })
 
-  it.each(weeks)('splits the week from %s into peak and off-peak hours correctly, in the sandbox and in Node', (day) => {
-    const inputs = { startMs: Date.parse(day), wattHours: WEEK }
-    const isPeak = (i: number): boolean =>
-      /^(Mon|Tue|Wed|Thu|Fri)\D+(0[6-9]|1\d|2[01])$/.test(dayAndHour.format(inputs.startMs + i * INTERVAL_MS))
-    const total = (peak: boolean): string =>
-      String(WEEK.reduce((sum, it, i) => (isPeak(i) === peak ? sum + it : sum), 0))
-    const values = [{ value: total(true) }, { value: total(false) }]
-    expect(runAlgorithm(file, inputs, tariff)).toMatchObject({ values })
-    expect(algorithm.compute(inputs, tariff)).toMatchObject({ values })
-  })
+  it.each(weeks)(
+    'splits the week from %s into peak and off-peak hours correctly, in the sandbox and in Node',
+    (day) => {
+      const inputs = { startMs: Date.parse(day), wattHours: WEEK }
+      const isPeak = (i: number): boolean =>
+        /^(Mon|Tue|Wed|Thu|Fri)\D+(0[6-9]|1\d|2[01])$/.test(dayAndHour.format(inputs.startMs + i * INTERVAL_MS))
+      const total = (peak: boolean): string =>
+        String(WEEK.reduce((sum, it, i) => (isPeak(i) === peak ? sum + it : sum), 0))
+      const values = [{ value: total(true) }, { value: total(false) }]
+      expect(runAlgorithm(file, inputs, tariff)).toMatchObject({ values })
+      expect(algorithm.compute(inputs, tariff)).toMatchObject({ values })
+    },
+  )
 })
 
 describe('a tariff for five years', () => {

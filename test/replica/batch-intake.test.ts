@@ -117,16 +117,19 @@ describe('P2: the batch intake', () => {
     expect(begun.at(-1)).toMatchObject({ lane: VICTIM, number: 1 })
   })
 
-  it.each([0, 3, 6])('starts verifying a batch in lane %i after at most as many further batches as there are flooded lanes', async (lane) => {
-    const { begun, give, end } = intake()
-    const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
-    for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
-    const before = begun.length
-    void give(full(lane, 1))
-    for (let i = 0; !begun.some((batch) => batch.lane === lane); i++)
-      await end(begun[i] ?? expect.fail('none under way'))
-    expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
-  })
+  it.each([0, 3, 6])(
+    'starts verifying a batch in lane %i after at most as many further batches as there are flooded lanes',
+    async (lane) => {
+      const { begun, give, end } = intake()
+      const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
+      for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
+      const before = begun.length
+      void give(full(lane, 1))
+      for (let i = 0; !begun.some((batch) => batch.lane === lane); i++)
+        await end(begun[i] ?? expect.fail('none under way'))
+      expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
+    },
+  )
 
   it('pauses reads from an author who is too far ahead, but not from other peers', async () => {
     const { begun, give, end } = intake()

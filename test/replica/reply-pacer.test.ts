@@ -59,9 +59,12 @@ describe('O3: the reply pacer', () => {
     expect(share).toBeGreaterThan(0.3)
   })
 
-  it.each([[[1]], [OBSERVERS]])('uses less than 60 per cent of the uplink while peers %j keep requesting large blocks', (peers) => {
-    expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
-  })
+  it.each([[[1]], [OBSERVERS]])(
+    'uses less than 60 per cent of the uplink while peers %j keep requesting large blocks',
+    (peers) => {
+      expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
+    },
+  )
 
   it('uses the whole uplink if the network is idle or the uplink is fast', () => {
     expect(voter(1_250).flood([1], MIB, false).share).toBeGreaterThan(0.95)

@@ -47,22 +47,19 @@ it.each([
     "OCPP.Core's report",
     'Transaction-ID;Charging station;Connector;Start-Tag ID;Start-Tag;Start;Stop-Tag ID;Stop;Energy (kWh)\n7;cp1;2;04A1A1A1;Van;3/2/2026 10:00;;3/2/2026 11:00;18.436',
   ],
-])(
-  'the bill reader reads an export from %s, and asks for --meters if that option is missing',
-  async (_, text) => {
-    expect(await billsOf(text, { ...BY_CONNECTOR, order: 'mdy' })).toMatchObject([
-      {
-        instrument: 'm2',
-        outlet: undefined,
-        user: '04A1A1A1',
-        fromMs: Date.UTC(2026, 2, 2, 10),
-        toMs: Date.UTC(2026, 2, 2, 11),
-        billed: expect.stringMatching(/^0?18\.436 kWh$/),
-      },
-    ])
-    await expect(billsOf(text)).rejects.toMatchObject({ remedy: expect.stringContaining('--meters') })
-  },
-)
+])('the bill reader reads an export from %s, and asks for --meters if that option is missing', async (_, text) => {
+  expect(await billsOf(text, { ...BY_CONNECTOR, order: 'mdy' })).toMatchObject([
+    {
+      instrument: 'm2',
+      outlet: undefined,
+      user: '04A1A1A1',
+      fromMs: Date.UTC(2026, 2, 2, 10),
+      toMs: Date.UTC(2026, 2, 2, 11),
+      billed: expect.stringMatching(/^0?18\.436 kWh$/),
+    },
+  ])
+  await expect(billsOf(text)).rejects.toMatchObject({ remedy: expect.stringContaining('--meters') })
+})
 
 it.each([
   ['CP1,2', 'CP2,2', { instrument: 'm3', outlet: '2' }],

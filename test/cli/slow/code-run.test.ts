@@ -148,11 +148,9 @@ describe('etalon code run with a program', () => {
     expect((await runModule(both, '1', '--no-profile')).exit).toBe(0)
   })
 
-  it.skipIf(!hasClang)(
-    'accepts the output of clang -mtail-call, unless it also uses relaxed SIMD',
-    async () => {
-      // Ordinary calls would overflow the stack at this depth.
-      const source = String.raw`#include <stdio.h>
+  it.skipIf(!hasClang)('accepts the output of clang -mtail-call, unless it also uses relaxed SIMD', async () => {
+    // Ordinary calls would overflow the stack at this depth.
+    const source = String.raw`#include <stdio.h>
       #include <wasm_simd128.h>
       int (*volatile next)(int, int);
       int step(int left, int sum) {
@@ -167,23 +165,15 @@ describe('etalon code run with a program', () => {
         next = step;
         printf("{\"values\":[{\"name\":\"sum\",\"value\":\"%d\",\"unit\":\"1\"}],\"checks\":[],\"amounts\":[]}", step(1000000, 0));
       }`
-      const runBuilt = (...flags: readonly string[]) => {
-        execFileSync('clang-19', [
-          '--target=wasm32-wasi',
-          '-O2',
-          ...flags,
-          write('sum.c', source),
-          '-o',
-          at('sum.wasm'),
-        ])
-        return runModule(readFileSync(at('sum.wasm')), '1')
-      }
-      const ran = await runBuilt('-mtail-call')
-      expect(ran.stderr).toContain(FALLBACK)
-      expect(lastJson(ran)).toMatchObject({ values: [{ value: '2000000' }] })
-      expect(lastJson(await runBuilt('-mtail-call', '-mrelaxed-simd'))).toMatchObject(refusalOf('relaxed SIMD'))
-    },
-  )
+    const runBuilt = (...flags: readonly string[]) => {
+      execFileSync('clang-19', ['--target=wasm32-wasi', '-O2', ...flags, write('sum.c', source), '-o', at('sum.wasm')])
+      return runModule(readFileSync(at('sum.wasm')), '1')
+    }
+    const ran = await runBuilt('-mtail-call')
+    expect(ran.stderr).toContain(FALLBACK)
+    expect(lastJson(ran)).toMatchObject({ values: [{ value: '2000000' }] })
+    expect(lastJson(await runBuilt('-mtail-call', '-mrelaxed-simd'))).toMatchObject(refusalOf('relaxed SIMD'))
+  })
 })
 
 describe('etalon code run with a contract', () => {

@@ -58,17 +58,14 @@ describe('a high-S ECDSA signature', () => {
     ['r || s', device],
     ['DER', deviceOf(secret, 'der')],
     ['a promise', { ...device, sign: async (statement) => device.sign(statement) }],
-  ])(
-    'is normalized for transactions, reads and other statements if the signer returns it as %s',
-    async (_, signer) => {
-      const client = clientOf(signer)
-      const { status, transaction } = await client.submit('logbook', 'append', NOTE)
-      expect(status).toBe('done')
-      expect(await client.content(transaction)).toMatchObject({ args: NOTE })
-      const signature = await signWith(signer, utf8('text'))
-      expect(nativeSuite.verifyP256(p256.getPublicKey(secret), utf8('text'), signature)).toBe(true)
-    },
-  )
+  ])('is normalized for transactions, reads and other statements if the signer returns it as %s', async (_, signer) => {
+    const client = clientOf(signer)
+    const { status, transaction } = await client.submit('logbook', 'append', NOTE)
+    expect(status).toBe('done')
+    expect(await client.content(transaction)).toMatchObject({ args: NOTE })
+    const signature = await signWith(signer, utf8('text'))
+    expect(nativeSuite.verifyP256(p256.getPublicKey(secret), utf8('text'), signature)).toBe(true)
+  })
 
   it('is refused by a replica if it is sent without normalization', async () => {
     const client = clientOf(device)
@@ -118,14 +115,11 @@ describe('the ETALON_SIGNER command', () => {
   it.each([
     ['PIN=secret; echo wrong PIN >&2; exit 3', 'exited with 3: wrong PIN'],
     ['echo text', 'printed 5 bytes that are not a valid signature'],
-  ])(
-    'fails with an error that gives the cause but no secrets from the command line: %s',
-    async (command, text) => {
-      const { exit, stdout, stderr } = await submit(command)
-      expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])
-      expect(stdout + stderr).not.toContain('secret')
-    },
-  )
+  ])('fails with an error that gives the cause but no secrets from the command line: %s', async (command, text) => {
+    const { exit, stdout, stderr } = await submit(command)
+    expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])
+    expect(stdout + stderr).not.toContain('secret')
+  })
 
   it('is not run again by the same process after a failure', async () => {
     for (let i = 0; i < 2; i++) expect((await submit(`echo tried >> '${at('attempts')}'; exit 1`)).exit).toBe(1)

@@ -139,13 +139,16 @@ describe('the evidence on a station', () => {
     expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
   })
 
-  it.each(['sp/accused', 'sp/visited'])('is escaped for display, both in a terminal and on a page: %s', async (station) => {
-    const page = at(`page-${++files}.html`)
-    const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
-    expect(oneLine(stdout)).toContain(SHOWN_NAME)
-    expect(readFileSync(page, 'utf8')).toContain('&#60;img src=x')
-    expect(readFileSync(page, 'utf8')).not.toMatch(/<img|\u202e/)
-  })
+  it.each(['sp/accused', 'sp/visited'])(
+    'is escaped for display, both in a terminal and on a page: %s',
+    async (station) => {
+      const page = at(`page-${++files}.html`)
+      const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
+      expect(oneLine(stdout)).toContain(SHOWN_NAME)
+      expect(readFileSync(page, 'utf8')).toContain('&#60;img src=x')
+      expect(readFileSync(page, 'utf8')).not.toMatch(/<img|\u202e/)
+    },
+  )
 
   it('gives no verdict and no page if it was changed', async () => {
     const file = JSON.parse(readFileSync(await evidenceOn('sp/fair'), 'utf8'))

@@ -276,32 +276,29 @@ describe('etalon org', () => {
     { kind: 'hand-over', organization: 'utility' },
     { kind: 'constructor' },
     { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
-  ])(
-    'displays the unknown change %j in a proposal, and approves it only with --unseen',
-    async (change) => {
-      const [first, second] = [
-        await proposed('maker', 'roles', 'maker', 'manufacturer'),
-        await proposed('maker', 'bounds', '--bytes-max', '2097152'),
-      ]
-      const { query } = ConfirmingClient.prototype
-      const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
-      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
-        const answer = await query.apply(this, args)
-        if (args[1] === 'proposals') return answer.map(ofLaterVersion)
-        return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
-      })
-      onTestFinished(() => spy.mockRestore())
-      const shown = `unknown to this release: ${JSON.stringify(change)}`
-      expect((await org('proposals', '--open')).stdout).toContain(shown)
-      const refused = await by('nmi', 'vote', first, '--approve')
-      for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
-      expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
-      expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
-        stdout: expect.stringContaining('is approved'),
-        stderr: expect.stringContaining(shown),
-      })
-    },
-  )
+  ])('displays the unknown change %j in a proposal, and approves it only with --unseen', async (change) => {
+    const [first, second] = [
+      await proposed('maker', 'roles', 'maker', 'manufacturer'),
+      await proposed('maker', 'bounds', '--bytes-max', '2097152'),
+    ]
+    const { query } = ConfirmingClient.prototype
+    const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
+    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
+      const answer = await query.apply(this, args)
+      if (args[1] === 'proposals') return answer.map(ofLaterVersion)
+      return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
+    })
+    onTestFinished(() => spy.mockRestore())
+    const shown = `unknown to this release: ${JSON.stringify(change)}`
+    expect((await org('proposals', '--open')).stdout).toContain(shown)
+    const refused = await by('nmi', 'vote', first, '--approve')
+    for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
+    expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
+    expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
+      stdout: expect.stringContaining('is approved'),
+      stderr: expect.stringContaining(shown),
+    })
+  })
 
   it('requires --unseen to approve a contract version that this release lacks', async () => {
     const unseen = ['contract', 'privacy', '9.0.0', '--from', '99999999', '--code', '0'.repeat(64)]

@@ -251,22 +251,19 @@ describe('R10: evidence against a leader', () => {
 })
 
 describe('L4, L6: once round trips are measured,', () => {
-  it.each([150, 400, 1_500])(
-    'a one-way latency of %d ms causes no leader change',
-    (oneWayMs) => {
-      const cluster = new Cluster(4, 10)
-      cluster.delayMs = () => oneWayMs
-      for (const id of ALL) cluster.step(id, { kind: 'measured', roundTripMs: 2 * oneWayMs, proposalMs: 10 })
-      cluster.run(4 * oneWayMs + 1_000)
-      let batches = 0
-      cluster.watch = (_, effect) => {
-        if (effect.kind === 'send-batch') batches += effect.to.length
-      }
-      const changes = countChanges(cluster)
-      const took = serve(cluster, ALL, 500, 20_000)
-      expect(changes()).toBe(0)
-      expect(batches).toBe(0)
-      expect(Math.max(...took.values())).toBeLessThan(12 * oneWayMs + 500)
-    },
-  )
+  it.each([150, 400, 1_500])('a one-way latency of %d ms causes no leader change', (oneWayMs) => {
+    const cluster = new Cluster(4, 10)
+    cluster.delayMs = () => oneWayMs
+    for (const id of ALL) cluster.step(id, { kind: 'measured', roundTripMs: 2 * oneWayMs, proposalMs: 10 })
+    cluster.run(4 * oneWayMs + 1_000)
+    let batches = 0
+    cluster.watch = (_, effect) => {
+      if (effect.kind === 'send-batch') batches += effect.to.length
+    }
+    const changes = countChanges(cluster)
+    const took = serve(cluster, ALL, 500, 20_000)
+    expect(changes()).toBe(0)
+    expect(batches).toBe(0)
+    expect(Math.max(...took.values())).toBeLessThan(12 * oneWayMs + 500)
+  })
 })

@@ -92,19 +92,16 @@ describe('L4: the leader pace check', () => {
   it.each([
     ['rare, long', 750],
     ['frequent, short', 250],
-  ])(
-    'replaces a leader only if it is late more than about a sixth of the time (%s delays)',
-    (_, lateMs) => {
-      const replacedAfterMs = (lateShare: number) => {
-        // Each cycle has one late proposal, and enough punctual ones to make up the rest of the time.
-        const cycle = Math.round((lateMs / lateShare - lateMs) / PUNCTUAL_MS)
-        const turn = (height: number) => PUNCTUAL_MS + (height % cycle === 0 ? lateMs : 0)
-        return serve(new OneReplica(2), { turn, heights: 1_500 })
-      }
-      expect(replacedAfterMs(0.15)).toBeUndefined()
-      expect(replacedAfterMs(0.19)).toBeDefined()
-    },
-  )
+  ])('replaces a leader only if it is late more than about a sixth of the time (%s delays)', (_, lateMs) => {
+    const replacedAfterMs = (lateShare: number) => {
+      // Each cycle has one late proposal, and enough punctual ones to make up the rest of the time.
+      const cycle = Math.round((lateMs / lateShare - lateMs) / PUNCTUAL_MS)
+      const turn = (height: number) => PUNCTUAL_MS + (height % cycle === 0 ? lateMs : 0)
+      return serve(new OneReplica(2), { turn, heights: 1_500 })
+    }
+    expect(replacedAfterMs(0.15)).toBeUndefined()
+    expect(replacedAfterMs(0.19)).toBeDefined()
+  })
 
   it('does not count network latency as lateness', () => {
     const one = new OneReplica(2)
@@ -172,14 +169,11 @@ describe('L4: if proposed batches arrive late, the leader', () => {
     return one
   }
 
-  it.each([1, 5])(
-    'is replaced within seconds, however many batches each proposal has (%i)',
-    (batches) => {
-      const ms = withhold(new OneReplica(2), { batches })
-      expect(ms).toBeGreaterThanOrEqual(lateMsMax)
-      expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
-    },
-  )
+  it.each([1, 5])('is replaced within seconds, however many batches each proposal has (%i)', (batches) => {
+    const ms = withhold(new OneReplica(2), { batches })
+    expect(ms).toBeGreaterThanOrEqual(lateMsMax)
+    expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
+  })
 
   it('is replaced even if it is not the author of those batches', () => {
     expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()

@@ -54,20 +54,17 @@ describe('after sending a lone STOP and reconnecting, a replica', () => {
     }
   })
 
-  it.each([1, 2, 3])(
-    "helps to finalize another replica's batch when replica %i is down",
-    (silent) => {
-      const { cluster } = afterLoneWish(1, silent)
-      const left = [0, 1, 2, 3].filter((id) => id !== silent)
-      cluster.passes = (from) => from !== 0
-      const digest = cluster.submit(left[1] ?? 1)
-      cluster.run(3_000)
-      cluster.passes = () => true
-      const done = cluster.run(20_000, () => left.every((id) => cluster.isFinal(id, digest)))
-      expect(done, situation(cluster)).toBe(true)
-      cluster.checkAgreement()
-    },
-  )
+  it.each([1, 2, 3])("helps to finalize another replica's batch when replica %i is down", (silent) => {
+    const { cluster } = afterLoneWish(1, silent)
+    const left = [0, 1, 2, 3].filter((id) => id !== silent)
+    cluster.passes = (from) => from !== 0
+    const digest = cluster.submit(left[1] ?? 1)
+    cluster.run(3_000)
+    cluster.passes = () => true
+    const done = cluster.run(20_000, () => left.every((id) => cluster.isFinal(id, digest)))
+    expect(done, situation(cluster)).toBe(true)
+    cluster.checkAgreement()
+  })
 
   it("does not support another replica's later request, because it has withdrawn its own", () => {
     const { cluster, digest } = afterLoneWish(3)

@@ -57,61 +57,58 @@ async function expectToRead(page: Page): Promise<void> {
   expect(await page.getByText('As reported by ').count()).toBe(0)
 }
 
-describe.skipIf(!isInstalled)(
-  'on a members-only dashboard behind a proxy,',
-  () => {
-    beforeAll(async () => {
-      ;[processes, browser] = await Promise.all([Processes.start(1, {}, { reads: 'members' }), launchBrowser()])
-      proxy = prefixProxy(processes.url(0)).listen(0, '127.0.0.1')
-      await once(proxy, 'listening')
-    })
+describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () => {
+  beforeAll(async () => {
+    ;[processes, browser] = await Promise.all([Processes.start(1, {}, { reads: 'members' }), launchBrowser()])
+    proxy = prefixProxy(processes.url(0)).listen(0, '127.0.0.1')
+    await once(proxy, 'listening')
+  })
 
-    afterAll(async () => {
-      await browser?.close()
-      proxy?.close()
-      await processes?.close(false)
-    })
+  afterAll(async () => {
+    await browser?.close()
+    proxy?.close()
+    await processes?.close(false)
+  })
 
-    test('a reader signs in with a token, keeps following blocks after a lost connection, and signs out', async () => {
-      const page = await open('blocks')
-      const signIn = async (token: string): Promise<void> => {
-        await page.getByLabel('Token').fill(token)
-        await page.getByRole('button', { name: 'Sign in' }).click()
-      }
-      await signIn('wrong')
-      await page.getByText('Not signed in: the bearer token is not known here').waitFor()
-      expect(failed.splice(0)).toHaveLength(1)
-      expect(await violations(page)).toEqual([])
-      await page.setViewportSize(PHONE)
-      expect(await overflowing(page)).toEqual([])
-      await page.setViewportSize({ width: 1_280, height: 720 })
-      const following = page.waitForResponse(/v1\/events/)
-      await signIn(processes.cluster.token('nmi'))
-      await following
-      proxy.closeAllConnections()
-      await expectToRead(page)
-      await page.getByRole('button', { name: 'Menu' }).click()
-      await page.getByRole('button', { name: 'Sign out' }).click()
-      await page.getByRole('heading', { name: 'Sign in' }).waitFor()
-      expect(await page.evaluate('sessionStorage.length + localStorage.length')).toBe(0)
-      // The verifying client sends the token only after the replica has demanded it.
-      expect(failed.filter((path) => !path.startsWith(`${PREFIX}/v1/transactions/`))).toEqual([])
-      await page.close()
-    })
+  test('a reader signs in with a token, keeps following blocks after a lost connection, and signs out', async () => {
+    const page = await open('blocks')
+    const signIn = async (token: string): Promise<void> => {
+      await page.getByLabel('Token').fill(token)
+      await page.getByRole('button', { name: 'Sign in' }).click()
+    }
+    await signIn('wrong')
+    await page.getByText('Not signed in: the bearer token is not known here').waitFor()
+    expect(failed.splice(0)).toHaveLength(1)
+    expect(await violations(page)).toEqual([])
+    await page.setViewportSize(PHONE)
+    expect(await overflowing(page)).toEqual([])
+    await page.setViewportSize({ width: 1_280, height: 720 })
+    const following = page.waitForResponse(/v1\/events/)
+    await signIn(processes.cluster.token('nmi'))
+    await following
+    proxy.closeAllConnections()
+    await expectToRead(page)
+    await page.getByRole('button', { name: 'Menu' }).click()
+    await page.getByRole('button', { name: 'Sign out' }).click()
+    await page.getByRole('heading', { name: 'Sign in' }).waitFor()
+    expect(await page.evaluate('sessionStorage.length + localStorage.length')).toBe(0)
+    // The verifying client sends the token only after the replica has demanded it.
+    expect(failed.filter((path) => !path.startsWith(`${PREFIX}/v1/transactions/`))).toEqual([])
+    await page.close()
+  })
 
-    test('a member with a wrong clock signs in with a key file, which stays in the browser', async () => {
-      const page = await open('blocks')
-      await page.clock.setSystemTime(Date.now() - 3_600_000)
-      const choose = (buffer: Buffer) =>
-        page.getByLabel('key file').setInputFiles({ name: 'key.json', mimeType: 'application/json', buffer })
-      await choose(Buffer.from('{}'))
-      await page.getByText('this is not an unencrypted member key file').waitFor()
-      const file = readFileSync(processes.cluster.adminKeyFile('nmi'))
-      await choose(file)
-      await expectToRead(page)
-      const { seed, publicKey } = JSON.parse(file.toString()) as { seed: string; publicKey: string }
-      expect([sent.includes(publicKey), sent.includes(seed)]).toEqual([true, false])
-      await page.close()
-    })
-  },
-)
+  test('a member with a wrong clock signs in with a key file, which stays in the browser', async () => {
+    const page = await open('blocks')
+    await page.clock.setSystemTime(Date.now() - 3_600_000)
+    const choose = (buffer: Buffer) =>
+      page.getByLabel('key file').setInputFiles({ name: 'key.json', mimeType: 'application/json', buffer })
+    await choose(Buffer.from('{}'))
+    await page.getByText('this is not an unencrypted member key file').waitFor()
+    const file = readFileSync(processes.cluster.adminKeyFile('nmi'))
+    await choose(file)
+    await expectToRead(page)
+    const { seed, publicKey } = JSON.parse(file.toString()) as { seed: string; publicKey: string }
+    expect([sent.includes(publicKey), sent.includes(seed)]).toEqual([true, false])
+    await page.close()
+  })
+})

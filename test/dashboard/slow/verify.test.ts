@@ -144,16 +144,13 @@ test.skipIf(!isInstalled)('a standalone page shows whether its receipt is valid'
   expect(await page.getByRole('alert').count()).toBe(1)
 })
 
-test.skipIf(!isInstalled)(
-  'a standalone page shows a QR code of the proof, and no link to the instrument',
-  async () => {
-    await openAlone(files.reading)
-    await says(/^Valid: .* key was entitled/)
-    await page.getByText('The key may have been revoked after height').waitFor()
-    expect(await page.getByRole('link', { name: METER }).count()).toBe(0)
-    expect(await page.locator('.codes img').getAttribute('alt')).toBe('Proof')
-  },
-)
+test.skipIf(!isInstalled)('a standalone page shows a QR code of the proof, and no link to the instrument', async () => {
+  await openAlone(files.reading)
+  await says(/^Valid: .* key was entitled/)
+  await page.getByText('The key may have been revoked after height').waitFor()
+  expect(await page.getByRole('link', { name: METER }).count()).toBe(0)
+  expect(await page.locator('.codes img').getAttribute('alt')).toBe('Proof')
+})
 
 test.skipIf(!isInstalled)('a page with a newer proof shows that the key was revoked', async () => {
   await openAlone(files.reading, files.newer)
@@ -250,18 +247,21 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the verification page warns, like `etalon verify`, if only one organization certified a block', async () => {
-  for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
-    const { name, expected, genesis, receipt } = JSON.parse(line)
-    writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
-    writeFileSync(path('sole-receipt'), JSON.stringify(receipt))
-    await page.goto(ALONE)
-    await chooseFiles(path('sole-genesis'), path('sole-receipt'))
-    const note = await page.getByText('Your browser checked this receipt.').textContent()
-    expect(/only (\w+) certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
-    expect(/only (\w+) certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
-  }
-})
+test.skipIf(!isInstalled)(
+  'the verification page warns, like `etalon verify`, if only one organization certified a block',
+  async () => {
+    for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
+      const { name, expected, genesis, receipt } = JSON.parse(line)
+      writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
+      writeFileSync(path('sole-receipt'), JSON.stringify(receipt))
+      await page.goto(ALONE)
+      await chooseFiles(path('sole-genesis'), path('sole-receipt'))
+      const note = await page.getByText('Your browser checked this receipt.').textContent()
+      expect(/only (\w+) certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
+      expect(/only (\w+) certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
+    }
+  },
+)
 
 test.skipIf(!isInstalled)('the verification page shows when a record from a batch was measured', async () => {
   const measured = page.locator('dt:text-is("Measured") + dd')

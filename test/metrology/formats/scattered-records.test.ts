@@ -61,11 +61,14 @@ describe('an OCMF record in OCPI', () => {
   })
 })
 
-it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('a quoted record is read even if %j precedes it inside the quotes', async (before) => {
-  for (const quote of [cell, JSON.stringify]) {
-    expect(await verdictsOf(`${spki}\n1,${quote(`${before}${record} `)}\n2,${quote(record)}`)).toBe('good,good')
-  }
-})
+it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])(
+  'a quoted record is read even if %j precedes it inside the quotes',
+  async (before) => {
+    for (const quote of [cell, JSON.stringify]) {
+      expect(await verdictsOf(`${spki}\n1,${quote(`${before}${record} `)}\n2,${quote(record)}`)).toBe('good,good')
+    }
+  },
+)
 
 it('exceeding the record limit is reported, with a suggestion to split the file', async () => {
   const xml = `<values>${`<value><signedData>${record}</signedData></value>`.repeat(1_002)}</values>`

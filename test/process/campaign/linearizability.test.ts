@@ -40,11 +40,14 @@ describe.skipIf(!hasGo)('Porcupine', () => {
     expect(verdictOn('put done a', 'swap refused b a')).toBe('Illegal')
   })
 
-  it.each(['stale-reads', 'small-quorum'])('rejects a history that was recorded with the planted bug %s', async (mode) => {
-    const result = await chaos('--linearizability', mode, '--only', 'partition', '--minutes', '0.3')
-    if (result.linearizability?.folder !== undefined) rmSync(result.linearizability.folder, { recursive: true })
-    expect(result, result.log).toMatchObject({ status: 1, linearizability: { verdict: 'Illegal' } })
-  })
+  it.each(['stale-reads', 'small-quorum'])(
+    'rejects a history that was recorded with the planted bug %s',
+    async (mode) => {
+      const result = await chaos('--linearizability', mode, '--only', 'partition', '--minutes', '0.3')
+      if (result.linearizability?.folder !== undefined) rmSync(result.linearizability.folder, { recursive: true })
+      expect(result, result.log).toMatchObject({ status: 1, linearizability: { verdict: 'Illegal' } })
+    },
+  )
 
   it('finds 100,000 operations under injected faults to be linearizable', { timeout: 6_000_000 }, async () => {
     const counts: Record<string, number> = {}

@@ -85,12 +85,15 @@ afterAll(async () => {
   line.close()
 })
 
-test.each(SPEEDS_MBIT)('T6: catch-up at %i Mbit/s downloads at most 30 per cent more than the payload', async (mbit) => {
-  await expectLittleOverhead('catch-up', mbit, async () => {
-    await startEmpty()
-    await processes.reaches(SLOW, height)
-  })
-})
+test.each(SPEEDS_MBIT)(
+  'T6: catch-up at %i Mbit/s downloads at most 30 per cent more than the payload',
+  async (mbit) => {
+    await expectLittleOverhead('catch-up', mbit, async () => {
+      await startEmpty()
+      await processes.reaches(SLOW, height)
+    })
+  },
+)
 
 describe('after two voters have pruned', () => {
   beforeAll(async () => {

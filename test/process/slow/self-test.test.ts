@@ -58,15 +58,18 @@ describe('a replica with a nonstandard runtime or OpenSSL', () => {
     ['rejects-all-on-p521', 'a good signature on p521'],
     ['node-22.7', 'texts in UTF-8, which Node 22.8 corrects'],
     ['other-big-integers', 'a result of the measuring algorithm speed-1'],
-  ])('refuses to start, and creates no data folder, if its self-test computes a wrong result: %s', async (behaviour, what) => {
-    const ports = [{ p2p: 0, api: 0 }]
-    await createDevelopmentNetwork({ folder: at(behaviour), replicas: 1, ports, createdMs: Date.now() })
-    onMachine(behaviour)
-    const config = at(behaviour, 'nmi', 'config.json')
-    const { exit, stderr } = await spawned(['start', config])
-    expect(stderr).toContain(`system/self-test: this machine computes a wrong result for ${what}`)
-    expect(exit).toBe(1)
-    expect(existsSync(at(behaviour, 'nmi', 'data'))).toBe(false)
-    expect((await spawned(['doctor', config])).stdout).toMatch(/PROBLEM +self-test/)
-  })
+  ])(
+    'refuses to start, and creates no data folder, if its self-test computes a wrong result: %s',
+    async (behaviour, what) => {
+      const ports = [{ p2p: 0, api: 0 }]
+      await createDevelopmentNetwork({ folder: at(behaviour), replicas: 1, ports, createdMs: Date.now() })
+      onMachine(behaviour)
+      const config = at(behaviour, 'nmi', 'config.json')
+      const { exit, stderr } = await spawned(['start', config])
+      expect(stderr).toContain(`system/self-test: this machine computes a wrong result for ${what}`)
+      expect(exit).toBe(1)
+      expect(existsSync(at(behaviour, 'nmi', 'data'))).toBe(false)
+      expect((await spawned(['doctor', config])).stdout).toMatch(/PROBLEM +self-test/)
+    },
+  )
 })

@@ -88,14 +88,17 @@ describe('the transaction decoder', () => {
     }
   })
 
-  it.each(['organization', 'contract', 'client'] as const)('restricts the length and characters of the %s name', (field) => {
-    const named = (name: string) =>
-      outcome(field === 'client' ? { authentication: { mode: 'vouched', client: name } } : { [field]: name })
-    for (const name of ['a', '0', 'a'.repeat(LIMITS.nameLengthMax), 'a.b_c-d']) expect(named(name)).toBe('taken')
-    for (const name of ['', 'a'.repeat(LIMITS.nameLengthMax + 1), 'A', 'a/b', '.a', '-a', 'ä', 'a b', 'a\n', '\0']) {
-      expect(named(name), JSON.stringify(name)).toBe('transaction/malformed')
-    }
-  })
+  it.each(['organization', 'contract', 'client'] as const)(
+    'restricts the length and characters of the %s name',
+    (field) => {
+      const named = (name: string) =>
+        outcome(field === 'client' ? { authentication: { mode: 'vouched', client: name } } : { [field]: name })
+      for (const name of ['a', '0', 'a'.repeat(LIMITS.nameLengthMax), 'a.b_c-d']) expect(named(name)).toBe('taken')
+      for (const name of ['', 'a'.repeat(LIMITS.nameLengthMax + 1), 'A', 'a/b', '.a', '-a', 'ä', 'a b', 'a\n', '\0']) {
+        expect(named(name), JSON.stringify(name)).toBe('transaction/malformed')
+      }
+    },
+  )
 
   it('refuses an empty or overlong method name', () => {
     expect(outcome({ method: 'm'.repeat(LIMITS.nameLengthMax) })).toBe('taken')

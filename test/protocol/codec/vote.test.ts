@@ -41,17 +41,20 @@ it.each([
   [{ ...WRITE, height: 0, regency: 0 }, 1],
   [{ ...ACCEPT, height: 0 }, 200],
   [{ ...ACCEPT, height: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }, 2 ** 32 - 1],
-])('the vote decoder accepts a mutated vote if and only if it re-encodes to the same bytes (sample %#)', (message, number) => {
-  const wrap = (body, signature = SIGNATURE) => encodeEnvelope(message.kind, number, number, body, signature)
-  const body = encodeMessageBody(message)
-  const bodies = [...changed(body), encodeMessageBody(WRITE), encodeMessageBody(ACCEPT)]
-  const envelopes = [...changed(wrap(body)), ...bodies.map((it) => wrap(it)), wrap(body, SIGNATURE.subarray(1))]
-  for (const bytes of envelopes)
-    expect(JSON.stringify(decodeEnvelope(context, bytes)?.signed), toHex(bytes)).toBe(
-      JSON.stringify(byRoundTrip(bytes)),
-    )
-  expect(envelopes.some(byRoundTrip)).toBe(true)
-})
+])(
+  'the vote decoder accepts a mutated vote if and only if it re-encodes to the same bytes (sample %#)',
+  (message, number) => {
+    const wrap = (body, signature = SIGNATURE) => encodeEnvelope(message.kind, number, number, body, signature)
+    const body = encodeMessageBody(message)
+    const bodies = [...changed(body), encodeMessageBody(WRITE), encodeMessageBody(ACCEPT)]
+    const envelopes = [...changed(wrap(body)), ...bodies.map((it) => wrap(it)), wrap(body, SIGNATURE.subarray(1))]
+    for (const bytes of envelopes)
+      expect(JSON.stringify(decodeEnvelope(context, bytes)?.signed), toHex(bytes)).toBe(
+        JSON.stringify(byRoundTrip(bytes)),
+      )
+    expect(envelopes.some(byRoundTrip)).toBe(true)
+  },
+)
 
 it('vote statements contain the correct digests, regardless of earlier calls', () => {
   for (const pair of ['ab', 'ab', 'ba', 'ca', 'bb', 'dc', 'ab']) {

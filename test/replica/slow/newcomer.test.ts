@@ -41,12 +41,15 @@ beforeEach(async () => {
 })
 afterEach(() => network.close())
 
-it.each([0, 1])("T2: a new replica that starts from a copy of the founder's ledger votes once admitted (restarts: %i)", async (restarts) => {
-  await seed(await foundersLedger())
-  await network.start(NEW)
-  if (restarts > 0) await network.stop(NEW).then(() => network.start(NEW))
-  await admit()
-})
+it.each([0, 1])(
+  "T2: a new replica that starts from a copy of the founder's ledger votes once admitted (restarts: %i)",
+  async (restarts) => {
+    await seed(await foundersLedger())
+    await network.start(NEW)
+    if (restarts > 0) await network.stop(NEW).then(() => network.start(NEW))
+    await admit()
+  },
+)
 
 describe('T2: a voter that is restored with its original key file abstains', () => {
   it.each(['before', 'after'])('if the ledger copy was made %s the voter was admitted', async (when) => {

@@ -184,14 +184,17 @@ describe('the specification', () => {
     expect(run.broken(THEOREMS)).toEqual(['agreement', 'ledgers', 'durability'])
   })
 
-  it.each(['lose the disk', 'prune'])('has a durability theorem that would fail if the action "%s" also emptied the other nodes\' disks', (name) => {
-    const run = new Run()
-    run.decide('012', 1, 'a', [0, 1])
-    run.take(name, { n: 0, h: 1 })
-    expect(run.broken(THEOREMS)).toEqual([])
-    for (const erased of [{ holds: () => false }, { syncedRecordRegency: () => 0 }])
-      expect(evaluate({ ...run.now, overrides: erased }, THEOREMS.durability), Object.keys(erased)[0]).toBe(false)
-  })
+  it.each(['lose the disk', 'prune'])(
+    'has a durability theorem that would fail if the action "%s" also emptied the other nodes\' disks',
+    (name) => {
+      const run = new Run()
+      run.decide('012', 1, 'a', [0, 1])
+      run.take(name, { n: 0, h: 1 })
+      expect(run.broken(THEOREMS)).toEqual([])
+      for (const erased of [{ holds: () => false }, { syncedRecordRegency: () => 0 }])
+        expect(evaluate({ ...run.now, overrides: erased }, THEOREMS.durability), Object.keys(erased)[0]).toBe(false)
+    },
+  )
 
   it('uses the same quorum sizes as the code', () => {
     for (let n = 1; n <= LIMITS.replicasMax; n++) {

@@ -30,18 +30,21 @@ const RELEASES = releasesSince('33160e8').filter(
 )
 
 describe.each(RELEASES)('the tables of %s', (release) => {
-  it.each(['parquet', 'csv'])('can be extended with new blocks in %s format, and then match a fresh export', async (format) => {
-    const at = copy(release)
-    const stored = await openExport(at(`tables/${format}`))
-    expect(await stored.query(READINGS).finally(stored.close)).toEqual([[1], [2], [3], [4]])
-    const { to } = jsonOf(at(`tables/${format}/tables.json`))
-    const { blocks, transactions } = jsonOf(at('printed/ledger-nmi.json'))
-    expect(await etalon(at, `export --format ${format} --out /tables/${format} ${ARCHIVE}`)).toMatchObject({
-      exit: 0,
-      json: { from: 1, to: blocks, added: Number(blocks) - Number(to), rows: { blocks, transactions } },
-    })
-    expect(await tablesIn(at(`tables/${format}`))).toEqual(await freshTables(at))
-  })
+  it.each(['parquet', 'csv'])(
+    'can be extended with new blocks in %s format, and then match a fresh export',
+    async (format) => {
+      const at = copy(release)
+      const stored = await openExport(at(`tables/${format}`))
+      expect(await stored.query(READINGS).finally(stored.close)).toEqual([[1], [2], [3], [4]])
+      const { to } = jsonOf(at(`tables/${format}/tables.json`))
+      const { blocks, transactions } = jsonOf(at('printed/ledger-nmi.json'))
+      expect(await etalon(at, `export --format ${format} --out /tables/${format} ${ARCHIVE}`)).toMatchObject({
+        exit: 0,
+        json: { from: 1, to: blocks, added: Number(blocks) - Number(to), rows: { blocks, transactions } },
+      })
+      expect(await tablesIn(at(`tables/${format}`))).toEqual(await freshTables(at))
+    },
+  )
 
   it('gain newly introduced tables even if there is no new block, and even after a crash before the manifest is written', async () => {
     const at = copy(release)

@@ -302,13 +302,16 @@ describe.skipIf(!hasPostgres)("a gateway's VACUUM", () => {
     return { name, url }
   }
 
-  it.each(['purge', 'compact'] as const)("runs to completion despite the database's timeouts when it is started by %s()", async (method) => {
-    const { name, url } = await withDeletedRows()
-    const { engine } = await open(url)
-    await engine[method](ranges)
-    const vacuums = "SELECT pg_stat_get_vacuum_count('etalon_gateway_records'::regclass)"
-    expect(await postgres.query(vacuums, name)).toEqual([[1]])
-  })
+  it.each(['purge', 'compact'] as const)(
+    "runs to completion despite the database's timeouts when it is started by %s()",
+    async (method) => {
+      const { name, url } = await withDeletedRows()
+      const { engine } = await open(url)
+      await engine[method](ranges)
+      const vacuums = "SELECT pg_stat_get_vacuum_count('etalon_gateway_records'::regclass)"
+      expect(await postgres.query(vacuums, name)).toEqual([[1]])
+    },
+  )
 
   it("leaves the session's timeout settings unchanged", async () => {
     const client = await connected((await withDeletedRows()).url)

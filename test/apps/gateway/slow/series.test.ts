@@ -22,35 +22,32 @@ function session(meter: Meter, counter: number, ID: string, TX: string, RV: numb
 }
 
 describe('a series from a gateway', () => {
-  it.each(['batch', 'single'] as const)(
-    'is complete across several closings in %s mode',
-    async (mode) => {
-      const [meter, neighbour] = [await world.enrol(), await world.enrol()]
-      const gateway = await start({ mode })
-      const [first] = await gateway.deliver(hourly(meter, 1, 5))
-      await gateway.deliver(hourly(neighbour, 1, 2))
-      const before = await gateway.proof(at(meter.instrument, 3))
-      expect(await gateway.close()).toMatchObject({ archive: 1, records: 7 })
-      expect(await gateway.close()).toMatchObject({ records: 0 })
-      await gateway.deliver(hourly(meter, 6, 9))
-      await gateway.close()
+  it.each(['batch', 'single'] as const)('is complete across several closings in %s mode', async (mode) => {
+    const [meter, neighbour] = [await world.enrol(), await world.enrol()]
+    const gateway = await start({ mode })
+    const [first] = await gateway.deliver(hourly(meter, 1, 5))
+    await gateway.deliver(hourly(neighbour, 1, 2))
+    const before = await gateway.proof(at(meter.instrument, 3))
+    expect(await gateway.close()).toMatchObject({ archive: 1, records: 7 })
+    expect(await gateway.close()).toMatchObject({ records: 0 })
+    await gateway.deliver(hourly(meter, 6, 9))
+    await gateway.close()
 
-      const series = await world.series(gateway, during(meter, 'series', 2, 8))
-      expect(series).toMatchObject({ valid: true, complete: true, records: 7, energy: { kWh: '6' } })
-      expect(codesOf(series)).toEqual([])
-      for (const other of ['F1', 'F9', neighbour.serial]) expect(series.text).not.toContain(`\\"${other}\\"`)
-      expect(series.text).toContain('\\"F8\\"')
+    const series = await world.series(gateway, during(meter, 'series', 2, 8))
+    expect(series).toMatchObject({ valid: true, complete: true, records: 7, energy: { kWh: '6' } })
+    expect(codesOf(series)).toEqual([])
+    for (const other of ['F1', 'F9', neighbour.serial]) expect(series.text).not.toContain(`\\"${other}\\"`)
+    expect(series.text).toContain('\\"F8\\"')
 
-      const after = await gateway.proof(at(meter.instrument, 3))
-      expect(await world.verify(after)).toMatchObject({ valid: true })
-      expect(JSON.parse(after).path).toEqual(JSON.parse(before).path)
-      expect(await gateway.deliver(hourly(meter, 1))).toEqual([{ ...first, outcome: 'duplicate' }])
-      expect(await gateway.json(`/v1/records/${(first as { id: string }).id}`)).toMatchObject({
-        counter: 1,
-        anchored: {},
-      })
-    },
-  )
+    const after = await gateway.proof(at(meter.instrument, 3))
+    expect(await world.verify(after)).toMatchObject({ valid: true })
+    expect(JSON.parse(after).path).toEqual(JSON.parse(before).path)
+    expect(await gateway.deliver(hourly(meter, 1))).toEqual([{ ...first, outcome: 'duplicate' }])
+    expect(await gateway.json(`/v1/records/${(first as { id: string }).id}`)).toMatchObject({
+      counter: 1,
+      anchored: {},
+    })
+  })
 
   it('reports a counter gap and an unproven end until the missing records have arrived and been closed', async () => {
     const meter = await world.enrol()

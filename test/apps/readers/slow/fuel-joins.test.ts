@@ -99,11 +99,14 @@ describe('two statement files', () => {
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('keep all their refuels if they come from two fuel cards used on the same days (rows have %s)', async (_, card) => {
-    const both = [trips({ hours: [6, 8] }), trips({ hours: [17, 19], seed: 2 })]
-    const { refuels } = await readStatement(both.map((rows) => file(rows, { ...LEVELS, ...card })))
-    expect(refuels).toHaveLength(both.flat().length)
-  })
+  ])(
+    'keep all their refuels if they come from two fuel cards used on the same days (rows have %s)',
+    async (_, card) => {
+      const both = [trips({ hours: [6, 8] }), trips({ hours: [17, 19], seed: 2 })]
+      const { refuels } = await readStatement(both.map((rows) => file(rows, { ...LEVELS, ...card })))
+      expect(refuels).toHaveLength(both.flat().length)
+    },
+  )
 })
 
 describe('a statement without times of day', () => {

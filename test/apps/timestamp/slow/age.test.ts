@@ -389,17 +389,14 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['CRLF', (it: unknown) => Buffer.from(`${it}`.replaceAll('\n', '\r\n'))],
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
-  ])(
-    'can be proven if the trust anchors were saved with %s, but not if a time-stamp file was',
-    async (_, save) => {
-      expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
-      const [name = ''] = Object.keys(stamped.timestamps)
-      const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
-      expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
-        error('bad-time-stamp', 'line breaks or encoding changed'),
-      )
-    },
-  )
+  ])('can be proven if the trust anchors were saved with %s, but not if a time-stamp file was', async (_, save) => {
+    expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
+    const [name = ''] = Object.keys(stamped.timestamps)
+    const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
+    expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
+      error('bad-time-stamp', 'line breaks or encoding changed'),
+    )
+  })
 })
 
 /** Returns the state of the meter of the series under another header. */

@@ -275,20 +275,23 @@ describe('L4: leader timeouts and reads:', () => {
     [1, 2],
     [2, 1],
     [3, 1],
-  ])('each final block halves a 4 s timeout, down to the default: after block %i, the timeout is %i s', (heights, seconds) => {
-    const replica = new OneReplica(2)
-    for (const regency of [3, 5, 7]) replica.changeTo(regency, NONE)
-    for (let height = 1; height <= heights; height++) {
-      replica.giveBatch(height)
-      const value = replica.valueOf(replica.value(height).batches, replica.wallMs)
-      replica.propose(height, value, 7)
-      replica.writes(height, value, 7)
-      expect(kinds(replica.accepts(height, value, 7))).toContain('final')
-      replica.write()
-    }
-    replica.giveBatch(heights + 1)
-    expect(Math.floor(replica.waitFor('stop', 60_000) / 1_000)).toBe(seconds)
-  })
+  ])(
+    'each final block halves a 4 s timeout, down to the default: after block %i, the timeout is %i s',
+    (heights, seconds) => {
+      const replica = new OneReplica(2)
+      for (const regency of [3, 5, 7]) replica.changeTo(regency, NONE)
+      for (let height = 1; height <= heights; height++) {
+        replica.giveBatch(height)
+        const value = replica.valueOf(replica.value(height).batches, replica.wallMs)
+        replica.propose(height, value, 7)
+        replica.writes(height, value, 7)
+        expect(kinds(replica.accepts(height, value, 7))).toContain('final')
+        replica.write()
+      }
+      replica.giveBatch(heights + 1)
+      expect(Math.floor(replica.waitFor('stop', 60_000) / 1_000)).toBe(seconds)
+    },
+  )
 
   it('hundreds of reads at one replica do not block transactions, and need no other replica', async () => {
     const running = await InProcessNetwork.start(4)

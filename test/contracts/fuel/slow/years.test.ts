@@ -185,14 +185,11 @@ describe('station sales:', () => {
     [{ name: 'Renamed' }, 'suspect'],
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
-  ])(
-    'relisting a suspect station with %j gives the verdict "%s"',
-    async (changes, verdict) => {
-      const chain = accused()
-      chain.list(['a'], changes)
-      expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
-    },
-  )
+  ])('relisting a suspect station with %j gives the verdict "%s"', async (changes, verdict) => {
+    const chain = accused()
+    chain.list(['a'], changes)
+    expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
+  })
 })
 
 describe("a fleet's new result", () => {

@@ -297,14 +297,17 @@ describe('the stack', () => {
       expect(stackWarning(it)).toBeUndefined()
   })
 
-  it.skipIf(!hasClang)('triggers a warning in stripped clang output, unless the program is linked with --stack-first', () => {
-    writeFileSync(at('main.c'), '#include <stdio.h>\nint main(void) { return printf("%f", 1.5); }')
-    const built = (...flags: readonly string[]) => {
-      execFileSync('clang-19', ['--target=wasm32-wasi', '-s', ...flags, at('main.c'), '-o', at('main.wasm')])
-      return readFileSync(at('main.wasm'))
-    }
-    const [usual, safe] = [built(), built('-Wl,--stack-first')]
-    expect([profileProblem(usual), stackWarning(safe)]).toEqual([undefined, undefined])
-    expect(stackWarning(usual)).toBeDefined()
-  })
+  it.skipIf(!hasClang)(
+    'triggers a warning in stripped clang output, unless the program is linked with --stack-first',
+    () => {
+      writeFileSync(at('main.c'), '#include <stdio.h>\nint main(void) { return printf("%f", 1.5); }')
+      const built = (...flags: readonly string[]) => {
+        execFileSync('clang-19', ['--target=wasm32-wasi', '-s', ...flags, at('main.c'), '-o', at('main.wasm')])
+        return readFileSync(at('main.wasm'))
+      }
+      const [usual, safe] = [built(), built('-Wl,--stack-first')]
+      expect([profileProblem(usual), stackWarning(safe)]).toEqual([undefined, undefined])
+      expect(stackWarning(usual)).toBeDefined()
+    },
+  )
 })
