@@ -99,7 +99,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   }
   /** Use `executed`, which has the same value. */
   delivered: number
-  /** Whether a replica is running. It is `halted` after an error that only an operator can resolve. */
+  /** Whether a replica is running. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
   health: string
   /** Why the replica has halted or is refusing clients. */
   problem?: string
@@ -115,7 +115,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   stale?: string
   /** Present if this replica is an observer. */
   observer?: {
-    /** How far the observer's ledger lags, in ms, or 0 if it has every block that the voters report. Absent while too few voters have sent it a status. */
+    /** How far the observer's ledger lags, in ms, or 0 if it has every block that at least f + 1 voters report. Absent while too few voters have sent it a recent status. */
     lagMs?: number
     /** The height from which the observer has executed every block itself. Absent if the ledger was written by an older release that did not record this height. */
     executedFrom?: number
@@ -223,7 +223,7 @@ export interface ReportedStatus extends Record<string, unknown> {
         organization: string
       }[]
     }
-    /** The replicas that claim to hold every block, including this one. Claims are not proven. */
+    /** The replicas that claim to hold every block. This replica is listed too if it qualifies. Claims are not proven. */
     holders: {
       /** A replica's id, assigned when it is admitted and never reused. */
       replica: number
@@ -288,7 +288,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   leader: number
   /** Highest height that was executed speculatively, or accepted before a restart. */
   executed: number
-  /** Highest final height. */
+  /** Highest final height that this replica has executed. */
   finalized: number
   /** Why the replica abstains. Absent while it votes. */
   silent?: string
@@ -296,7 +296,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   silentUntil: number
   /** Number of batches that wait to be ordered. */
   pendingBatches: number
-  /** Number of heights on which consensus is under way. */
+  /** Number of consensus instances in memory, including final ones whose blocks are not in the ledger yet. */
   openInstances: number
   /** Replicas computed different headers for the next height, so it cannot become final. */
   headersDiffer: boolean
@@ -363,7 +363,7 @@ export interface ReportedStatus extends Record<string, unknown> {
       /** Id of the organization that runs the replica. */
       organization: string
     }[]
-    /** First height at which the version executes. For an open proposal, approval may still move this height. */
+    /** First height at which the version executes. For an open proposal, this is the requested height, which approval may move later, or 0 if the proposal deploys code. */
     from: number
     /** Number of the proposal. */
     proposal: number
@@ -389,7 +389,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   }[]
   /** Approved versions whose first height is not final yet. */
   pendingSwitches: {
-    /** First height at which the version executes. For an open proposal, approval may still move this height. */
+    /** First height at which the version executes. For an open proposal, this is the requested height, which approval may move later, or 0 if the proposal deploys code. */
     from: number
     /** Number of the proposal. */
     proposal: number

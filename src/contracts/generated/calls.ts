@@ -343,7 +343,7 @@ export interface FuelQueries {
     readonly windowMs: number
     /** How many of a vehicle's readings at one dispenser get full weight. If there are more, they are scaled down so that their total weight stays the same. */
     readonly votesPerVehicle: number
-    /** The largest share of the weight that one enrolling organization can have in a dispenser's estimate. */
+    /** Cap on one enrolling organization's share of the weight in a dispenser's estimate. It is computed from the other organizations' uncapped weights, so a final share can be larger if several organizations are capped. */
     readonly organizationSharePpm: number
     /** Minimum number of fuel level samples that a reading must be based on. Each level is the median of its samples. */
     readonly samplesMin: number
