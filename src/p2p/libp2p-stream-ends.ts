@@ -25,7 +25,7 @@ export function libp2pSendEnd(stream: Stream): SendEnd {
   }
 }
 
-/** Returns the bytes that have arrived on a stream's connection. */
+/** Returns the number of bytes received on a stream's connection, or 0 if the stream is not a `MuxedStream`. */
 export const connectionBytes = (stream: Stream): number => (stream instanceof MuxedStream ? stream.connectionBytes : 0)
 
 /** The reading end of a libp2p stream. */

@@ -54,7 +54,7 @@ export class OutgoingLink {
     for (const traffic of TRAFFIC_CLASSES) this.#outboxes[traffic].discard()
   }
 
-  /** Queues a frame. Returns `false`, and counts it, when it is refused. */
+  /** Queues a frame. If the frame is refused, increments a `sendRefused` counter and returns `false`. */
   send(traffic: TrafficClass, frame: Uint8Array): boolean {
     if (this.#ends === undefined) {
       this.#counters.add(`sendRefused.disconnected.${traffic}`)

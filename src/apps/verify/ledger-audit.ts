@@ -58,8 +58,8 @@ export class LedgerAudit {
    */
   lacksContracts = false
   /**
-   * The height of the header that set `lacksContracts`. It is set only if the runtime has every contract version that
-   * the state lists, and the header's contract hash still does not match.
+   * The height at which a header's contract hash did not match, although the runtime has every version that the state
+   * lists. `undefined` if `lacksContracts` is false or has another cause.
    */
   otherContractsAt: Height | undefined
   readonly #genesis: Genesis

@@ -1,6 +1,6 @@
 /**
- * Lets concurrent callers share one round of requests. A caller never joins a round that is in flight, because its
- * answers may be older than the call.
+ * Coalesces concurrent calls into rounds of requests. Callers that arrive during a round share the next one, because
+ * the current round's responses may predate their call.
  */
 export function sharedRounds<T>(run: () => Promise<T>): () => Promise<T> {
   let inFlight: Promise<unknown> = Promise.resolve()

@@ -32,7 +32,8 @@ export class LeaderWatch {
   finish: { readonly height: Height; readonly sinceMs: number } | undefined
   readonly duties = new Map<ReplicaId, Duty>()
   /**
-   * For each lane, the time since which this replica has held the next batch without the leader's status showing it.
+   * For each lane whose next batch this replica holds: when it began to wait for the leader's status to confirm that
+   * batch.
    */
   readonly unconfirmed = new Map<ReplicaId, number>()
   /** Accumulated lateness of the leader, in ms. */

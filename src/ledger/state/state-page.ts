@@ -240,7 +240,10 @@ export class StatePage {
     return (this.#occupied & (((1 << width) - 1) << from)) === 0
   }
 
-  /** Returns the leaf of an aligned range of slots, by default the whole page, if the range holds nothing else. */
+  /**
+   * If an aligned range of slots holds one leaf and nothing else, returns that leaf. The range defaults to the whole
+   * page.
+   */
   soleLeaf(from = 0, width = PAGE_SLOTS): Uint8Array | undefined {
     const occupied = this.#occupied & (((1 << width) - 1) << from)
     return this.#isOneLeaf(occupied) ? this.slot(31 - Math.clz32(occupied)) : undefined

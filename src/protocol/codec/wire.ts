@@ -13,8 +13,8 @@ interface Encoder<P> {
 }
 
 /**
- * Maximum number of fields in a message, nested ones included. A field takes as little as two bytes on the wire and a
- * hundred in memory, so the length of a message does not bound the cost of decoding it.
+ * Maximum number of fields in a message, including nested ones. A two-byte field can take about 100 bytes once it is
+ * decoded, so a limit on the message's length is not enough.
  */
 export const FIELDS_MAX = {
   /** Enough for a full batch, or for a certificate of the largest view. */

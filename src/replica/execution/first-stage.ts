@@ -97,7 +97,7 @@ export class FirstStage {
     }
   }
 
-  /** Drops the transactions that wait for a worker. */
+  /** Cancels the queued tasks that no worker has started. They run inline if their transactions are executed. */
   clear(): void {
     for (const chunk of this.#queue.splice(0)) finish(chunk)
   }

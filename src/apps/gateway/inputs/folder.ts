@@ -38,7 +38,7 @@ const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp
  * 0.2.0), and its original name.
  */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
-/** The subfolders that are expected in the input folder. They hold no new records. */
+/** Subfolders that are expected in the input folder, and that the scan for new files skips. */
 const EXPECTED = ['taken', 'done', 'lost+found']
 
 export interface FolderOptions {

@@ -111,8 +111,9 @@ export class RowArchive implements ArchiveStore {
     return this.#store.update((change) => {
       for (const [run, bytes] of encoded) {
         putRun(change, run, bytes)
-        // Once a batched record is in a run, the run index finds it by its counter, so its own row is deleted. Without
-        // a counter, the row points to the closing instead. A single record keeps its row, which holds the receipt.
+        // Delete a batched record's row, because the run index now finds the record by its counter. If it has no
+        // counter, point the row at the closing instead. An individually anchored record has no `place`, and keeps its
+        // row, which holds the receipt.
         for (const { id, counter, place } of run.entries.filter(hasContent)) {
           if (place === undefined) continue
           if (counter === null) change.put(KEYS.record(id), { sequence: run.sequence })

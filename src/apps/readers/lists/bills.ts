@@ -189,9 +189,9 @@ async function finestPlaces(
   for await (const row of list.rows()) {
     const amount = energyOf(list, row, mark)
     if (isProblem(amount) || amount.kWh === undefined) continue
-    // If the mark could also be a thousands separator, count the decimal places only if it is the usual decimal mark
-    // for this file's column separator, or if the amount is a charging session in kWh. In a household's bill, 1.048 kWh
-    // may be German notation for 1048 kWh, whereas no charging session is that large.
+    // In a household's bill, 1.048 kWh may be German notation for 1048 kWh. Treat such an ambiguous mark as decimal
+    // only if it is the usual one for this file's column separator. In a list of charging sessions in kWh it is always
+    // decimal, because no session is that large.
     const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
     places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
   }

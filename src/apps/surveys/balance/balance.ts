@@ -6,13 +6,14 @@ import { type Estimate, sumOf } from '../statistics.js'
 import type { Loop } from './loops.js'
 
 /**
- * Estimates a station's deviation from a fuel balance: a vehicle burns exactly the fuel that it receives. A loop runs
+ * Uses a fuel balance to estimate a station's error: a vehicle burns exactly the fuel that it receives. A loop runs
  * from one refuel at the station to the vehicle's next refuel there (see loops.ts). Over a loop,
  *
  * `burnt = vehicle's gain × (all litres billed + error × litres billed at the station)`
  *
  * so a shortage stands out in short loops, and is diluted in long ones. The station's litres also depend on how full
- * the tank got, which would bias least squares. The fit therefore uses 1 / refuels as an instrumental variable.
+ * the tank got, which would bias least squares. The fit therefore uses 1 / (refuels in the loop) as an instrumental
+ * variable. The gain is the increase in the vehicle's fuel counter or odometer per litre.
  */
 
 export interface Balance extends Estimate {

@@ -57,7 +57,8 @@ export function failedText({ former }: JudgedStation, { at }: StationInspection)
 }
 
 /**
- * Returns one phrase if the last three months are clearly worse than the whole period, and an empty array otherwise.
+ * Returns one phrase if the station is a lead or suspect, and its shortage is clearly worse in the last three months.
+ * Otherwise returns an empty array.
  */
 export function latelyText(finding: StationFinding): string[] {
   const recentPpm = worseLately(finding)

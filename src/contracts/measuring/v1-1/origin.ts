@@ -15,7 +15,7 @@ export type Origin = {
     readonly key: number
     readonly counter: number
     readonly gap: number
-    /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+    /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
     readonly fillsGap?: boolean
   } | null
   /**

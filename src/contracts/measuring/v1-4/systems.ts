@@ -15,8 +15,8 @@ import { formerOperatorProblem, instrumentOf } from './operators.js'
 import { calibrationAt, valuesAt } from './revisions.js'
 
 /**
- * Returns a problem if the operator of the system or its instrument changed one of the values itself. It may have done
- * so under 1.3.0, through another system, or before it took over the instrument.
+ * Returns a problem if a device value was changed by the system's operator or the instrument's operator. That can have
+ * happened under 1.3.0, through another system, or before that organization became the operator.
  */
 function ownValueProblem(
   ctx: MethodContext,

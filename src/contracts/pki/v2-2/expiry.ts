@@ -22,8 +22,8 @@ export const ofAddedKey: UsagesOf = ({ usages = ['measure'] }) => usages
 export const ofReplacedKey: UsagesOf = ({ key }, record) => keyOf(record, key ?? defaultKey(record))?.usages ?? []
 
 /**
- * Returns the latest allowed expiry for a new key. Once the predecessor has expired, only a verification period set by
- * an authority can extend it.
+ * Returns the latest allowed expiry for a new key, which is normally its predecessor's expiry. If that has passed, the
+ * new key may last until the end of a verification period that an authority has set.
  */
 function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], nowMs: TimeMs): TimeMs {
   const activated = record.keys.filter(({ number }) =>
