@@ -173,7 +173,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBe('lost')
   })
 
-  it('is also barred if it crashes after it has resumed voting (D3)', () => {
+  it('is barred from voting in the current regency if it resumes voting and then crashes (D3)', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW + 1)
     one.giveBatch(10)

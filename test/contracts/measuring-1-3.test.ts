@@ -58,7 +58,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('remain used after an upgrade, and after a vote to downgrade', () => {
+  it('cannot be reused after a contract upgrade or a vote to downgrade', () => {
     const bench = new DeviceBench().switchTo('1.2.0').withProgram()
     expect(places(bench, [3, 5])).toEqual([
       [0, undefined],

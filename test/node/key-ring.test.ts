@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('does not change the announced next key, which is replaced only once it can no longer be used', () => {
+  it('can be activated without changing the announced next key, which stays until it is reported as unusable', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()

@@ -92,7 +92,7 @@ describe('an error with its remedy as the third argument', () => {
 })
 
 describe('the deprecated `certificate` field', () => {
-  it('is present in receipts from submit(), a receipt file and a channel, and in a final block', async () => {
+  it('is present in final blocks and in receipts, whether a receipt comes from submit(), a file or a channel', async () => {
     const blocks: etalon.FinalBlock[] = []
     onTestFinished(node.replica.onFinal((block) => blocks.push(block)))
     const { proven, file } = await maker.submit('logbook', 'append', ENTRY)

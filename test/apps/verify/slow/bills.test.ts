@@ -108,7 +108,7 @@ describe('several series for one bill', () => {
     })
   })
 
-  it('do not add consumption to feed-in', async () => {
+  it('are not summed if one measures consumption and another measures feed-in', async () => {
     const feeding = new Meter()
     for (const timeMs of [START_MS, toMs]) feeding.read(timeMs, 1_000, { RI: '1-0:2.8.0' })
     const mixed = await sum('10.6 kWh', whole(other), whole(feeding))

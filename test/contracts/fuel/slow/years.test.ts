@@ -194,22 +194,24 @@ describe('station sales:', () => {
 
 describe("a fleet's new result", () => {
   it.each([
-    ['older', {}, { to: '2026-05' }],
-    ['thinner', { uncertaintyPpm: 20_000 }, {}],
-    ['thinner', { method: 'odometer' }, {}],
-    ['counts', { uncertaintyPpm: 11_000 }, {}],
-    ['counts', { uncertaintyPpm: 20_000 }, { replace: true }],
-    ['counts', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
-    ['expired', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
-  ])(
-    'gets the standing "%s" if the result has the fields %j and its report has the fields %j',
-    async (standing, changes, head) => {
-      const chain = accused(['bus'])
-      chain.timeMs = at('2026-08-02')
-      expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
-      expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
-    },
-  )
+    ['older', 'its period ends before that of the current result', {}, { to: '2026-05' }],
+    ['thinner', 'it is much less precise than the current result', { uncertaintyPpm: 20_000 }, {}],
+    ['thinner', 'it uses odometers, unlike the current result', { method: 'odometer' }, {}],
+    ['counts', 'it is only slightly less precise than the current result', { uncertaintyPpm: 11_000 }, {}],
+    [
+      'counts',
+      'it is less precise, but explicitly replaces the current result',
+      { uncertaintyPpm: 20_000 },
+      { replace: true },
+    ],
+    ['counts', 'it is less precise, but newer than the current result', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
+    ['expired', 'its refuels are too old', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
+  ])('gets the standing "%s" if %s', async (standing, _, changes, head) => {
+    const chain = accused(['bus'])
+    chain.timeMs = at('2026-08-02')
+    expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
+    expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
+  })
 
   it.each([
     [10_000, 'counts'],

@@ -35,13 +35,13 @@ describe('a WASI program', () => {
     expect(run(inputOf('F'))).toMatchObject({ result: resultWith(8) })
   })
 
-  it.each(['C', 'R'])(
-    'sees the same clock and random bytes in every run, unless its environment is deliberately varied: %s',
-    (text) => {
-      expect(run(inputOf(text))).toEqual(run(inputOf(text)))
-      expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
-    },
-  )
+  it.each([
+    ['clock', 'C'],
+    ['random bytes', 'R'],
+  ])('sees the same %s in every run, unless its environment is deliberately varied', (_, text) => {
+    expect(run(inputOf(text))).toEqual(run(inputOf(text)))
+    expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
+  })
 
   it.each([
     ['a trap', 'Tindex out of range', /unreachable; index out of range/],
