@@ -92,7 +92,7 @@ const COMMANDS = {
   long: () => tests('long'),
   searches: () => tests('searches'),
   releases: () => againstReleases('releases', RELEASES.slice(-1)),
-  'more-releases': () => againstReleases('more-releases', releasesSince('1e5742b').slice(0, -1)),
+  'more-releases': () => againstReleases('more-releases', releasesSince('1e5742b')),
   refresh: refreshPages,
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { BUILT, inProcess, temporaryFolder } from '../../cli/support.js'
 import { eventually } from '../../support/processes.js'
-import { releaseFolder } from '../builds.js'
+import { importReleased, releaseFolder } from '../builds.js'
 
 const at = temporaryFolder()
 
@@ -33,9 +33,14 @@ it('0.7.0 dials the TCP address of a member that lists a WebSocket address first
     at('genesis.json'),
     ...members.map(([id]) => at(id, 'public.json')),
   )
+  // A new genesis names the newest contract versions, some of which 0.7.0 lacks.
+  const { BUILT_IN_CONTRACTS, foundingVersions } = await importReleased('7b6623d', 'src/contracts/index.js')
+  const contracts = foundingVersions(BUILT_IN_CONTRACTS)
+  const genesis = JSON.stringify({ ...JSON.parse(readFileSync(at('genesis.json'), 'utf8')), contracts })
+  writeFileSync(at('genesis.json'), genesis)
   const logs = { old: '', both: '', hidden: '' }
   for (const [id] of members) {
-    copyFileSync(at('genesis.json'), at(id, 'genesis.json'))
+    writeFileSync(at(id, 'genesis.json'), genesis)
     const program = id === 'old' ? join(releaseFolder('7b6623d'), 'dist/bundle/cli/main.js') : BUILT
     const child = spawn(process.execPath, [program, 'start', at(id, 'config.json')])
     const exited = once(child, 'exit')

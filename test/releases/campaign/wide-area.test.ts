@@ -1,5 +1,4 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { releasedBuild } from '../../../scripts/releases.mjs'
 import { boot } from '../../../src/sim/boot.js'
 import { runExperiment } from '../../../src/sim/wide-area/experiment.js'
 import type { Figures } from '../../../src/sim/wide-area/figures.js'
@@ -27,10 +26,6 @@ async function runMixed(settings: Partial<Settings>, old: readonly number[]): Pr
   expect(figures.violation).toBeUndefined()
   return figures
 }
-
-beforeAll(() => {
-  releasedBuild(RELEASE)
-})
 
 describe.each([
   ['a network under light load', { rate: 20, seconds: 10 }],
