@@ -1012,7 +1012,7 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
-          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
         /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
@@ -1112,7 +1112,7 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
-          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
         /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
@@ -1160,7 +1160,7 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
-          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
         /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
@@ -1266,7 +1266,7 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
-          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
         /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
