@@ -12,6 +12,8 @@ const SNAPSHOT_EVERY_BLOCKS = 4
 export interface Release {
   readonly build: string
   readonly found: typeof createDevelopmentNetwork
+  /** Whether its pruning can wait for full replicas. Otherwise it rejects the setting `pruneWaitMs`. */
+  readonly hasPruneWait: boolean
 }
 
 /** Returns the first seeds, or those that a variable such as `ETALON_AGING_SEEDS=3,8` names. */
@@ -59,7 +61,7 @@ class Years {
     for (const site of sites.filter(({ config }) => config.peers !== undefined)) site.configure({ peers: undefined })
   }
 
-  /** Returns a voter that can tell others the way. A released build cannot, so one may have to be upgraded. */
+  /** Returns a voter that can tell others the way. Release 0.6.0 cannot, so one may have to be upgraded. */
   async source(except: readonly Site[] = []): Promise<Site> {
     const others = this.#network.voters.filter((site) => !except.includes(site))
     const upgraded = others.filter(({ build }) => build === undefined)
@@ -163,7 +165,7 @@ function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item)
 }
 
-/** A released build reports no gaps, and has none above `oldest`. */
+/** Release 0.6.0 reports no gaps, and has none above `oldest`. */
 const hasEveryBlock = (site: Site): Promise<void> =>
   site.until(
     ({ finalized, oldest, history }) => finalized > 0 && oldest <= 1 && (history?.gaps ?? []).length === 0,
@@ -192,10 +194,10 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
     if (hasFailed) console.error(`seed ${seed}: ${story.join(', ')}`)
     await network.close(hasFailed)
   })
-  // A released build does not wait.
-  const waits = seed % 2 === 1 && release === undefined
+  const canWait = release?.hasPruneWait ?? true
+  const waits = seed % 2 === 1 && canWait
   const pruning = shuffled(random, network.voters).slice(waits ? 1 : 2)
-  const patience = waits || release !== undefined ? {} : { pruneWaitMs: 0 }
+  const patience = waits || !canWait ? {} : { pruneWaitMs: 0 }
   for (const site of pruning) site.configure({ retainBlocks: 1 + random.below(8), ...patience })
   const observer = (await network.newObserver()).configure({ observer: { allowSnapshots: !waits } })
   for (const site of network.sites) site.build = release?.build

@@ -11,7 +11,8 @@ it.each(RUNS)(
   async (release, seed) => {
     const path = 'src/node/config/network-files.js'
     const files = await importReleased<{ readonly createDevelopmentNetwork: Release['found'] }>(release, path)
-    await ageAndJoin(seed, { build: releaseFolder(release), found: files.createDevelopmentNetwork })
+    const hasPruneWait = releasesSince('7b6623d').includes(release)
+    await ageAndJoin(seed, { build: releaseFolder(release), found: files.createDevelopmentNetwork, hasPruneWait })
   },
   1_200_000,
 )
