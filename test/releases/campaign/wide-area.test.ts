@@ -19,11 +19,13 @@ async function runMixed(settings: Partial<Settings>, old: readonly number[]): Pr
       counted.add(name)
       life.onCount(name, amount)
     }
-    return (old.includes(life.machine.id) ? released.boot : boot)(options, { ...life, onCount })
+    if (!old.includes(life.machine.id)) return boot(options, { ...life, onCount })
+    // 0.7.0 does not report damaged blocks.
+    return released.boot(options, { ...life, onCount, onHeld: (held) => life.onHeld(held, []) })
   })
+  expect(figures.violation).toBeUndefined()
   expect(counted.size).toBeGreaterThan(0)
   expect([...counted].filter((name) => name.includes('malformed'))).toEqual([])
-  expect(figures.violation).toBeUndefined()
   return figures
 }
 
