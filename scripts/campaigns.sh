@@ -143,12 +143,10 @@ disks() {
 }
 
 postgres() {
+  programs
   step 'all tests that use PostgreSQL, on its newest version'
-  # Tests run the server as the user `nobody`.
-  chmod go+x "$work"
-  micromamba create --yes --quiet --prefix "$work/postgres18" --channel conda-forge postgresql=18 >&2
   mapfile -t with_postgres < <(grep -rl --include='*.test.ts' hasPostgres test)
-  POSTGRES_BIN="$work/postgres18/bin" npm test -- "${with_postgres[@]}"
+  POSTGRES_BIN="$postgres18" npm test -- "${with_postgres[@]}"
 
   step 'gateways that share PostgreSQL'
   node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
