@@ -28,6 +28,7 @@ def as_json(value: Any) -> Any:
         members = {it.name: getattr(value, it.name) for it in fields(value) if it.name != "state"}
         if isinstance(value, SeriesFinding):
             members = {name: it for name, it in members.items() if it is not None or name == "time_ms"}
+        members = {name: it for name, it in members.items() if it is not None or name != "as_thousands_kwh"}
         return {camel_case(name): as_json(it) for name, it in members.items()}
     if isinstance(value, Decimal):
         text = f"{value:f}" if value else "0"
@@ -72,6 +73,15 @@ def test_a_series_is_read_in_any_encoding() -> None:
     verdict = Verifier(GENESIS).series(HONEST.encode("utf-16"))
     assert isinstance(verdict, SeriesVerdict)
     assert (verdict.complete, verdict.energy and verdict.energy.kwh) == (True, Decimal("2.5"))
+
+
+@pytest.mark.parametrize(
+    ("billed", "verdict", "as_thousands"),
+    [("2.500 Wh", "undecided", "2.5"), ("9.000 Wh", "differs", "9"), ("9.000 kWh", "differs", None)],
+)
+def test_a_likely_thousands_separator_is_reported(billed: str, verdict: str, as_thousands: str | None) -> None:
+    bill = verdict_on(HONEST, {"billed": billed})["bill"]
+    assert (bill["verdict"], bill.get("asThousandsKWh")) == (verdict, as_thousands)
 
 
 def test_the_series_of_one_bill_add_up() -> None:

@@ -33,6 +33,8 @@ class BillVerdict:
     least_kwh: Decimal | None = None
     """The range of the energy in the whole period. None if the records give no such bound."""
     most_kwh: Decimal | None = None
+    as_thousands_kwh: Decimal | None = None
+    """The value of an amount such as 3.900 if its point is a thousands separator. None unless that seems intended."""
 
 
 @dataclass(frozen=True)
@@ -139,14 +141,17 @@ def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: 
         is_above = most is not None and amount > max(written(most, "most_kwh"))
         return "differs" if is_below or is_above else "undecided"
 
-    verdict = judge(billed.kwh)
+    as_decimal = judge(billed.kwh)
+    verdict = as_decimal
     if verdict == "differs" and billed.as_thousands is not None and judge(billed.as_thousands) != "differs":
         verdict = "undecided"
     nearest = signed
     if nearest is None:
         nearest = least if least is not None and billed.kwh < least else most
     difference = None if verdict == "undecided" or nearest is None else EXACT.subtract(billed.kwh, nearest)
-    return BillVerdict(billed.kwh, verdict, difference, least, most)
+    is_far_too_low = least is not None and EXACT.multiply(billed.kwh, 10) < least
+    intended = billed.as_thousands if verdict != as_decimal or is_far_too_low else None
+    return BillVerdict(billed.kwh, verdict, difference, least, most, intended)
 
 
 def _is_in_whole_wh(amount: Decimal, energies: Sequence[Energy | None]) -> bool:
