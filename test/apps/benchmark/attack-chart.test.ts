@@ -22,7 +22,7 @@ const timeline = [...Array(40).fill(0), ...Array(20).fill(75)]
 const STALLED = run({}, load(1_500, 8, { timeline, refused: 1_000, unanswered: 500, gapMs: 10_000 }))
 
 describe('the attack chart', () => {
-  it('counts transactions over the whole run, so the burst after a stall does not look like a higher throughput', () => {
+  it('averages over the whole run, so that a burst after a stall does not inflate the throughput', () => {
     const [control, stalled] = barsOf(run({ byzantine: 'none' }, load(3_000, 2, { gapMs: 100 })), STALLED)
     expect(control.map(({ share }) => share)).toEqual([1, 0.25, 0.25, 0.01])
     expect(stalled.map(({ share }) => share)).toEqual([0.5, 1, 1, 1])

@@ -70,7 +70,7 @@ function queue(eachMs) {
   }
 }
 
-it('the measurement yields the expected figures for a run with a two-second stall', async () => {
+it('the benchmark measures the expected throughput and latency for a run with a two-second stall', async () => {
   const beganMs = performance.now() + 1_005
   const isStalled = (ms) => ms >= beganMs + 4_000 && ms < beganMs + 6_000
   const { load } = await connect((nowMs) => (isStalled(nowMs + 20) ? beganMs + 6_000 : nowMs + 20))
@@ -85,7 +85,7 @@ it('the measurement yields the expected figures for a run with a two-second stal
   expect(figures).toMatchObject({ backlog: 'level', generatorLimited: false })
 })
 
-it('warm-up transactions neither count in the measurement nor delay it', async () => {
+it('warm-up transactions are excluded from the measurement, and do not delay the measured ones', async () => {
   const { load } = await connect(queue(130))
   load.setClients(100)
   await vi.advanceTimersByTimeAsync(1_000)
@@ -121,7 +121,7 @@ it('a run in which every transaction is refused reports the reason, and does not
   expect(run.figures.generatorLimited).toBe(false)
 })
 
-it('the load generator starts at the replica assigned to its first client, and then rotates through the replicas', async () => {
+it("a load generator assigns its clients to the replicas in turn, starting at its first client's index", async () => {
   const closed = await connect((nowMs) => nowMs + 1_000, { replicas: 4, firstClient: 5 })
   closed.load.setClients(2)
   const open = await connect((nowMs) => nowMs + 1, { replicas: 4 })

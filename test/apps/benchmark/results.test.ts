@@ -22,7 +22,7 @@ describe('the figures of a run', () => {
     expect(timeline).toEqual([100, 0])
   })
 
-  it("include the observers' p99 lag, unless more than 1 % of the samples are unknown", () => {
+  it("include the observers' p99 lag, unless the lag is unknown for more than 1 % of the samples", () => {
     const lagOf = (observerLags) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
       const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, observerLags }

@@ -59,7 +59,7 @@ describe('a folder of tables', () => {
     expect(durable).toContain(at('synced/tables.json'))
   })
 
-  it('refuses a block that does not directly follow the one just added', () => {
+  it('refuses a block that would leave a gap in the heights', () => {
     const folder = open('gap')
     folder.add(blockAt(1))
     expect(() => folder.add(blockAt(3))).toThrow('block 3 does not follow')

@@ -45,7 +45,7 @@ describe('the default number of workers', () => {
 })
 
 describe('MQTT topics', () => {
-  it('identify the instrument if the topic filter captures it', () => {
+  it('identify the instrument if the topic filter has an {instrument} placeholder', () => {
     const topics = new Topics(['meters/{instrument}/records', '$share/all/site/+/{instrument}/#', 'other/#'])
     expect(topics.filters).toEqual(['meters/+/records', '$share/all/site/+/+/#', 'other/#'])
     const seen = ['meters/a/records', 'site/1/b', 'site/1/c/x/y', 'other/d/records', 'meters/e/records/more']

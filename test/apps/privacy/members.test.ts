@@ -21,7 +21,7 @@ it('the client lists the members of a cohort', async () => {
 })
 
 it.each(['a', 'a a', 'a x'])(
-  "the client rejects a replica's member list '%s' for a cohort whose members are a and b",
+  "the client rejects the member list '%s' from a replica if the cohort's real members are a and b",
   async (listed) => {
     await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
   },

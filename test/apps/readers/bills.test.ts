@@ -47,7 +47,7 @@ it.each([
     "OCPP.Core's report",
     'Transaction-ID;Charging station;Connector;Start-Tag ID;Start-Tag;Start;Stop-Tag ID;Stop;Energy (kWh)\n7;cp1;2;04A1A1A1;Van;3/2/2026 10:00;;3/2/2026 11:00;18.436',
   ],
-])('the bill reader reads an export from %s, and asks for --meters if that option is missing', async (_, text) => {
+])('the bill reader reads an export from %s, and asks for a missing --meters option', async (_, text) => {
   expect(await billsOf(text, { ...BY_CONNECTOR, order: 'mdy' })).toMatchObject([
     {
       instrument: 'm2',
@@ -87,7 +87,7 @@ it.each([
   ['1.048', '', undefined],
   ['7', paddedNote('7.00'), '950.00'],
 ])(
-  'the bill reader pads a whole amount with zeros only if another row has decimals (other row: %s, its note: "%s")',
+  'the bill reader pads an integer amount with zeros only if another row has decimals (other row: %s, note: "%s")',
   async (other, note, padded) => {
     const rows = ['950;', `${other};${note}`].map((it) => `m;2026-01-01;2026-01-31;${it}`)
     expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].padded).toBe(padded)

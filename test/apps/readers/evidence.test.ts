@@ -134,7 +134,7 @@ describe('the interval data reader', () => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('returns the increase of a cumulative register, and only the import if a file also has export', async () => {
+  it('reads a cumulative register as its increase, and prefers the import column to the export column', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
     expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')
@@ -143,12 +143,9 @@ describe('the interval data reader', () => {
   it.each([
     ['29/03/2026', 23, '03-28T23:00 230 null'],
     ['25/10/2026', 25, '10-24T22:00 250 null'],
-  ])(
-    'reads all of the daylight saving changeover day %s, whose hours are numbered up to %i',
-    async (date, hours, expected) => {
-      expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
-    },
-  )
+  ])('reads the daylight saving changeover day %s with all its %i numbered hours', async (date, hours, expected) => {
+    expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
+  })
 
   it('restores the order of the repeated daylight saving hour if the table is sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']

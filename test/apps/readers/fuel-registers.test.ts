@@ -130,7 +130,7 @@ it.each([
   [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
   [{ name: 'Posto Terra' }, '', true],
   [{ address: 'Rua Nova 3' }, '', true],
-])('given the change %j to a station with the tax number "%s", hasNewOwner returns %s', (changes, taxId, isNew) => {
+])('hasNewOwner, given the change %j and the old tax number "%s", returns %s', (changes, taxId, isNew) => {
   const before = {
     station: 'r/1',
     name: 'POSTO LUA',

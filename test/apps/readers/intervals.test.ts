@@ -161,7 +161,7 @@ describe('interval data', () => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
-  it('may record feed-in as negative values, but is refused for mixed signs or a single negative value among zeros', () => {
+  it('may give feed-in as negative values, but not with mixed signs or as one negative value among zeros', () => {
     const feedIn = (...values: readonly number[]) =>
       outcome(
         table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),

@@ -35,12 +35,12 @@ describe('a download', () => {
     [307, 'POST /a/new query Basic secret'],
     [308, 'POST /a/new query Basic secret'],
     [300, 'the response has HTTP status 300'],
-  ])('handles a redirect with status %i, with the outcome "%s"', async (status, expected) => {
+  ])('given redirect status %i has the outcome "%s"', async (status, expected) => {
     const origin = await serve({ '/a/old': to('new', status) })
     expect(await outcome(`${origin}/a/old`, POST)).toBe(expected)
   })
 
-  it('never sends the password to another origin, or to a URL that the other origin redirects to', async () => {
+  it('drops the password on a redirect to another origin, even if a later redirect leads back', async () => {
     const routes = {}
     const other = await serve(routes)
     const origin = await serve({ '/away': to(`${other}/new`), '/round': to(`${other}/back`) })

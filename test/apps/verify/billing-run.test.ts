@@ -70,7 +70,7 @@ it.each([
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
 ])(
-  "a billing run checks the billed amounts %s and %s both as written and at the list's finest precision",
+  'a billing run judges the amounts %s and %s both as written and at the finest precision in their list',
   async (first, second, expected) => {
     const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
     const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
@@ -110,7 +110,7 @@ it('a billing run matches by time if the records have no card id, and still dete
   expect(checked[0].sentence).toContain('signs no card')
 })
 
-it("a billing run does not drop the card filter if that would reveal another driver's records", async () => {
+it("a billing run keeps filtering by card if an unfiltered series would reveal another driver's records", async () => {
   const [{ sentence, series }] = await billingRun(station([1, 2, 5_000, ''], [3, 4, 6_000, 'SECRET']), [
     timed('01:00', '02:00', 5),
   ])

@@ -33,7 +33,7 @@ it("a record from a fleet batch is not valid without the proof of its instrument
   })
 })
 
-it("a record's receipt is no longer valid when checked against a newer proof that shows a backdated revocation", async () => {
+it("a record's receipt becomes invalid if a newer proof shows that the key was revoked retroactively", async () => {
   const network = new InProcessNetwork(1, PATIENT, { endorsements: 1 }, 2)
   onTestFinished(() => network.close())
   await network.start(0)

@@ -34,7 +34,7 @@ describe('a block discarded by a recovery', () => {
     expect(await verdictOf(lost)).toMatch(/recovery/)
   })
 
-  it('cannot prove an entry in a logbook export whose final state proof shows the recovery', async () => {
+  it("cannot prove a logbook entry if the export's own state proof reveals the recovery", async () => {
     const log = JSON.parse(lost.log)
     expect(await verdictOn(lost.log)).toBe(true)
     const end = JSON.parse(inNewView(JSON.stringify(log.end)))

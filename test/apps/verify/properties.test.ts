@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('never makes a revoked signer appear unrevoked when used as the revocation list or trust anchor', async () => {
+  it("never hides a signer's revocation if it is the revocation list or the trust anchor", async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'

@@ -82,14 +82,14 @@ describe('an XML signature', () => {
     ['SigningCertificateV2', 'sha256'],
     ['SigningCertificateV2', 'sha512'],
     ['SigningCertificate', 'sha1'],
-  ] as const)('is valid only with the certificate that %s references by its %s digest', (name, hash) => {
+  ] as const)('is valid only with the certificate named in its %s property (%s digest)', (name, hash) => {
     const covered = properties([authority, named], name, hash)
     expect(signatureOf(signed(keyInfo(named), covered))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(keyInfo(other, authority, named), covered))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(keyInfo(other, authority), covered))).toEqual(SWAPPED)
   })
 
-  it('prefers signed certificates to unsigned ones, and ignores unsigned properties', () => {
+  it('prefers the certificates that it covers, and ignores properties that it does not cover', () => {
     const forged = properties([other]).replace('Id="p"', 'Id="q"')
     expect(signatureOf(signed(keyInfo(other) + forged, properties([named])))).toEqual(SWAPPED)
     expect(signatureOf(signed(keyInfo(other) + forged))).toMatchObject({ ...KEY_ONLY, signingTime: null })
@@ -102,7 +102,7 @@ describe('an XML signature', () => {
     expect(signatureOf(file)).toMatchObject({ state: 'unsupported' })
   })
 
-  it('is reported as proving only the key if it does not cover its certificate', async () => {
+  it("proves only the signer's key if the certificate is not part of the signed data", async () => {
     for (const [name, text] of Object.entries({ dcc: signed(keyInfo(other)), trust, list }))
       writeFileSync(at(name), text)
     const { exit, stdout } = await inProcess('verify', at('dcc'), '--trust', at('trust'), '--crl', at('list'))

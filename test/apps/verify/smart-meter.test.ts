@@ -107,7 +107,7 @@ describe('the reader of smart meter exports', () => {
     await expect(check(file)).rejects.toThrow(cause)
   })
 
-  it('does not mistake a file that quotes an export for an export', () => {
+  it('does not treat a JSON or XML file as an export just because it embeds one', () => {
     const quoting = [JSON.stringify({ note: XML.replaceAll('"', "'") }), `<values>${XML}</values>`]
     expect(quoting.map((it) => kindOfHead(Buffer.from(it)))).toEqual([undefined, undefined])
   })
@@ -200,7 +200,7 @@ describe("the gateway's key", () => {
     expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
   })
 
-  it('is not attested by a proof of an instrument record that was copied outside the instrument registry', async () => {
+  it('is not attested by a proof of a copied instrument record outside the registry', async () => {
     const record = JSON.parse(atob(JSON.parse(gateway.proof()).answer.value))
     const proof = stateFile('notes/smgw-1', record, 5, MIDNIGHT_MS)
     await expect(check(XML, { genesis, proof })).rejects.toThrow('not for a registered instrument')

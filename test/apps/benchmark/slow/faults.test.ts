@@ -42,7 +42,7 @@ describe('Byzantine replicas', () => {
     expect(() => readBehaviours('silent,')).toThrow('invalid --byzantine ""')
   })
 
-  it('make a run fail if they never misbehaved, unless it is the control run', () => {
+  it('fail the run if they never misbehave, except in the control run without an attack', () => {
     const idle = run({ byzantine: 'withhold' }, load(100, 5))
     expect([hasPassed(idle), remarksOn(idle)]).toEqual([
       false,
@@ -127,7 +127,7 @@ describe('a schedule of faults', () => {
     return { calls, ...report }
   }
 
-  it('tracks a restarted replica until it has caught up, and marks that point on the timeline', async () => {
+  it('records when a restarted replica has caught up, and marks that time on the timeline', async () => {
     const { calls, ...report } = await strike('kill:2@0s restart:2@0.01s', 2_000, 1)
     expect(calls).toEqual(['kill 2', 'restart 2', 'partition []'])
     expect(report.catchUps).toMatchObject([{ replica: 2, rates: [expect.anything()] }])

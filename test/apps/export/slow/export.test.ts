@@ -63,7 +63,7 @@ describe('etalon export --format', () => {
     expect(await tablesIn('steps')).toEqual(expected)
   })
 
-  it("resumes after being killed when only some of a part's files have been written", async () => {
+  it('resumes after being killed halfway through writing a set of table files', async () => {
     await run('killed', `${ARCHIVE} --to 20`)
     const killer = `import fs from 'node:fs'; import { syncBuiltinESMExports } from 'node:module'
       const { renameSync } = fs

@@ -209,7 +209,7 @@ describe('the tables exported from a network', () => {
     ])
   })
 
-  it("contain each calibration's first counter, and the findings about the instrument that produced each result", async () => {
+  it("contain each calibration's starting counter, and each result's instrument findings", async () => {
     const counters = 'SELECT revision, from_counter FROM measuring_calibration_counters ORDER BY height'
     expect(await parquet.query(counters)).toEqual([
       [1, 0],

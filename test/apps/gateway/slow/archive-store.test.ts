@@ -231,7 +231,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(all.filter(({ isClosed }) => !isClosed).map(({ archived }) => archived.counter)).toEqual([2, 5_101])
     }))
 
-  it("can still prove a held instrument's remaining records after an erasure and after an old closing expires", () =>
+  it('still proves the remaining records of an instrument on hold after an erasure and after a closing expires', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(2, 1, 5), 2)
       const first = await close(archive)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps the hashes of expired records that come after a period under a hold', () =>
+  it('keeps only the hashes of the expired records that follow a held period', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)

@@ -55,7 +55,7 @@ describe('etalon gateway export', () => {
 })
 
 describe('etalon gateway backup and restore', () => {
-  it("copy a gateway's archive during ingestion, and let a gateway resume from the restored folder", async () => {
+  it('copy an archive while records are arriving, and produce a folder from which a gateway can resume', async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ data })
     await gateway.deliver(hourly(meter, 1, 5))

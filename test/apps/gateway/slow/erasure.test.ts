@@ -49,7 +49,7 @@ async function filesWith(pieces: readonly Buffer[]): Promise<readonly string[]> 
 }
 
 describe('an erasure', () => {
-  it('removes closed, anchored, waiting and refused records from all files, and leaves the other records provable', async () => {
+  it('removes records at every processing stage from all files, and leaves the other records provable', async () => {
     const [meter, neighbour] = [await world.enrol(), await world.enrol()]
     const [kept, closed, anchored, waiting] = [
       hourly(meter, 1, 9),
@@ -137,7 +137,7 @@ describe('an erasure', () => {
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 
-  it('extends no further than the current time, and selects records without a signed time by their arrival time', async () => {
+  it('never covers future times, and selects records without a signed time by their arrival time', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const untimed = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, PG: 'F1', RD: [] })
@@ -159,7 +159,7 @@ describe('an erasure', () => {
 describe('a record with an implausible timestamp', () => {
   const WILD_MS = Date.UTC(2099, 0, 1)
 
-  it("is left out of a later period's series, and is erased for good with the period in which it arrived", async () => {
+  it("is left out of a later period's series, and is erased according to its arrival time", async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const wild = reading(meter, 2, WILD_MS)
@@ -176,7 +176,7 @@ describe('a record with an implausible timestamp', () => {
 })
 
 describe('a hold', () => {
-  it('protects the readings just outside its period from erasure, whether or not they are closed', async () => {
+  it('also protects the last reading before its period and the first one after, even after a closing', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 9))
@@ -242,7 +242,7 @@ describe('a hold', () => {
   })
 })
 
-it("erasing a meter's records spares the quarantined records of another meter whose serial number it once had by mistake", async () => {
+it("erasing a meter's records spares another meter's quarantined records despite a serial number mix-up", async () => {
   const [meter, unregistered] = [newMeter(), newMeter()]
   await world.enrol({ ...meter, serial: unregistered.serial })
   const gateway = await world.start()

@@ -65,7 +65,7 @@ describe('files waiting in the input folder', () => {
 })
 
 describe('the input folder watcher', () => {
-  it('moves files to done/ without losing any, including those with similar long names and those read by 0.2.0', async () => {
+  it('moves every file to done/, including files with similar long names and files left by 0.2.0', async () => {
     const texts = upTo(20).map((it) => `text ${it + 10}`)
     const path = folderWith(texts.map((text) => [`${text} ${'Зарядная станция '.repeat(6)}.ocmf`, text]))
     mkdirSync(join(path, 'taken'))
@@ -147,7 +147,7 @@ describe('a large file of records', () => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 
-  it('yields its records and keys, followed by an error, if it is truncated XML that exceeds the element limit', async () => {
+  it('in truncated XML yields its records and keys and then an error, even beyond the XML element limit', async () => {
     const all = records(7_000)
     const text = `${values(all).replace('</values>', '')}${' '.repeat(DELIVERY_BYTES_MAX)}<value>`
     const path = Buffer.from(join(folderWith([['day', text]]), 'day'))

@@ -146,7 +146,7 @@ describe('a gateway that batches records', () => {
     expect(await world.verify(await gateway.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true, count: 2 })
   })
 
-  it('remembers the id of a deleted record that has no counter, so that the record is not anchored again', async () => {
+  it('does not re-anchor a record without a counter, even after --keep has deleted the original', async () => {
     const { instrument, key } = await world.enrol()
     const gateway = await world.start({ keepMs: 1 })
     const record = jwsOf('ES256', key, JSON.stringify({ sub: instrument }))
@@ -313,7 +313,7 @@ describe('a quarantined record', () => {
 })
 
 describe('the input folder watcher', () => {
-  it("yields each record once, even if the file's writer pauses", async () => {
+  it('reads each record once, even if a file is written with a pause in the middle of a record', async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     const path = world.newFolder()

@@ -126,7 +126,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     expect((await first.currentCounts()).instruments).toBe(40)
   })
 
-  it('detects a lost commit even if another gateway has since reached the same version', async () => {
+  it('detects a commit lost in a restore, even if another gateway has reached the same version', async () => {
     const { name, url } = await newDatabase()
     const [first, second] = [await open(url), await open(url)]
     await put(first, [KEYS.holds], '"kept"')
@@ -144,7 +144,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('row counts are missing')
   })
 
-  it('does not read a growing number of disk blocks while an old snapshot retains dead row versions', async () => {
+  it('does not read more and more disk blocks while an old snapshot keeps dead rows from being vacuumed', async () => {
     const { url } = await newDatabase()
     const database = connections(url)
     const store = await open(url)
@@ -243,7 +243,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect({ counts: store.counts, texts: await store.texts(keys) }).toMatchObject(content)
   })
 
-  it('are migrated only after a pending 0.3.0 write has committed, and can then no longer be used by 0.3.0', async () => {
+  it('are migrated only after a pending 0.3.0 write commits, and are then refused by 0.3.0', async () => {
     const { name, url, client, owner, content } = await restored()
     await client.query(`BEGIN; ${lockOfWriters(namesIn(undefined))}`)
     const opening = open(url, owner)
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('are not migrated by a rejected attempt to move another archive into the same database', async () => {
+  it('stay unmigrated if moving another archive into their database is refused', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')
@@ -320,7 +320,7 @@ describe.skipIf(!hasPostgres)("a gateway's VACUUM", () => {
     expect((await client.query('SHOW ALL')).rows).toEqual(before.rows)
   })
 
-  it.skipIf(!hasPgBouncer)('does not make compaction fail if it times out behind PgBouncer', async () => {
+  it.skipIf(!hasPgBouncer)('may time out behind PgBouncer without failing the compaction', async () => {
     const { engine } = await open(await pooled((await withDeletedRows()).name))
     await expect(engine.compact(ranges)).resolves.toBeUndefined()
   })

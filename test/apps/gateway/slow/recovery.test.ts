@@ -54,7 +54,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect(outcomes(await gateway.deliver(readings(meter, 2, 4)))).toEqual(['duplicate', 'accepted'])
   })
 
-  it('re-anchors lost records even if it missed two recoveries and is interrupted, and withholds their proofs until then', async () => {
+  it('withholds proofs until lost records are re-anchored, despite two recoveries and an interruption', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     const options = { mode, data: world.newFolder() }
     const before = await world.start(options)
@@ -84,7 +84,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect([await anchored(), await after.aside()]).toEqual([2, []])
   })
 
-  it('proves both a lost record and one that was being submitted during the recovery', async () => {
+  it('serves proofs for a lost record and for a record that was in flight during the recovery', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     let beforeSending: (() => Promise<void>) | undefined
     const client = world.client(undefined, {
@@ -110,7 +110,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
 })
 
 describe('after a recovery, a gateway', () => {
-  it('serves no proofs until it is restarted, if a second recovery replaces the view that the first one created', async () => {
+  it("serves no proofs until a restart if a second recovery replaces the first recovery's view", async () => {
     const meter = await world.enrol()
     const options = { mode: 'single', data: world.newFolder() } as const
     const gateway = await world.start(options)
@@ -124,7 +124,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(await world.start(options), meter, 1)).toEqual(['receipt'])
   })
 
-  it('proves a record whose new batch has the same root as the lost batch, but different pages', async () => {
+  it('still proves a record if re-anchoring yields the same batch root with a different page layout', async () => {
     const meter = await world.enrol()
     const count = GROUP_SIZE + 1
     const gateway = await world.start({ batchSize: count, waitMs: 3_600_000 })
@@ -136,7 +136,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(gateway, meter, count)).toEqual(['fleet-record'])
   })
 
-  it('re-checks a record that is waiting for its batch, and warns about lost records that --keep has already deleted', async () => {
+  it('re-checks pending records, and warns about lost records that --keep has already deleted', async () => {
     const [meter, lost] = [await world.enrol(), newMeter()]
     const gateway = await world.start({ batchSize: 2, waitMs: 3_600_000, keepMs: 1 })
     const recover = await world.backUp()

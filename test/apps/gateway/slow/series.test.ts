@@ -87,7 +87,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('shows a conflicting reading and a decreasing value, both of which the gateway already reported on delivery', async () => {
+  it('shows a counter conflict and a decreasing value, which the gateway also reports on delivery', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 3))
@@ -187,7 +187,7 @@ describe('a series from a gateway', () => {
     expect(await world.series(gateway, `${path}&counters=5,6`)).toMatchObject({ records: 2, energy: { kWh: '8.5' } })
   })
 
-  it('is complete for a station that signs its register between the start and end of a session', async () => {
+  it('is complete for a station that also signs periodic readings during a charging session', async () => {
     const station = await world.enrol()
     const gateway = await start()
     const parts = [
@@ -277,7 +277,7 @@ describe("a gateway's archive", () => {
     })
   })
 
-  it('is not closed by a second gateway, although that gateway still anchors records', async () => {
+  it('cannot be closed by a second gateway, which can still anchor records', async () => {
     const meter = await world.enrol()
     const second = await world.start({ closeEveryMs: 200 })
     expect(await second.warning('not-closing')).toContain('this gateway does not hold it')
@@ -314,7 +314,7 @@ describe("a gateway's archive", () => {
   // sharing.test.ts restores a database.
   if (!world.inFolders) return
 
-  it('stops closing if it is behind the ledger, until the operator opens a new archive', async () => {
+  it('accepts no closings once it is behind the ledger, until the operator opens a new archive', async () => {
     const meter = await world.enrol()
     const backup = world.newFolder()
     for (const first of [1, 4]) {

@@ -144,7 +144,7 @@ describe('an UNSUBSCRIBE', () => {
     expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
   })
 
-  it('is sent separately for each old topic filter that the gateway recorded, even while matching messages still arrive', async () => {
+  it("is sent for each of the gateway's former topic filters, even while matching messages still arrive", async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
     await visit(broker, { data, topics: old })
@@ -156,7 +156,7 @@ describe('an UNSUBSCRIBE', () => {
     ['meters/#', SHARED],
     [SHARED, 'meters/#'],
     ['$share/other/meters/#', SHARED],
-  ])('for %s leaves the subscription to %s intact on a broker that ignores the share prefix', async (old, wanted) => {
+  ])('for %s keeps the subscription to %s, even if the broker ignores the share prefix', async (old, wanted) => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     broker.ignoresPrefix = true
     await visit(broker, { data, topics: [old] })
@@ -175,7 +175,7 @@ describe('an UNSUBSCRIBE', () => {
   })
 
   it.each(['reason code', 'disconnect'] as const)(
-    'that is refused with a %s causes a warning, does not block the next UNSUBSCRIBE, and is retried after a restart',
+    'that fails with a %s causes a warning and a retry after a restart, without blocking the next one',
     async (refusal) => {
       const [broker, data] = [await Broker.start(), world.newFolder()]
       await visit(broker, { data, topics: ['refused/#', 'old/#'] })
@@ -190,7 +190,7 @@ describe('an UNSUBSCRIBE', () => {
 })
 
 describe('the MQTT client id', () => {
-  it("is the same for a replacement gateway with the same topics, and is kept if a gateway's topics change later", async () => {
+  it('is derived from the initial topics, and stays the same if the topics change later', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     await visit(broker, { topics: ['a', 'b'] })
     await visit(broker, { data, topics: ['b', 'a'] })

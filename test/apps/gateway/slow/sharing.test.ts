@@ -146,7 +146,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(await world.verify(await other.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true })
   })
 
-  it("take over a stopped gateway's broker session until its replacement starts", async () => {
+  it("take over a stopped gateway's MQTT session until a replacement gateway starts", async () => {
     const broker = await Broker.start()
     const mqtt = {
       url: broker.url,
@@ -246,7 +246,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('keep-differs' in (await hasty.health()).warnings), 'the end of the warning')
   })
 
-  it('continue to create closings and holds while VACUUM fails after an erasure, and warn until it succeeds', async () => {
+  it('still create closings and holds if VACUUM fails after an erasure, and warn until VACUUM succeeds', async () => {
     const meter = await world.enrol()
     const gateway = await world.startArchive(newPlace())
     await gateway.deliver(hourly(meter, 1, 3))
@@ -261,7 +261,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
   })
 
-  it("do not reread a held instrument's summaries for every closing that they delete", async () => {
+  it('do not reread the summaries of an instrument on hold for every deleted closing', async () => {
     const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     for (let counter = 1; counter <= 6; counter++) {
@@ -372,7 +372,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     return store
   }
 
-  it('belong to one network and organization, are migrated only once, and cannot be opened by the earlier release afterwards', async () => {
+  it('belong to one network and organization, and are migrated only once, which locks out older releases', async () => {
     const { schema } = newPlace()
     const [store] = await Promise.all([open(schema), open(schema), open(schema)])
     await expect(open(schema, { network: 'bb' })).rejects.toMatchObject({ code: 'gateway/other-network' })
@@ -393,7 +393,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     await expect(open(schema)).rejects.toMatchObject({ code: 'release/newer' })
   })
 
-  it('are not reported as damaged by a former leader if its successor has deleted a row', async () => {
+  it('are not reported as damaged when a former leader reads a row that the new leader has deleted', async () => {
     const { schema } = newPlace()
     const [first, second] = [await open(schema), await open(schema)]
     await first.update((change) => {

@@ -95,7 +95,7 @@ describe('a bill', () => {
 })
 
 describe("a charging station's series", () => {
-  it('dates a session stamped 1970 by its arrival time, and counts it once although it was sent twice', async () => {
+  it('uses the arrival time for a session dated 1970, and counts a resent session only once', async () => {
     const meter = newMeter()
     const record = ocmfSession(meter, 1, ['1970-01-01T00:08:51,000+0000 U', '1970-01-01T00:09:59,000+0000 R'])
     const ask = await wholeWay(meter, [record, record])
@@ -104,7 +104,7 @@ describe("a charging station's series", () => {
     expect((await ask(today, { billed: '5 kWh', session: true })).bill?.verdict).toBe('differs')
   })
 
-  it("uses the user's time zone if the records have none, and leaves a bill undecided if it would match in another zone", async () => {
+  it("reads local times in the user's zone, and leaves a bill undecided if only another zone would match", async () => {
     const key = testKey('secp192r1', 5_104)
     const records = [
       edl40Sml(key, { pagination: 1, value: 1_000 }),

@@ -72,7 +72,7 @@ describe.each(MODES)('--keep in %s mode', (mode) => {
 })
 
 describe('a clock that jumps', () => {
-  it('does not shorten the time that a record waits for records with lower counters', async () => {
+  it("does not shorten a record's wait for missing earlier records", async () => {
     const meter = await world.enrol()
     const setClock = wrongClock()
     const gateway = await world.start({ mode: 'single', waitMs: DAY_MS })

@@ -27,7 +27,7 @@ describe('a gateway connected to several replicas', () => {
     expect(lies).toBeGreaterThan(0)
   })
 
-  it('reloads the instruments if one replica is offline and the others have pruned a block', async () => {
+  it('reloads the instrument list after missing a pruned block, even if one replica is offline', async () => {
     const data = world.newFolder()
     const before = await world.start({ data })
     await before.healthy()

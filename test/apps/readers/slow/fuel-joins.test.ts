@@ -54,7 +54,7 @@ describe('an unbilled refuel', () => {
     expect(await leads(paths)).toEqual([])
   })
 
-  it('still causes a false lead when a report made by 0.5.0 is reproduced', async () => {
+  it('still causes a false lead when a 0.5.0 report is reproduced, as it did in that release', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
   })
 
@@ -63,7 +63,7 @@ describe('an unbilled refuel', () => {
     expect(await leads([file(billed(short), CARD), file(short, COUNTERS)])).toEqual([SHORT])
   })
 
-  it.each([3, 4, 7, 20])('implicates no station if the telematics misses one refuel in %i', async (n) => {
+  it.each([3, 4, 7, 20])('implicates no station, even if the telematics misses one in %i refuels', async (n) => {
     const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
     const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
     expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
@@ -153,7 +153,7 @@ describe('joining a statement with telematics', () => {
     expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), UNSATURATED_LEVELS)])).toEqual([SHORT])
   })
 
-  it('does not mistake a list of refuels for periodic samples if it has a fuel counter and one level column', async () => {
+  it('does not mistake a refuel list with a fuel counter and one level column for periodic samples', async () => {
     expect(await leads([file(ROWS, CARD), file(ROWS, { ...COUNTERS, 'Fuel level (%)': () => 90 })])).toEqual([SHORT])
   })
 })
@@ -266,7 +266,7 @@ describe('periodic tank level samples', () => {
     expect(await rises([...write(), file(rows, CARD)])).toEqual(trueRises(rows))
   })
 
-  it('yield no level rise if the vehicle drove between them', async () => {
+  it('yield no level rise for a refuel if the vehicle drove between the two samples', async () => {
     const log = file(
       diagnostics((it) => metres(it) + (it.level === 90 ? 20_000 : 0)),
       GEOTAB,
@@ -292,7 +292,7 @@ describe('periodic tank level samples', () => {
     expect(await gaps(paths)).not.toContain(true)
   })
 
-  it('cause a warning if they are minutes apart', async () => {
+  it('cause a warning if they are five minutes apart, but not one minute', async () => {
     const notes = async (stepMs) =>
       (await readStatement([file(rows, CARD), file(samplesOf(rows, stepMs), WIDE)])).files[1].notes
     expect([await notes(60_000), await notes(300_000)]).toEqual([[], [expect.stringContaining('only every 5 minutes')]])

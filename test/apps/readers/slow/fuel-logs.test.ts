@@ -150,7 +150,7 @@ describe('the tank log reader', () => {
     expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
 
-  it('finds every refuel, and reports row ranges that give the same volumes when they are passed back', () => {
+  it('finds every refuel, and reports row ranges that reproduce each volume', () => {
     const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
     const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
     const { refuels } = readTankLog(text, {}, TANK)
@@ -204,7 +204,7 @@ describe('fuel consumption around a refuel', () => {
     ['chosen rows', plain(falling), { rows: '1-35,36-70' }],
     ['rows with the newest first', plain(falling.toReversed()), { rows: '36-70,1-35' }],
     ['JSON', JSON.stringify({ before: falling.slice(0, 35), after: falling.slice(35) }), { percent: true }],
-  ])('does not lower the measured volume, and the vehicle is reported as having moved: %s', (_, text, options) => {
+  ])('is reported as vehicle movement, and does not lower the measured volume: %s', (_, text, options) => {
     expect([committed(text, options), readLevels('log', text, options).isMoving]).toEqual([25_000_000, true])
   })
 
@@ -215,11 +215,11 @@ describe('fuel consumption around a refuel', () => {
     ['6 days lie between', apart('Date', ['46036.5', '46042.5']), {}],
     ['3 hours lie between', apart('Time,Trip distance (km)', ['08:00,0', '11:00,0']), {}],
     ['from one sample to the next', plain([24, 23, 22, 21, 20, 70, 69, 68, 67, 66]), {}],
-  ])('that cannot be accounted for causes the error "%s"', (cause, text, options) => {
+  ])('causes the error "%s" if the amount cannot be determined', (cause, text, options) => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
-  it('that the log cannot rule out causes a warning that the volume may be too low', () => {
+  it('causes a warning that the volume may be too low, unless the log shows that the vehicle did not move', () => {
     const warning = [expect.stringContaining('too low')]
     expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
     expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
@@ -251,13 +251,13 @@ describe('refuel detection', () => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
   })
 
-  it('rejects selected rows that show only a temporary dip in the level, and reports those lines as dropped', () => {
+  it('treats a temporary dip in the level as dropped lines, and rejects a row range that selects the dip', () => {
     const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
     expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
   })
 
-  it('uses only stationary samples, and flags a refuel that has none after it', () => {
+  it('uses only stationary samples, and flags a refuel if the vehicle is moving in all later samples', () => {
     const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
       readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
     expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])
@@ -283,7 +283,7 @@ describe('refuel detection', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])(
-    'accepts a refuel at which the column %s changes only if the change cannot mean a different vehicle',
+    'drops a refuel if the column %s changes there, but only if that could mean another vehicle',
     (title, before, after, count) => {
       const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
       const { refuels, dropped } = readTankLog(text, {}, TANK)

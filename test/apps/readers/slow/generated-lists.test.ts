@@ -143,7 +143,7 @@ it('a damaged row whose operator is named `total` is not mistaken for a totals r
   expect(rows).toEqual([{ line: 2, problem: expect.stringContaining('#REF!') }])
 })
 
-it('an identifier that looks mangled by a spreadsheet is accepted if an option or the rest of its column confirms it', async () => {
+it('an id that looks mangled by a spreadsheet is accepted if its column is marked verbatim or is intact', async () => {
   const read = async (serials: readonly string[], verbatim: readonly string[]) => {
     const text = ['id;key;serial', ...serials.map((it) => `m;${KEYS[0]?.forms[0]};${it}`)].join('\n')
     return (await rowsIn(text, { type: 't', verbatim })).map(({ meter }) => meter?.serial)

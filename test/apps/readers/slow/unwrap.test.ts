@@ -131,7 +131,7 @@ describe('merged cells', () => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 
-  it('may share a date or a meter among several intervals, but not an energy value', async () => {
+  it('may hold a date or a meter for several intervals, but not an energy value', async () => {
     const rows = hours((i, time) => `${i === 0 ? '4711;2026-02-17' : ';'};${time};${i === 5 ? '' : 0.5}`)
     const header = 'Meter;Date;Start;Consumption kWh'
     await expect(totalOf(sheet('A2:A25 B2:B25 D6:D7', header, ...rows))).rejects.toThrow('line 7: a value is merged')

@@ -121,7 +121,7 @@ describe('a station with atypical customers', () => {
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('gets no large false shortage from the statistical adjustment when partial fills skew fuel-counter results', async () => {
+  it('gets no large false shortage from the statistical adjustment if other stations have partial fills', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]

@@ -62,7 +62,7 @@ describe('version 4 of the survey calculation', () => {
     expect(balanceTexts([short])).toEqual([expect.stringMatching(text)])
   })
 
-  it('understates an unconfirmed shortage, but reports the full shortage once a fuel balance confirms it', async () => {
+  it('understates a shortage until a fuel balance confirms it, and then reports the full amount', async () => {
     const plain: Habit = (random) => () => ({ station: random.below(4) })
     const alone = oddStation(await fleet(plain, ['level'], 0.12))
     expect(alone.deviationPpm).toBeGreaterThan(-80_000)

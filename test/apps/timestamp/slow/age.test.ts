@@ -174,7 +174,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     }
   })
 
-  it('distinguishes a genuine receipt from one signed with a quorum of stolen keys', async () => {
+  it('tells a genuine receipt from a forgery that was signed later with a quorum of stolen keys', async () => {
     const genuine = receiptOf('aa'.repeat(32), [0, 1, 2])
     // The stamper got the same block from another replica.
     const stamps = await folderOf(robbed).stamp(authority, [receiptOf('aa'.repeat(32), [0, 1, 3])])
@@ -281,7 +281,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       ['keyCompromise', 'tsa', voided],
       ['CACompromise', 'ca', voided],
     ])(
-      'is proven or not depending on the revocation reason: "%s" for the %s certificate',
+      'stays proven only if the revocation reason is harmless (reason "%s", %s certificate)',
       async (reason, holder, expected) => {
         const tsa = await newAuthority()
         const verify = await stampedBy(tsa)
@@ -314,7 +314,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it("is not proven while the authority's certificate is on hold, but is proven once it is retired instead", async () => {
+    it("is not proven while the authority's certificate is on hold, unless retirement ends the hold", async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -340,7 +340,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
-  it('takes the same number of header verifications to check with the command as with the library', async () => {
+  it('is checked by the command with no more header verifications than the library needs', async () => {
     const check = vi.spyOn(LightClient.prototype, 'headerProblem')
     onTestFinished(() => check.mockRestore())
     await verifyEvidence(state, stamped)
@@ -389,7 +389,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['CRLF', (it: unknown) => Buffer.from(`${it}`.replaceAll('\n', '\r\n'))],
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
-  ])('can be proven if the trust anchors were saved with %s, but not if a time-stamp file was', async (_, save) => {
+  ])('can be proven if trust anchors, but not time-stamp files, are re-saved with %s', async (_, save) => {
     expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
     const [name = ''] = Object.keys(stamped.timestamps)
     const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }

@@ -265,7 +265,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([failures(), metric('height')]).toEqual([{}, 4])
   })
 
-  it('skips pruned blocks only if all replicas respond, and keeps warning about the skipped blocks', async () => {
+  it('skips pruned blocks only if all replicas respond, and keeps warning about the gap', async () => {
     Object.assign(network, { oldest: 4, doubt: new EtalonError('client/unreachable', 'silent') })
     await pass(0, 5)
     expect([failures(), metric('height')]).toEqual([{ network: 'client/unreachable' }, 0])
@@ -332,7 +332,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures()]).toEqual([[[0, 186]], {}])
   })
 
-  it('reports a missing revocation list until a stamp includes it, even after a restart or a failed request', async () => {
+  it('warns of a missing revocation list until a new stamp has one, even across restarts and failures', async () => {
     const missing = () => metric('revocation_data_missing')
     start([a, b])
     await pass(0, 1)
@@ -402,7 +402,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures(), log.filter((it) => it === 'failed')]).toEqual([[[0, 2]], {}, ['failed']])
   })
 
-  it('continues past damaged and missing segments, and stamps a restored one', async () => {
+  it('continues past damaged and missing segments, and stamps a segment once it is restored', async () => {
     await pass(0, 1)
     await pass(1, 2)
     await pass(2, 3)

@@ -88,7 +88,7 @@ describe('an evidence file from a network', () => {
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('may be verified with an additional, newer proof only if it is an anchored record', async () => {
+  it('accepts an additional state proof only if the file is an anchored record', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -193,7 +193,7 @@ describe('a calibration certificate', () => {
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })
 
-  it('is rejected if it is too large, or if a --trust or --crl file is', async () => {
+  it('is rejected if the file itself, or a --trust or --crl file, is too large', async () => {
     writeFileSync(at('large'), files.xml)
     truncateSync(at('large'), 2 ** 30)
     for (const words of ['verify', 'log dcc check', 'log dcc register']) {

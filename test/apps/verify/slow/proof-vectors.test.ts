@@ -49,7 +49,7 @@ describe("the specification's test vectors", () => {
     expect(found).toEqual(cases)
   })
 
-  it('get the stated verdicts even from a verifier that has already learned the new view', () => {
+  it('get the stated verdicts even if the verifier already knows the view after a view change or recovery', () => {
     const light = new LightClient(parseGenesis(files.networks.recovered?.genesis ?? ''), nativeSuite)
     const cases = files.cases.filter(({ name }) => /^receipt after a (view change|recovery)/.test(name))
     const verdicts = [...cases, ...cases].map(({ base, edit: [at, length, insert] }) => {
