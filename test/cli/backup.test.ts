@@ -53,7 +53,7 @@ it.each([
   ['its newest blocks', /\.log$/, 'not match the manifest'],
   ['its manifest', /^manifest/, 'manifest.json is missing'],
 ])(
-  'a backup that has lost %s is reported by the commands ledger verify, export and ledger import',
+  'a backup that lacks %s triggers an error or a warning in ledger verify, export and ledger import',
   async (what, lost, detail) => {
     const ofNode = await RealNode.create()
     onTestFinished(() => ofNode.close())

@@ -56,7 +56,7 @@ describe('a charge detail record', () => {
   it.each([
     ['a list', (all) => JSON.stringify(JSON.parse(`[${all}]`), null, 1)],
     ['a log', (all) => all.join('\n')],
-  ])('is undecided if it is not valid JSON, even if the other records in %s match', async (_, join) => {
+  ])('that is not valid JSON is undecided, even if the other records in %s match', async (_, join) => {
     const later = [record(3, 'B', 12, 111_750), record(4, 'E', 13, 112_750)]
     const file = join([cdr('"NaN"', later, { id: 'C-2' }), cdr('11.75')]).replace('"NaN"', 'NaN')
     expect((await verdictOf(file)).chargeDetails).toMatchObject([
@@ -69,7 +69,7 @@ describe('a charge detail record', () => {
   it.each([
     ['plain', (text) => text],
     ['in base64', (text) => Buffer.from(text).toString('base64')],
-  ])('gets its own verdict if it is not valid JSON, even next to another broken record (%s)', async (_, encoded) => {
+  ])('that is not valid JSON gets its own verdict, even next to another broken record (%s)', async (_, encoded) => {
     const broken = (page: number) => {
       const values = [record(page, 'B', 10 + page, 200_000), record(page + 1, 'E', 11 + page, 201_000)]
       return JSON.stringify(JSON.parse(cdr('"NaN"', values)), null, 1).replace('"NaN"', 'NaN')
@@ -103,7 +103,7 @@ describe('a charge detail record', () => {
     expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
   })
 
-  it('is compared using its own total_energy, and not that of the list that contains it', async () => {
+  it('is checked against its own total_energy, not the total_energy of the enclosing list', async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":99,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])
   })
@@ -119,14 +119,14 @@ describe('a charge detail record', () => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
-  it('is undecided if only rounding could explain its amount, and then fails only with --strict', async () => {
+  it('is undecided if its amount matches only after rounding, which is a failure only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
     expect((await verify(cdr('11.75'), '--strict')).exit).toBe(0)
   })
 
-  it('counts once if a log repeats it, and must name the card and the outlet that the meter signed', async () => {
+  it('counts only once if a log repeats it, and must match the signed card and outlet', async () => {
     const signed = [BEGIN, END].map((it) => withMembers(it, '"ID":"04A1","CI":"DE*ABC*E1*2"'))
     const at = (evse: string) => cdr('11.75', signed, { cdr_token: { uid: '04a1' }, cdr_location: { evse_id: evse } })
     const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
@@ -151,14 +151,14 @@ describe('a charge detail record', () => {
   it.each([
     { charging_periods: [{ dimensions: [{ type: 'RESERVATION_TIME', volume: 0.5 }] }] },
     { total_parking_time: 0.5 },
-  ])('may state a longer duration than the signed one, but not a shorter one, if it includes %j', async (idle) => {
+  ])('with the idle time %j may state a longer duration than the meter signed, but not a shorter one', async (idle) => {
     const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
     expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
     expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
     expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
   })
 
-  it('from a meter with a relative clock is undecided if its date differs, and fails if it overstates the duration', async () => {
+  it('with a relative meter clock is undecided for another date, and fails for an overstated duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -191,7 +191,7 @@ describe('a charge detail record', () => {
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
   ])(
-    'with an unsynchronized meter clock (Unix time %i ms) and the overstated times %j gets the verdict "%s"',
+    'from a meter with an unsynchronized clock (Unix time %i ms) that states the times %j gets the verdict "%s"',
     async (dayMs, times, verdict) => {
       const values = ['B', 'E'].map((TX, i) =>
         record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
@@ -206,7 +206,7 @@ describe('a charge detail record', () => {
     ['6.7', undefined, 'differs', /^null$/],
     ['7', 'XYZ', 'undecided', /adds more than 1 %/],
   ])(
-    'that bills %s kWh for a signed 6.512 kWh (party_id: %s), listed after an exact bill, gets the verdict "%s"',
+    'that bills %s kWh for a signed 6.512 kWh (party_id: %s) gets the verdict "%s" after a more precise bill',
     async (energy, party_id, verdict, why) => {
       const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
       const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`))
@@ -224,7 +224,7 @@ describe('a charge detail record', () => {
     ['11.75', { party_id: 'XYZ' }, 1],
     ['11.75', { credit: false }, 1],
   ])(
-    'for %s kWh is cancelled only by a full credit that refers to it (credit fields: %j)',
+    'for %s kWh is cancelled only by a matching credit for the full cost (credit fields: %j)',
     async (energy, change, exit) => {
       const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
       const list = [
@@ -315,7 +315,7 @@ describe('--billed with signed records', () => {
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
   ])(
-    'reports a wrong Alfen bill as a mismatch only if the start and stop commands are signed (%s them)',
+    'reports a wrong Alfen bill as a mismatch only with signed start and stop commands (tested %s them)',
     async (_, verdict, [begin, end]) => {
       const weak = testKey('secp192r1', 3_790)
       const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]

@@ -69,7 +69,7 @@ describe('org propose code', () => {
     expect((await inProcess('code', 'show', hashOf(text))).stderr).toContain('code/unknown')
   })
 
-  it('tests the genesis function against the actual network, unless the code replaces an earlier version', async () => {
+  it("runs the genesis function on the real network's genesis, but skips it for a replacement version", async () => {
     const needsOneReplica = withGenesis("[{ key: 'share', value: 1 / genesis.replicas.length }]", 'shares')
     expect(() => new TestNetwork([needsOneReplica])).toThrow('its genesis failed')
     expect(lastJson(await approve(await propose(needsOneReplica))).result).toMatchObject({ status: 'approved' })
@@ -80,7 +80,7 @@ describe('org propose code', () => {
   })
 })
 
-it('org vote can reject but not approve code whose genesis function fails, even if another tool proposed it', async () => {
+it('org vote refuses to approve code whose genesis function fails, but can still reject the proposal', async () => {
   const text = withGenesis("[{ key: 'share', value: 0.5 }]")
   const code = hashOf(text)
   for (const part of uploadCalls(text, code)) await admin.submit('governance', 'upload', part)
@@ -98,7 +98,7 @@ it('org vote can reject but not approve code whose genesis function fails, even 
 it.each([
   ['50', /^$/],
   ['0.5', /^warning: fees cannot start on a sample network: its genesis failed: .*not an integer/],
-])('code build runs a genesis function that stores %s, and writes the code file', async (share, stderr) => {
+])('code build writes the file, and warns only if genesis fails (genesis stores %s)', async (share, stderr) => {
   const source = `import { defineContract } from 'etalon/contracts'
 export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', value: ${share} }], methods: {} })`
   writeFileSync(at('fees.js'), source)

@@ -47,7 +47,7 @@ describe('the comparison of replicas', () => {
     expect(await settled(replica(3, {}), replica(3, {}), replica(3, {}))).toMatchObject({ divergent: 2 })
   })
 
-  it('counts unresponsive replicas as divergent, and takes the height from those that respond', async () => {
+  it('counts unresponsive replicas as divergent, and takes the height from the responsive ones', async () => {
     expect(await settled(replica(3, { 3: 'a' }), replica(3, { 3: 'a' }), gone)).toEqual({
       finalizedHeight: 3,
       divergent: 1,

@@ -53,7 +53,7 @@ describe('the status explanation', () => {
     `Replica ${replica} of ${organization} is not voting: its peers are not hearing from it; start it and check that they can reach it.`
   const leads = 'Replica 1 of notified is the leader (regency 5).'
 
-  it('does not repeat itself if one replica is offline and its address does not respond', () => {
+  it('mentions an offline replica only once, even though its address is also unresponsive', () => {
     const seen = { voting: 3, silentMembers: [away] }
     const { isWell, sentences } = explain([stateOf(0, seen), stateOf(1, seen), unanswered(2), stateOf(3, seen)])
     expect([isWell, ...sentences.slice(1)]).toEqual([false, silence(away), leads])
@@ -75,7 +75,7 @@ describe('the status explanation', () => {
     expect(sentences.at(-1)).toBe('Begin a new view.')
   })
 
-  it('names an address that does not respond even though its replica is voting', () => {
+  it('names an unresponsive address even if the replica at that address is voting', () => {
     const { sentences } = explain([stateOf(0), stateOf(1), stateOf(2), unanswered(3)])
     expect(sentences).toContain('http://127.0.0.1:8003 is not responding (client/unreachable).')
   })
@@ -97,7 +97,7 @@ describe('a replica that is only following the network', () => {
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
-  it('is reported with the cause from its own status, rather than with a guess', () => {
+  it('is explained with the cause that it reports itself, rather than with a guess', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
       'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
@@ -110,7 +110,7 @@ describe('a replica that is only following the network', () => {
     ])
   })
 
-  it('is reported with two possible causes if only the other replicas respond', () => {
+  it('is explained with two possible causes if its own status is unavailable', () => {
     expect(explain([stateOf(0, seen)]).sentences).toContain(
       'Replica 3 of utility is not voting: it is catching up, or its key file has no key for this view; its own status shows which.',
     )

@@ -84,14 +84,14 @@ describe('the admin key in a genesis', () => {
     expect(existsSync(at('replaced', 'data'))).toBe(false)
   })
 
-  it('is rejected if the organization has a member that the founder did not add', async () => {
+  it("is rejected if the founder's organization lists an extra member that the founder did not add", async () => {
     await found('added', (members) => [...members, { ...stranger, name: 'second' }])
     expect(await verdicts('added')).toEqual(WRONG)
     copyFileSync(at('added.json'), at('added', 'public.json'))
     expect(await verdicts('added')).toEqual(all('ok'))
   })
 
-  it("causes only a warning if it does not match, provided that an earlier release created the founder's folder", async () => {
+  it("causes only a warning on a mismatch if the founder's folder comes from an earlier release", async () => {
     await found('old', () => [stranger])
     edit<object>(at('old', 'config.json'), (config) => ({ ...config, foundingAdminKey: undefined }))
     expect(await verdicts('old')).toEqual(all('warning'))
@@ -146,7 +146,7 @@ describe("a founder's listen addresses", () => {
     ['--address', '/ip4/a.example/tcp/1'],
     ['--api-port', '0'],
     ['--api-reads', 'all'],
-  ])('and API options are validated before any file is written: %s %s', async (...wrong) => {
+  ])('are validated, along with the API options, before any file is written: %s %s', async (...wrong) => {
     const refused = await init('wrong', '--replica-id', '0', '--address', '/ip6/::1/tcp/1', ...wrong)
     expect([refused.exit, existsSync(at('wrong'))]).toEqual([2, false])
   })

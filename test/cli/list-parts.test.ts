@@ -130,7 +130,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('that is stopped after the response %j reports the call as %s', async (answer, kind) => {
+  ])('reports a call that is aborted after the response %j as %s', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer

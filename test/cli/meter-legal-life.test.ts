@@ -87,7 +87,7 @@ it('etalon meter warns before a user id is written to the ledger, without printi
   expect(stderr).not.toContain('1F2D3A4F')
 })
 
-it('etalon meter reports a reading taken after the verification period, whether anchored alone or in a batch', async () => {
+it("etalon meter flags a single or batched reading taken after the meter's verification expired", async () => {
   const verify = await inFleet('utility', 2, { format: 'ocmf', message: reading(2, 100) })
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
@@ -119,7 +119,7 @@ it('etalon meter records a meter exchange, and corrects a serial number', async 
   expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
-it("a former operator's record with an unsigned counter verifies only if it was anchored before the meter's transfer", async () => {
+it("a former operator's record with an unsigned counter is valid only if anchored before the transfer", async () => {
   const record = { format: 'fabpki', message: '42', signature: keyOf(2).sign('42') } as const
   const before = await inFleet('utility', 2, { ...record, counter: 1 })
   await twice('utility', 1, 'transfer', '--list', file('m-2'), '--to', 'nmi')

@@ -68,7 +68,7 @@ it('etalon status --wait prints what it is waiting for, once per reason', async 
   ])
 })
 
-it('etalon status reports no stall if any replica sees a quorum, and says which replica gave each piece of advice', async () => {
+it('etalon status reports no stall if any replica sees a quorum, and attributes each hint to its replica', async () => {
   const late = { quorum: 'forming', voting: 1, noQuorumSinceMs: 0, advice: 'This replica catches up.' } as const
   const { stdout } = await status(await Promise.all([serve(0), serve(1), serve(3, late)]))
   expect(stdout).not.toContain('been stalled')

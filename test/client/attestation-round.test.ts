@@ -53,7 +53,7 @@ describe('an independent voter', () => {
     expect(await collect([1, 1, 1], [])).toMatchObject({ signed: [0], saw: [0] })
   })
 
-  it('is replaced by another independent voter if it is down, before any voter with a conflict of interest', async () => {
+  it('that is down is replaced by another independent voter, in preference to a non-independent one', async () => {
     expect(await collect([1, 1, DOWN, 1], [2, 3])).toMatchObject({ signed: [0, 3], saw: [0, 2, 3] })
     expect(await collect([1, DOWN, DOWN], [1, 2])).toMatchObject({ signed: [0], failed: [1, 2] })
   })
@@ -63,7 +63,7 @@ describe('an independent voter', () => {
     expect(await collect([1, 1, BUSY], [2])).toMatchObject({ signed: [0], seconds: 30 })
   })
 
-  it('is not replaced by a voter with a conflict of interest after a refusal, or if independence is required', async () => {
+  it('is not replaced by a non-independent voter if it refuses, or if independence is required', async () => {
     expect(await collect([1, 1, 'measuring/not-calibrated'], [2])).toMatchObject({ signed: [], saw: [2] })
     expect(await collect([1, 1, DOWN], [2], true)).toMatchObject({ signed: [], saw: [2] })
     expect(await collect([1, 1, 1, 1], [], true)).toMatchObject({ saw: [] })

@@ -74,7 +74,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(...replicas).blocks({ from: 1, to: 3 }))).toEqual(expected)
   })
 
-  it('with `wait`, waits for the replica that has the blocks, and reports the outage once', async () => {
+  it('waits for an offline replica that has the blocks if `wait` is set, and reports the outage once', async () => {
     const outages: unknown[] = []
     const client = clientOf(pruned, pruned, pruned, atFirst(9, away))
     const blocks = client.blocks({ from: 1, to: 2, wait: true, onOutage: (error) => outages.push(error?.message) })
@@ -111,7 +111,7 @@ describe('client.blocks', () => {
     },
   )
 
-  it("with positional arguments waits out a replica's outage, unless all the other replicas have pruned the block", async () => {
+  it('with positional arguments waits out an outage, unless the other replicas have pruned the block', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

@@ -47,7 +47,7 @@ it.each([
   for (const pauseMs of pauses) expect(Math.abs(pauseMs - meanMs)).toBeLessThanOrEqual(meanMs / 2)
 })
 
-it('busyMs returns the shortest delay that a busy replica requests, or undefined if enough replicas refuse', () => {
+it('busyMs returns the shortest requested retry delay, or undefined if enough replicas refuse outright', () => {
   const attempt = (code: string, retryAfterMs: number) => {
     return { url: code, error: EtalonError.reported(code, code), elsewhere: code === 'replica/busy', retryAfterMs }
   }

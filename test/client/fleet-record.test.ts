@@ -116,7 +116,7 @@ describe('the tree of a fleet batch', () => {
 })
 
 describe('anchorRecords', () => {
-  it('anchors a root once per organization, and refuses a repeat with the id of the first transaction', async () => {
+  it('anchors a root once per organization, and names the first transaction when it refuses a repeat', async () => {
     const { statement } = treeOf([entryOf(one, 7)])
     const asked = { organization: 'org0', root: statement.root }
     expect((await stranger.submit('pki', 'anchorRecords', statement)).status).toBe('done')
@@ -185,14 +185,14 @@ describe('a fleet record proof', () => {
     expect(() => read(changed(change()))).toThrow(message)
   })
 
-  it('cannot be passed off as a proof for a single-instrument batch, whose counters the ledger checks', () => {
+  it('cannot be passed off as a proof for a single-instrument batch, which would imply checked counters', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, files[1] ?? '')).toThrow('not a record of a batch')
     const { record, index, path, receipt, state } = JSON.parse(files[1] ?? '')
     const old = JSON.stringify({ format: 'etalon-batch-record-1', record, index, path, receipt, instrument: state })
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('is undecided if its state proof predates the batch, and skips the signature check if it has no state proof', async () => {
+  it('is undecided with an outdated state proof, and has its signature unchecked with no state proof', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')

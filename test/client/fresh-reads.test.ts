@@ -69,7 +69,7 @@ describe('fresh reads', () => {
     expect(await seen(true)).toContain('"name":"late"')
   })
 
-  it('find a receipt by requesting it with the certified height as minHeight', async () => {
+  it('find a receipt on a lagging replica by passing the certified height as minHeight', async () => {
     const catchingUp: Address = (url, init) =>
       (Number(url.searchParams.get('minHeight')) >= receipt.height ? live(2) : liar(before, 2))(url, init)
     const proving: Address = (url, init) => (url.pathname.startsWith('/v1/state/') ? live(3) : down)(url, init)
@@ -106,7 +106,7 @@ describe('fresh reads', () => {
     })
   })
 
-  it("do not count an observer as confirming a lying replica's result or refusal", async () => {
+  it("do not let an observer confirm a lying replica's result or refusal", async () => {
     const results = (more: object) => () => Response.json({ height: receipt.height, value: 'wrong', ...more })
     for (const lie of [results, (more: object) => () => problem('identity/unknown-member', 403, more)]) {
       const client = clientOf(answering(0, lie({})), answering(3, lie({ observer: true })), live(1), live(2))

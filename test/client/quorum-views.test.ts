@@ -74,7 +74,7 @@ describe('after replica 4 has replaced replica 3,', () => {
   const oldQuorum = () => [liar(endOfFirst, 1), lagging(endOfFirst, 2, live(2)), lagging(endOfFirst, 3, live(3))]
 
   describe.each(Object.entries(READS))('%s', (_, read) => {
-    it("does not accept the old view's last block from one lying and two lagging replicas", async () => {
+    it("is not fooled by one lying and two lagging replicas that all serve the old view's last block", async () => {
       await expect(read(clientOf(...oldQuorum(), down, down), 'second')).rejects.toMatchObject(NO_QUORUM)
       expect(await read(clientOf(...oldQuorum(), live(0), live(4)), 'second')).toMatchObject({ name: 'second' })
     })
@@ -84,7 +84,7 @@ describe('after replica 4 has replaced replica 3,', () => {
       await expect(read(clientOf(...silent), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
 
-    it("retries if the replicas have written the old view's last block, but do not serve the view link yet", async () => {
+    it('retries while the replicas have ended the old view but do not serve the view link yet', async () => {
       let asked = 0
       const late: Address = (url, init) => (++asked <= 3 ? Response.json({ links: [] }) : live(0)(url, init))
       const entering =

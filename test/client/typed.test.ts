@@ -15,7 +15,7 @@ it('calls to built-in contracts are typed according to their schemas', () => {
   }>()
 })
 
-it('a misspelled built-in method accepts no arguments, while a name known only at run time accepts any', () => {
+it('the argument type is `never` for a misspelled built-in method, and `unknown` for a dynamic name', () => {
   expectTypeOf<MethodArgs<'logbook', 'apend'>>().toBeNever()
   expectTypeOf<MethodArgs<'logbook', string>>().toBeUnknown()
   expectTypeOf<MethodArgs<'of-your-own', 'method'>>().toBeUnknown()

@@ -70,7 +70,7 @@ describe('the client distrusts a claim that an expired transaction never ran', (
     await expect(client.outcome(validFrom(timeAt(20)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('if a single replica makes the claim and the transaction is in the first block of its validity period', async () => {
+  it('if only one replica says so, and the transaction is in the first block of its validity period', async () => {
     const client = clientOf({})
     expect(await client.outcome(validFrom(timeAt(2)))).toBeUndefined()
     await expect(client.outcome(validFrom(timeAt(2), idAt(2)))).rejects.toBeInstanceOf(OutcomeUnknownError)

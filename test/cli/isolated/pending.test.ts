@@ -88,7 +88,7 @@ function leftBy(pid: number | undefined, intent: readonly unknown[], sent: Encod
   })
 }
 
-it('the pending transaction of a killed command is resumed, but that of a running command is not', async () => {
+it('a pending transaction is resumed if its command was killed, but not if that command is still running', async () => {
   const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
   await leftBy(spawnSync(process.execPath, ['--version']).pid, ['killed'], transaction('7'))
   expect(await submitOnce(client, ['killed'], async () => transaction('8'))).toEqual(receipt('earlier'))
@@ -108,7 +108,7 @@ it('a pending transaction is kept if its refusal is unconfirmed, and dropped if 
 })
 
 it.each([0, 1_000])(
-  'a pending transaction is still resumed, exactly once, if a write to its file was truncated after %i bytes',
+  'a pending transaction is resumed exactly once, even if a write to its file stopped after %i bytes',
   async (bytes) => {
     const intent = ['full disk', bytes]
     const failing = clientWith({})

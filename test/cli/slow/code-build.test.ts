@@ -110,7 +110,7 @@ describe('etalon code build', () => {
   })
 })
 
-it('a built file keeps its hash if its line endings or encoding change, but other damage is reported', async () => {
+it('a built file keeps its hash if line endings or encoding change, and is rejected after other edits', async () => {
   const { hash } = lastJson(await build('plain.ts', probe('')))
   const text = readFileSync(at('built.js'), 'utf8')
   const read = (content: string | Uint8Array): string => readBuiltFile(write('copy.js', content), 'contract').hash

@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('runs it without a profile if it uses tail calls, but rejects it if it also uses another excluded feature', async () => {
+  it('drops the profile for a module with tail calls, but rejects one with further excluded features', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({

@@ -152,7 +152,7 @@ describe('the certificate chain search', () => {
 })
 
 describe('a revocation list', () => {
-  it('applies to an earlier signature, unless the certificate has since expired and so may no longer be listed', () => {
+  it('also covers an earlier signature, unless the certificate expired before the list was issued', () => {
     const plan = planOf(3)
     const earlierMs = AT_MS - 50 * DAY_MS
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')

@@ -45,7 +45,7 @@ async function examine(
   return { exit: outcome.exit, bad, result }
 }
 
-it('etalon doctor accepts the configs that `up` writes, although they omit peers that have never started', async () => {
+it('etalon doctor accepts the configs that `up` writes, which omit peers that have never started', async () => {
   const configOf = (organization: string): string => at('up', organization, 'config.json')
   const up = async (): Promise<readonly string[]> => {
     const { exit, stderr } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
@@ -89,7 +89,7 @@ it('etalon doctor finds missing prerequisites for a stopped replica', async () =
   ])
 })
 
-it('etalon doctor warns about addresses for a replica that is not in the genesis file', async () => {
+it('etalon doctor warns if the config has peer addresses for an unknown replica', async () => {
   const files = await RealNode.create()
   const warn = vi.spyOn(silent, 'warn')
   try {

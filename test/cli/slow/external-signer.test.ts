@@ -84,7 +84,7 @@ describe('a high-S ECDSA signature', () => {
     expect([await statusWith(device), await statusWith(p256Signer(secret))]).toEqual([401, 200])
   })
 
-  it('is normalized when it is read from the file of an organization proposed for admission', async () => {
+  it("is normalized if it is the proof of possession in an organization's admission file", async () => {
     const { keyType, publicKey, sign } = deviceOf(p256.utils.randomSecretKey())
     const members = [{ name: 'admin', keyType, publicKey, kind: 'admin' }]
     const organization = { id: 'lab', name: 'Lab', roles: ['nmi'], members }

@@ -79,7 +79,7 @@ it('a report that needs per-file options can be reproduced after its files are r
 })
 
 describe('a station that under-delivers by 10 %', () => {
-  it('is flagged whether its owner never registers it, or registers it and declares the true volume', async () => {
+  it('is flagged even if its owner does not register it, or declares the true volume for a test refuel', async () => {
     await list('town')
     const [nmi, owner] = [network.client(0, 0), network.client(0, 7)]
     await nmi.submit('fuel', 'openRegion', { region: 'town', country: 'br' })
@@ -173,7 +173,7 @@ describe('etalon fuel report', () => {
     })
   })
 
-  it('counts refuels at an unrecognized address only once the fleet confirms the station, and remembers the match', async () => {
+  it('ignores refuels at an unknown address until the fleet picks the station, and remembers the choice', async () => {
     await list('b')
     const text = withRows(statement(), (cells, i) =>
       cells[3] === SHORT && i % 2 === 0 ? cells.with(4, '=Comet').with(5, 'Airport Rd') : undefined,
@@ -199,7 +199,7 @@ describe('etalon fuel report', () => {
     expect((await refuelsAt(file(text))).unmatched).toBe(1)
   })
 
-  it('counts only the months after an inspection, keeps earlier months visible, and is reproducible', async () => {
+  it('judges the months before and after an inspection separately, and the report can be reproduced', async () => {
     await list('d')
     const day = new Date(monthsAgoMs(4) + 86_400_000).toISOString().slice(0, 10)
     expect((await by('utility', 'inspect', `d/${SHORT}`, '--passed', '--date', day)).exit).toBe(0)
@@ -214,7 +214,7 @@ describe('etalon fuel report', () => {
     expect(await repeat(at('d-nmi.json'), path)).toEqual([0, null])
   })
 
-  it("warns if a result conflicts with the fleet's stronger or newer result, or duplicates another fleet's figures", async () => {
+  it("warns if a result conflicts with the fleet's own stronger or newer one, or copies another fleet's", async () => {
     await list('e')
     await report('nmi', 'e', file(statement()), '--submit')
     const warnings = async (fleet: string, text: string, ...more: string[]) =>

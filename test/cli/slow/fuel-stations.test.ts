@@ -97,7 +97,7 @@ describe('etalon fuel ranking', () => {
     expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
   })
 
-  it("shows a region's dispensers, after its stations if the region has both", async () => {
+  it("shows a region's dispensers, and lists any stations before them", async () => {
     const dispensers = (await fuel('ranking', 'north')).stdout
     expect(dispensers).toMatch(/^north: 0 suspect of \d/)
     expect((await fuel('ranking', 'north', '--place', 'Rio')).stderr).toContain('fuel/unknown-register')
@@ -161,7 +161,7 @@ describe('the evidence on a station', () => {
     expect(existsSync(at('changed.html'))).toBe(false)
   })
 
-  it("is distinguished from a proof of the region's station list, which does not support --page", async () => {
+  it("is not confused with a proof of the region's station list, for which --page is refused", async () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
@@ -204,7 +204,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it("shows all of the region's dispensers if the file selects none, as in earlier releases", async () => {
+  it('shows all dispensers in the region if the file names no dispenser, as in earlier releases', async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')

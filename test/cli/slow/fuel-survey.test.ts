@@ -69,7 +69,7 @@ describe('a survey', () => {
     },
   )
 
-  it('usually detects a shortage of the reported detectable size, and usually misses one half as large', async () => {
+  it('usually detects a shortage at the reported detection limit, and usually misses one half that size', async () => {
     const atShort = async (share: number, seed: number) => {
       const { stations } = await survey(
         statement({ vehicles: 15, shortage: ({ id }) => (id === SHORT ? share : 0) }, seed),
@@ -86,7 +86,7 @@ describe('a survey', () => {
     expect(found.half).toBeLessThanOrEqual(5)
   })
 
-  it('reports a lower sensitivity and accuses no station if consumption varies with the routes near each station', async () => {
+  it('reports a lower sensitivity and accuses no station if route differences affect consumption', async () => {
     const routes = (spread: number) =>
       statement({ ...ODOMETER, shortage: ({ id }) => spread * (((Number(id) * 7) % 16) / 7.5 - 1) })
     const [even, hilly] = [await survey(routes(0)), await survey(routes(0.14))]
@@ -289,7 +289,7 @@ describe('a survey of several files', () => {
     })
   })
 
-  it('needs only one of the files to supply each required column, including a column named by --column', async () => {
+  it('accepts a required column, or one named by --column, from any one of the files', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr

@@ -46,7 +46,7 @@ it.skipIf(!hasScript)('the CLI asks for every new passphrase twice, and changes 
   expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
 })
 
-it("the CLI encrypts a replica's keys only while the replica is stopped, and never reverts a changed passphrase", async () => {
+it("the CLI encrypts only a stopped replica's keys, and later writes cannot restore an old passphrase", async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ data: at('elsewhere') })
@@ -65,7 +65,7 @@ it("the CLI encrypts a replica's keys only while the replica is stopped, and nev
 })
 
 it.skipIf(!hasScript)(
-  "the CLI asks for confirmation before replacing the only admin's key with a key that it cannot check",
+  "the CLI asks for confirmation before replacing the only admin's key with an unverified key",
   async () => {
     const node = await RealNode.create()
     onTestFinished(() => node.close())

@@ -80,7 +80,7 @@ describe('device parameters', () => {
     expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
   })
 
-  it('keep the values in effect at the time of measurement, in results, logs and recomputations', async () => {
+  it('appear in results, logs and recomputations with the values that applied at the time of measurement', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
     const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
@@ -246,7 +246,7 @@ describe('a measuring program', () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('without a profile triggers a warning that a NaN may explain why its recomputed result differs', async () => {
+  it('without a profile gets a warning that a NaN may be the cause if a recomputation differs', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)
@@ -264,7 +264,7 @@ describe('a measuring program', () => {
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/a NaN arose.*may explain.*\nDIFFERENT/)])
   })
 
-  it('cannot be recomputed under another profile by modifying or removing the saved approval', async () => {
+  it('cannot be made to recompute under another profile by editing or deleting the saved approval', async () => {
     const path = at('2.0.0.json.data', 'approval.json')
     const own = readFileSync(path, 'utf8')
     const other = readFileSync(at('3.0.0.json.data', 'approval.json'), 'utf8')

@@ -322,7 +322,7 @@ describe('a bulk meter command', () => {
     }
   })
 
-  it('refuses to backdate an existing suspension, or to resume a whole meter if only its key is suspended', async () => {
+  it('refuses to backdate an existing suspension, or to resume a meter when only a key is suspended', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
     const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')

@@ -428,7 +428,7 @@ describe('records', () => {
       expect.objectContaining({ valid: false, legal: expect.objectContaining({ status: 'revoked' }) }),
     ])
   })
-  it('are not checked against a proof that predates their anchoring', async () => {
+  it('get no decision from a state proof that predates their anchoring', async () => {
     const key = instrumentKey('tampered', 'P-256')
     await alive('m-8', key)
     const [old, receipt, honest] = [at('m-8.old'), at('m-8.receipt'), at('m-8.honest')]
@@ -483,7 +483,7 @@ describe('records', () => {
       expect.stringMatching(/^NOT DECIDED: .*suspended at some of the possible times from .*; the zone is not signed/s),
     ])
   })
-  it('get a receipt that is valid on its own, but not with a newer proof that shows a backdated revocation', async () => {
+  it('get a valid receipt, which becomes invalid once a newer proof shows a backdated revocation', async () => {
     const key = instrumentKey('late', 'P-256')
     await alive('m-7', key)
     const time = iso()

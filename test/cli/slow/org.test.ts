@@ -206,7 +206,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it('are protected from invalid proposals, such as removing the last replica or rotating to a used key', async () => {
+  it('cannot be the subject of invalid proposals, such as removing the last one or reusing a key', async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -310,7 +310,7 @@ describe('etalon org', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('can cancel a pending version switch that `status` warns would stop the network', async () => {
+  it('warns of a pending version switch that would stop the network, and can cancel the switch', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
@@ -322,7 +322,7 @@ describe('etalon org', () => {
     expect((await inProcess('status')).stdout).not.toContain('privacy')
   })
 
-  it('can start and cancel an admin takeover, which the status, the list and the metrics show while it is pending', async () => {
+  it('can start and cancel an admin takeover, and shows a pending one in the status, list and metrics', async () => {
     const files = ['--out', at('new.key.json'), '--public', at('new.json')]
     const { publicKey } = lastJson(await inProcess('keys', 'admin', '--organization', 'utility', ...files, '--json'))
     const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)

@@ -110,7 +110,7 @@ describe('the deprecated `certificate` field', () => {
     expect(submitted.kind === 'final' && submitted.proven.certificate?.signatures).toHaveLength(1)
   })
 
-  it('lets a light client verify only the header that it certifies', async () => {
+  it("can be passed to a light client, and verifies only its own block's header", async () => {
     const first = (await maker.submit('logbook', 'append', ENTRY)).proven
     const second = (await maker.submit('logbook', 'append', ENTRY)).proven
     const light = new etalon.LightClient(genesis)

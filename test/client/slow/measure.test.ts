@@ -136,28 +136,25 @@ it.each([
   ['its queue length', { waiting: 3 }, 1_530_000],
   ['no time limit (as in 0.6.0), so the highest limit is assumed', { timeMsMax: undefined }, 1_230_000],
   ['a huge queue, so the timeout is capped at one hour', { waiting: 1e9 }, 3_600_000],
-])(
-  "the client's attestation timeout for a replica depends on what that replica reports: %s",
-  async (_, claim, expectedMs) => {
-    const timers: number[] = []
-    const client = clientOf('utility', {
-      clock: {
-        ...machineClock,
-        after(ms, callback) {
-          timers.push(ms)
-          return machineClock.after(ms, callback)
-        },
+])('the client derives its attestation timeout from what the replica reports: %s', async (_, claim, expectedMs) => {
+  const timers: number[] = []
+  const client = clientOf('utility', {
+    clock: {
+      ...machineClock,
+      after(ms, callback) {
+        timers.push(ms)
+        return machineClock.after(ms, callback)
       },
-      async fetch(url, init) {
-        if (!url.endsWith('/v1/status')) return fetch(url, init)
-        const status = await (await fetch(url, init)).json()
-        return Response.json({ ...status, attestation: { ...status.attestation, ...claim } })
-      },
-    })
-    await client.measure({ ...FLAT, rawData }, { minHeight })
-    expect(Math.max(...timers)).toBe(expectedMs)
-  },
-)
+    },
+    async fetch(url, init) {
+      if (!url.endsWith('/v1/status')) return fetch(url, init)
+      const status = await (await fetch(url, init)).json()
+      return Response.json({ ...status, attestation: { ...status.attestation, ...claim } })
+    },
+  })
+  await client.measure({ ...FLAT, rawData }, { minHeight })
+  expect(Math.max(...timers)).toBe(expectedMs)
+})
 
 it('the client sends no raw data if the network requires an independent voter and none is available', async () => {
   const values = JSON.stringify({ attestersMin: 1, independentAttester: true })

@@ -49,18 +49,15 @@ async function expired(client: EtalonClient) {
 }
 
 describe('the outcome of an expired transaction', () => {
-  it.each([1, 4])(
-    'is proven even in an idle network, which creates an empty block for that purpose (%i addresses)',
-    async (count) => {
-      const client = clientOf({ urls: urls.slice(0, count) })
-      const transaction = await expired(client)
-      expect(await client.outcome(transaction)).toBeUndefined()
-      const { time, transactions } = await client.block(await client.height())
-      expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
-      expect(transactions).toEqual([])
-      await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
-    },
-  )
+  it.each([1, 4])('is proven by a new empty block if the network is idle (%i addresses)', async (count) => {
+    const client = clientOf({ urls: urls.slice(0, count) })
+    const transaction = await expired(client)
+    expect(await client.outcome(transaction)).toBeUndefined()
+    const { time, transactions } = await client.block(await client.height())
+    expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
+    expect(transactions).toEqual([])
+    await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
+  })
 
   it('stays unknown while no later block is proven, whatever the replica claims', async () => {
     const refusing: Lie = (path, honest) => (path.includes('settle') ? refusal('transaction/expired') : honest())
@@ -105,7 +102,7 @@ describe('a refusal', () => {
     })
   })
 
-  it('is not inferred from an api/request-timeout response, so the client tries another replica', async () => {
+  it('is not assumed after an api/request-timeout response, and the client tries another replica', async () => {
     const slow: ClientOptions['fetch'] = async (url, init) =>
       init.method === 'POST' && !url.startsWith(urls[3]) ? refusal('api/request-timeout', 408) : fetch(url, init)
     expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
@@ -170,7 +167,7 @@ describe('the client', () => {
     await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
   })
 
-  it('used by CLI commands confirms its reads with several replicas, or marks them as unconfirmed', async () => {
+  it("confirms the CLI's reads with several replicas, or marks them as unconfirmed", async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
     const run = (count: number, ...words: string[]) =>
       inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
@@ -214,7 +211,7 @@ describe('the network time', () => {
   })
 
   it.each([-60, 60])(
-    'is no later than any available clock if too few replicas respond (replica clock off by %i min)',
+    'is the earliest available clock reading if too few replicas respond (replica clock off by %i min)',
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
