@@ -94,7 +94,7 @@ describe('canonical JSON', () => {
   it.each<[Json, string]>([
     [0.5, 'a value'],
     [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
-  ])('gives the path of the invalid number in %j in the fault text, but not in the error message', (value, place) => {
+  ])('gives the path of the invalid number in %j only in faultText, not in the error message', (value, place) => {
     expect.assertions(2)
     try {
       encodeCanonical(value)

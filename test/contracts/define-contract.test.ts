@@ -146,7 +146,7 @@ describe('a contract added by vote', () => {
     return network.submit('nmi', 'tokens', 'burn', {}).result
   }
 
-  it('gets its initial state in its first block, and not again', () => {
+  it('gets its initial state only once, when it first becomes active', () => {
     const next = { ...tokens, version: '1.1.0' }
     expect(new TestNetwork([tokens]).submit('nmi', 'tokens', 'burn', {}).result).toBe(999)
     const network = new TestNetwork([tokens, next], { versions: { tokens: null } })
@@ -156,7 +156,7 @@ describe('a contract added by vote', () => {
     expect(switchTo(network, next)).toBe(997)
   })
 
-  it('starts empty, and has a different code hash, if it lacks genesisWhenAdded as in 0.4.0', () => {
+  it('starts empty and has a different code hash if it is defined as in 0.4.0, without genesisWhenAdded', () => {
     expect(switchTo(new TestNetwork([asIn040], { versions: { tokens: null } }), asIn040)).toBe(-1)
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })

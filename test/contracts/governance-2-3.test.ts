@@ -67,7 +67,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       },
     )
 
-    it('fails with a proof of possession for another organization, or without a proof if the key has been taken', async () => {
+    it("fails with another organization's proof of possession, or with no proof if the key is taken", async () => {
       const chain = start()
       expect(await propose(chain, 'another')).toBe('governance/bad-key')
       expect(await propose(chain)).toBe('')

@@ -27,7 +27,7 @@ const listed = async (chain) => (await chain.ask('governance.observers', {})).va
 const refusal = (chain, ...changes) => propose(chain, ...changes).receipt.detail
 
 describe('votes on observers', () => {
-  it("do not overwrite each other's changes or the daily budget setting", async () => {
+  it('do not overwrite one another or the daily budget setting', async () => {
     const chain = start()
     decide(chain, settings({ dailyBytesMax: 100_000 }))
     const open = [propose(chain, add('a')), propose(chain, add('b')), propose(chain, add('a'))]
@@ -48,7 +48,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toHaveLength(OBSERVERS_MAX)
   })
 
-  it('cannot target a current voter, but can disconnect a former voter or make it an observer', async () => {
+  it('cannot target a current voter, but can disconnect a former voter or turn one into an observer', async () => {
     const chain = start()
     expect(refusal(chain, add(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
     expect(refusal(chain, remove(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)

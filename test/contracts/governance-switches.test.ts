@@ -59,7 +59,7 @@ describe('a vote on version switches', () => {
     [11, 'approved', []],
     [12, 'void', ['2.2.0 20']],
   ])(
-    'can cancel a switch only more than a window ahead (due in block 20, decided in block %i: %s)',
+    'can cancel a switch only if the switch is more than a window away (due in block 20, decided in block %i: %s)',
     async (height, status, expected) => {
       const chain = start()
       decide(chain, to('2.2.0', 20))

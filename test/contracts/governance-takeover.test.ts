@@ -85,7 +85,7 @@ describe('an admin takeover', () => {
     },
   )
 
-  it("freezes only the affected organization's enrolments and rotations, until a vote cancels the takeover", async () => {
+  it('blocks enrolments and key rotations in the affected organization only, until it is cancelled', async () => {
     const chain = start()
     decide(chain, await replacement())
     const rotate = (kind) =>
@@ -100,7 +100,7 @@ describe('an admin takeover', () => {
     expect(propose(chain, KEEP).receipt.detail).toBe('no new admin is approved for grid')
   })
 
-  it('cannot be cancelled once it is due, but a vote for another admin replaces it and restarts the delay', async () => {
+  it('cannot be cancelled once due, but can be replaced by a vote for another admin, with a new delay', async () => {
     const chain = start()
     decide(chain, await replacement(THIEF))
     chain.timeMs += DELAY_MS
@@ -278,7 +278,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, switchTo(version))
   })
 
-  it('blocks new takeovers until it is cancelled, and voids open takeover proposals', async () => {
+  it('voids open takeover proposals, and blocks new ones until the switch is cancelled', async () => {
     const [chain, change] = [start(), await replacement()]
     for (const it of [change, ROLES]) propose(chain, it)
     decide(chain, switchTo(version, 1_000), switchTo('2.5.0', 2_000))
@@ -287,7 +287,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
   })
 
-  it('can share a proposal with a change that ends a takeover, but not with one that starts a takeover', async () => {
+  it('can be proposed together with ending a takeover, but not with starting one', async () => {
     const [back, change] = [switchTo(version), await replacement()]
     expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
     const expulsion = [
@@ -308,7 +308,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, await replacement())
   })
 
-  it('does not block unrelated proposals if it was approved together with a takeover under 2.4.0', async () => {
+  it('does not block unrelated proposals, even if 2.4.0 approved the switch together with a takeover', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

@@ -95,7 +95,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 1).value).toMatchObject({ status: 'void' })
   })
 
-  it('shares a single new view with another proposal that passes in the same block', async () => {
+  it('results in only one new view if another proposal passes in the same block', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(31) }], 'grid')
@@ -219,7 +219,7 @@ describe('consensus keys', () => {
     expect(announce(chain, 'ptb', 41).code).toBe('')
   })
 
-  it('take effect in the next view after they are announced, and cannot be announced twice', async () => {
+  it('take effect in the first view after their announcement, and cannot be announced twice', async () => {
     const chain = start()
     expect(announce(chain, 'ptb', 41).value).toEqual({ replica: 1 })
     expect(announce(chain, 'ptb', 42).code).toBe('')

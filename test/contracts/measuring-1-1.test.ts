@@ -29,7 +29,7 @@ describe('an algorithm deployed as code', () => {
     })
   })
 
-  it('cannot be run through the cheaper measure method or through a query', async () => {
+  it('cannot be run through `measure`, which costs less, or through a query', async () => {
     const bench = new Bench().withCode(fileOf('for (;;);'))
     expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
     const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
@@ -55,7 +55,7 @@ describe('an algorithm deployed as code', () => {
     expect(bench.code('plain', LOAD).value).toMatchObject({ reason: 'code-changed' })
   })
 
-  it('is not retained or counted toward the quota while it is only proposed', () => {
+  it('is not protected from eviction or counted toward the quota before it is approved', () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
     expect(bench.value('kept-code/maker')).toBeUndefined()
@@ -127,7 +127,7 @@ describe('an algorithm deployed as code', () => {
     expect(() => runAlgorithm(fileOf('return host("[]")'), {}, {})).toThrow('cannot use the ledger')
   })
 
-  it("counts toward its manufacturer's quota even if it needs no approval, and only once if versions share it", () => {
+  it("counts toward the manufacturer's quota even if no approval is needed, and only once for all versions", () => {
     const bench = new Bench({ parameters: { ...genesisOf().parameters, endorsements: 0 } })
     bench.plant('kept-code/maker', 255)
     expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })

@@ -47,7 +47,7 @@ describe("an instrument's counters", () => {
     }
   })
 
-  it('are accepted up to 4,096 below the highest recorded counter, and count as used below that', () => {
+  it('are accepted if at most 4,096 below the highest recorded one, and are treated as used if lower', () => {
     const top = Number.MAX_SAFE_INTEGER
     const bench = new DeviceBench().withProgram()
     expect(places(bench, [1, top, top - 4_097, top - 4_096, top - 4_096, 1]).slice(2)).toEqual([
@@ -137,7 +137,7 @@ describe('the files of a pending proposal', () => {
     expect(filesOf(bench)).toHaveLength(20)
   })
 
-  it('are released if the proposal is withdrawn after a downgrade to 1.2.0, so that uploads still work', () => {
+  it('are released if the proposal is withdrawn after a downgrade to 1.2.0, and do not block new uploads', () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) bench.proposeFull(number)
     bench.switchTo('1.2.0').withdrawAs('body')
@@ -230,7 +230,7 @@ describe('device values', () => {
     })
   })
 
-  it('belong to the instrument, so registering it in another system does not let the manufacturer set them again', () => {
+  it('belong to the instrument, so the manufacturer cannot reset them by adding it to another system', () => {
     const bench = new DeviceBench().withDevice()
     bench.calibrate({ gainPpm: 1 }, 'maker', { system: 'metered' })
     bench.register('second', 'heat', { instrument: 'meter' })
@@ -254,7 +254,7 @@ describe('device values', () => {
     expect(codes).toEqual(['measuring/not-attested', 'measuring/not-attested', ''])
   })
 
-  it('must be within the ranges of the running version, which receives only the values that it declares', () => {
+  it("must be within the running version's ranges, and are passed only to versions that declare them", () => {
     const bench = new DeviceBench().switchTo('1.3.0').withDevice()
     bench.calibrate({ gainPpm: 400 })
     bench.approveDeclaring([{ ...GAIN, maximum: 100 }, OFFSET], { version: '2.0.0' })

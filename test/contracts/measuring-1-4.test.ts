@@ -21,7 +21,7 @@ const gainAt = (bench: DeviceBench, counter: number, candidates = [10, 20, 30, 4
   candidates.find((gainPpm) => bench.recordSignedWith(counter, { gainPpm }).code === '')
 
 describe('a recalibration', () => {
-  it('applies above the highest recorded counter, so late data keeps the values that applied when it was measured', () => {
+  it('applies only above the highest recorded counter, so late data still uses the old values', () => {
     const bench = calibrated()
     expect([1, 3].map((counter) => gainAt(bench, counter))).toEqual([10, 10])
     const { value, events } = bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -32,7 +32,7 @@ describe('a recalibration', () => {
     expect(bench.recordSignedWith(4, { gainPpm: 20 }).value.calibration).toEqual(calibration)
   })
 
-  it('applies from a stated counter, and by default the next recalibration does not start below that counter', () => {
+  it('can start at a given counter, which also becomes the default start of the next recalibration', () => {
     const bench = calibrated()
     gainAt(bench, 1)
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
@@ -40,7 +40,7 @@ describe('a recalibration', () => {
     expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
   })
 
-  it('starts no earlier than the previous one by default, even if a new parameter was calibrated in between', () => {
+  it('defaults to starting no earlier than the previous one, even if a new parameter was set in between', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
@@ -74,14 +74,14 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it('drops the oldest value once 64 are stored, so data that needs the dropped value is refused', () => {
+  it('evicts the oldest of 64 stored values, after which data that needs the evicted value is refused', () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('keeps the values set under 1.3.0 for late data, but a change made after a downgrade applies to all counters', () => {
+  it('keeps values from 1.3.0 for late data, but applies to all counters if made after a downgrade to 1.3.0', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -93,7 +93,7 @@ describe('a recalibration', () => {
 })
 
 describe('initial device values', () => {
-  it('apply to every counter, even if they are added for a later version', () => {
+  it('apply to every counter, even for a parameter that a later software version adds', () => {
     const bench = calibrated()
     gainAt(bench, 5)
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
@@ -127,7 +127,7 @@ describe('an authority', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it('cannot have a delegate record results with calibration values that the authority itself set', () => {
+  it('cannot use a delegate to record results with its own calibration values', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')
@@ -136,7 +136,7 @@ describe('an authority', () => {
   })
 
   it.each(['1.3.0', '1.4.0'])(
-    'cannot record results with calibration values that it set under %s, until another authority sets them',
+    'cannot record results with its own calibration from %s until another authority recalibrates',
     (version) => {
       const bench = calibrated(version)
       bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -152,7 +152,7 @@ describe('an authority', () => {
 describe('a software version that ignores a device value', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
-  it('is refused on systems that have that value, as long as another effective version applies it', () => {
+  it('is refused on systems with that value while another effective version uses the value', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
@@ -161,13 +161,13 @@ describe('a software version that ignores a device value', () => {
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('measured')
   })
 
-  it('is refused even if the only effective version that applies the value has not been used yet', () => {
+  it('is refused even if the version that uses the value has never run', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused even if the version that applies the value was approved without endorsements', () => {
+  it('is refused even if the version that uses the value needed no endorsements', () => {
     const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
     bench.proposeDeclaring([GAIN])
     bench.propose('brake-2', '0.1.0', { software: 'heat' })
@@ -177,13 +177,13 @@ describe('a software version that ignores a device value', () => {
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused after a contract upgrade, once the version that applies the value has recorded a result', () => {
+  it('is refused after a contract upgrade, as soon as the version that uses the value records a result', () => {
     const bench = new DeviceBench().switchTo('1.3.0').withUncorrectedVersions().switchTo('1.4.0')
     expect(bench.recordWith({ gainPpm: 1 }).code).toBe('')
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
   })
 
-  it('keeps running while instruments are calibrated for a successor version that is not yet allowed', () => {
+  it('keeps running if the version that uses the value is approved but not yet in effect', () => {
     const bench = calibrated()
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0', allowedFrom: 1_000_000 })
     expect(bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' }).code).toBe('')
@@ -243,7 +243,7 @@ describe('transferring an instrument', () => {
 })
 
 describe("a result's quality findings", () => {
-  it('report an expired verification, appear in the event too, and do not affect findingHash', () => {
+  it('report an expired verification in both the result and the event, without changing findingHash', () => {
     const bench = new DeviceBench().withInstrument()
     const before = bench.signed('brake', 1).value
     expect(before.quality).toEqual({ findings: [] })

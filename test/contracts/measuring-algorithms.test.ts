@@ -149,7 +149,7 @@ describe('brake-2', () => {
     )
   })
 
-  it('differs from brake-1, which uses the published formula: weight divided by force, parking brake included', () => {
+  it('differs from brake-1, which follows the published formula (weight divided by force, with parking brake)', () => {
     const computed = run('brake-1', { brake: CAR }, parameters)
     expect(number(computed, 'total-efficiency')).toBeCloseTo((100 * 12_995) / (7_350 + 2_550), 2)
   })

@@ -145,7 +145,7 @@ describe('the event log of a system', () => {
 describe('a measurement result', () => {
   const poor = { ...CAR, axles: CAR.axles.map((axle) => ({ ...axle, leftForceNewton: 900, rightForceNewton: 880 })) }
 
-  it('passes a vehicle that barely brakes under the faulty brake-1, but fails it under brake-2', () => {
+  it('for a vehicle with weak brakes is conforming under the faulty brake-1, but not under brake-2', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.register('b-1', 'brake')

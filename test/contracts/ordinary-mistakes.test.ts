@@ -277,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it('defined without defineContract keeps the size limit and fault code of 0.4.0', async () => {
+  it('keeps the size limit and fault code of 0.4.0 if it is defined without defineContract', async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })

@@ -106,7 +106,7 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   [['propose', 'endorse', 'addTlsKey'], 'active'],
   [['propose', 'endorse', 'verifyForAnHour'], 'active'],
 ])(
-  'after the events %j, trusted and deployed contracts see the status %s, and agree with pki throughout',
+  'after the events %j, trusted and deployed contracts see the status %s, and match pki at every earlier time',
   async (events, status) => {
     const instrument = `scale-${seed}`
     const life = lifeOf(instrument)

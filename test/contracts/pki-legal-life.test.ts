@@ -74,7 +74,7 @@ describe("a key's expiry", () => {
   const expiryOf = (chain: LifeChain) => chain.stored('meter').keys[1]?.validUntilMs
 
   it.each(Object.entries(ways))(
-    'can be kept or shortened by %s, but not extended or dropped, unlike in 2.1.0',
+    'can be kept or shortened by %s, but not extended or removed (2.1.0 allowed removal)',
     (_, replace) => {
       const [kept, shortened, before] = [expiring(), expiring(), expiring('2.1.0')]
       expect(replace(kept, { validUntilMs: untilMs + 1 }).code).toBe('pki/expiry-extended')
@@ -91,7 +91,7 @@ describe("a key's expiry", () => {
     expect(expiryOf(chain)).toBeNull()
   })
 
-  it('can be extended after it has passed only if an authority sets a new verification period', () => {
+  it('cannot be extended after expiry unless an authority sets a new verification period', () => {
     const chain = expiring()
     chain.timeMs = untilMs
     expect(chain.rotate('meter', two, three).code).toBe('pki/expired')
@@ -136,7 +136,7 @@ describe('a meter exchange', () => {
     expect(statusAt(chain.stored(), 1, at(100) + 1)).toBe('retired')
   })
 
-  it('also retires a key that was replaced after the time of the exchange', () => {
+  it("also retires keys that were rotated after the exchange's effective time", () => {
     const chain = new LifeChain().withSuccessor()
     chain.rotate('station', key, three)
     chain.life('exchange', 'maker', { sinceMs: at(100) })

@@ -79,7 +79,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it("is judged at its signed time, so it is accepted after the key's retirement only if it was made before", () => {
+  it("is judged at its signed time, so a retired key's earlier records are still accepted", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs
@@ -138,7 +138,7 @@ describe('an OCMF record', () => {
   const sign = (page: string, ...readings: object[]) =>
     ocmfOf(one, 'ECDSA-secp256r1-SHA256', payload(page, ...readings))
 
-  it('carries its own counter, time and signature, can be anchored by anyone, and has separate T and F counters', () => {
+  it('is anchored with its own counter, time and signature, and has separate T and F counters', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()

@@ -44,7 +44,7 @@ it('in pki 2.1.0, anchoring a record changes only one state key', async () => {
   expect(await countersOf(chain)).toEqual([11])
 })
 
-it('from the first batch onward, counters are stored where 0.1.0 programs read them', async () => {
+it('once a batch is anchored, pki stores the counters where 0.1.0 programs expect them', async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 1)
   expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')

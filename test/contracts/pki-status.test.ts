@@ -208,7 +208,7 @@ describe('statusAt', () => {
 })
 
 describe('the default key', () => {
-  it('is the newest measuring key, even a revoked one, or another key if there is no measuring key', () => {
+  it('is the newest measuring key even if revoked, and another key only if there is no measuring key', () => {
     const chain = new MeterChain()
     chain.enliven('m', KEYS[0] as never)
     expect(defaultKey(recordOf(chain))).toBe(1)

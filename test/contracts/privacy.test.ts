@@ -17,7 +17,7 @@ describe('a Paillier key', () => {
     expect(new Privacy(new Chain()).registerKey(wrong).code).toBe('privacy/key-inconsistent')
   })
 
-  it("with an invalid proof is not registered, but still counts toward the block's check limit", async () => {
+  it('with an invalid proof is not registered, but counts toward the limit of proof checks per block', async () => {
     const it = new Privacy(new Chain())
     const { receipt, value, events } = it.registerKey({ roots: OTHER_PUBLIC.roots })
     expect([receipt.status, value.outcome, events[0]?.name]).toEqual(['done', 'rejected', 'privacy/key-rejected'])

@@ -29,7 +29,7 @@ describe('a query', () => {
   it.each<[string, Contract | string]>([
     ['a trusted module', trusted],
     ['deployed code', deployed],
-  ])('sees the height and time of the latest block when it started, in %s', async (_, contract) => {
+  ])('in %s sees the height and time of the block that was latest when the query started', async (_, contract) => {
     const network = new TestNetwork([contract])
     network.advance(1_000)
     const { height, timeMs } = network.submit('maker', 'probe', 'call', {})

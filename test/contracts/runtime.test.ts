@@ -339,7 +339,7 @@ describe('execution', () => {
     )
   })
 
-  it('gives the same refusal as admission, and never refuses an admitted call as malformed', () => {
+  it('refuses a call for the same reason as admission does, and never finds an admitted call malformed', () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()

@@ -28,7 +28,7 @@ describe('sandboxed code', () => {
     ['depth', 'return eval("(".repeat(40000))'],
     ['depth', 'const p = new Proxy({}, { get: (_, key) => p[key] }); return p.x'],
     ['depth', 'return eval("(function f(n) { return n && f(" + "n - 1,".repeat(3000) + ") + 1 })")(100)'],
-  ])('runs out of %s, cannot catch the error, and changes nothing: %s', (limit, body) => {
+  ])('that runs out of %s cannot catch the error, and changes no state: %s', (limit, body) => {
     const call = returning(`if (host('["get","ran"]')) return 'kept'; host('["set","ran",1]'); ${body}`)
     const [first, second] = [call(), call()]
     expect(first).toMatchObject({
@@ -146,7 +146,7 @@ describe('the host', () => {
   })
 })
 
-it('the program cache stays within its size limit, and changes neither result nor fuel', () => {
+it('the program cache stays within its size limit, and affects neither results nor fuel use', () => {
   const loaded: string[] = []
   const codeOf = (n: number) => ({
     hash: `${n}`,

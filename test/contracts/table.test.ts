@@ -85,7 +85,7 @@ describe('paging through a table', () => {
 })
 
 describe('list', () => {
-  it('accepts an already formatted `within`, and key parts that are joined with slashes', async () => {
+  it('accepts key parts that are already formatted or joined with slashes in `within` and `after`', async () => {
     const ids = [
       ['a b', 3, 9],
       ['a b', 3, 10],
@@ -154,13 +154,13 @@ describe('list', () => {
 })
 
 describe('page', () => {
-  it('rejects an invalid limit, and rejects `within` if the key format does not join the parts in order', async () => {
+  it('rejects an invalid limit, and rejects `within` if the key format reorders the key parts', async () => {
     const { rows, ctx } = filled([['a', 'b']], ([a, b]) => `${b}/${a}`)
     for (const limit of [0, 1.5, 101]) await expect(rows.page(ctx, { limit })).rejects.toThrow('from 1 to 100')
     await expect(rows.page(ctx, { within: 'a' })).rejects.toThrow('join the parts in order')
   })
 
-  it('continues past a deleted record and refuses invalid cursors in the documented index example', async () => {
+  it('in the documented index example continues past a deleted record, and refuses invalid cursors', async () => {
     const [, source = ''] = /```js\n(.*?)```/s.exec(readFileSync('docs/reference/contracts.md', 'utf8')) ?? []
     const network = new TestNetwork([await builtAlone(source)])
     const assign = (id: number, owner: string) => network.submit('maker', 'assets', 'assign', { id: pad(id), owner })

@@ -53,7 +53,7 @@ describe('a task', () => {
     ['names no input', { input: () => undefined }],
     ['names another task', { task: () => ({ sum: 0 }) }],
     ['throws', { input: fail, keys: fail }],
-  ])('runs during execution, with the same receipt, if its `ahead` hint %s', (_, hints) =>
+  ])('runs during execution instead, and gives the same receipt, if its `ahead` hint %s', (_, hints) =>
     expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }),
   )
 

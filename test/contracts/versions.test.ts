@@ -88,7 +88,7 @@ describe('the next version of a contract', () => {
     expect(costs(next.runtime.inForce(1, next.state).costOf)).toEqual([2, 3, 1])
   })
 
-  it("uses its own method costs for execution, while block proposals still use the initial version's costs", () => {
+  it("has its own method costs in execution, while block proposals keep using the first version's costs", () => {
     const chain = start([FIRST, SECOND])
     switchTo(chain, SECOND)
     expect(costs(chain.runtime.inForce(SWITCH - 1, chain.state).costOf)).toEqual([2, 3, 1])
@@ -112,7 +112,7 @@ describe('the next version of a contract', () => {
     expect(call(chain, 'kept').value.settings).toEqual({ limits: { low: 5, high: 8 } })
   })
 
-  it('drops refusal codes that no method lists, although the runtime still explains them', () => {
+  it('drops refusal codes that no method uses any more, but the runtime can still explain those codes', () => {
     expect(Object.keys(SECOND.refusals)).toEqual(['dial/loose'])
     const { runtime } = start([FIRST, SECOND])
     expect(['dial/stuck', 'dial/loose', 'dial/other'].map((code) => runtime.explain(code))).toEqual([
@@ -220,14 +220,11 @@ describe('the versions in a genesis', () => {
       return inForce.at(-1)
     }
 
-    it.each([first, newest])(
-      'decide which built-in version runs, even if the list contains only pki $version',
-      (found) => {
-        expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
-        expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
-        expect(pkiOf([found])?.version).toBe('2.0.0')
-      },
-    )
+    it.each([first, newest])('select the built-in version even if the list contains only pki $version', (found) => {
+      expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
+      expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
+      expect(pkiOf([found])?.version).toBe('2.0.0')
+    })
 
     it('do not override a modified copy of a built-in contract', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')

@@ -52,7 +52,7 @@ describe('the verdict on a station', () => {
     })
   })
 
-  it('remains a lead and names the sole accuser, even if that organization reports repeatedly', async () => {
+  it('stays `lead` if only one organization accuses the station, even repeatedly, and names the accuser', async () => {
     const chain = accused(['bus', 'bus', 'bus'], { deviationPpm: -1_000_000, uncertaintyPpm: 1 })
     chain.report('bus', [result('a', -50, { product: 'gasoline' }), result('a', -50, { product: 'ethanol' })])
     const { stationVerdict, finding, results } = await chain.verdict('a')
@@ -135,7 +135,7 @@ describe('an inspection', () => {
     expect(await chain.order()).toEqual(['a', 'b'])
   })
 
-  it('does not hide an accusation that is reported later for a period that began before the inspection', async () => {
+  it('does not hide a later report of a shortage in a period that began before the inspection', async () => {
     const chain = new SurveyChain()
     inspect(chain)
     chain.timeMs = at('2026-10-02')

@@ -127,7 +127,7 @@ describe('deployed code', () => {
     )
   })
 
-  it('takes precedence over an unapproved module with the same name, and that module can no longer be approved', () => {
+  it('overrides an unapproved module of the same name, which can then no longer be approved', () => {
     const waiting = defineContract({ name: 'probe', byVotes: true, methods: { call: { handler: () => 'module' } } })
     const network = new TestNetwork([waiting, counter()], { versions: { probe: null } })
     expect(network.submit('maker', 'probe', 'call', {}).result).toEqual([11, '1.0.0'])
@@ -228,7 +228,7 @@ describe('an upload', () => {
     expect(await has(counter())).toBe(true)
   })
 
-  it("of an organization's fifth file evicts its oldest, unless that file is approved or has another uploader", async () => {
+  it("of a fifth file evicts the organization's oldest file, unless that one is approved or shared", async () => {
     const { upload, propose, vote, has } = start()
     const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
     const [approved = '', shared = '', dropped = '', ...later] = files

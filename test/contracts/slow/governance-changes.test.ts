@@ -196,7 +196,7 @@ describe('the block size limits', () => {
     })
   })
 
-  it('can change in the same view as the replicas, and take the last value that the proposal gives', async () => {
+  it("can change in the same view as the replicas, and the proposal's last value for each limit wins", async () => {
     const chain = start()
     decide(chain, bounds({ costMax: 50, bytesMax: 600_000 }), { kind: 'remove', replica: 2 }, bounds({ costMax: 60 }))
     expect(await newest(chain)).toMatchObject({
@@ -261,7 +261,7 @@ describe('contract versions', () => {
     })
   })
 
-  it('also apply to transactions that were admitted under the previous version', () => {
+  it('apply once active, even to transactions that were admitted under the previous version', () => {
     const chain = start(OLD, NEW)
     const kept = transaction('dial.say', { from: 'grid', client: 'c' })
     expect(chain.runtime.admit(kept, chain.state, 1)).toBeUndefined()
@@ -280,7 +280,7 @@ describe('contract versions', () => {
     expect(() => chain.block()).toThrow('dial 2.0.0')
   })
 
-  it('of a new contract take effect only after a vote, and do not change the contract set hash before that', () => {
+  it('of a new contract have no effect, not even on the contract set hash, until a vote approves them', () => {
     const added = { ...OLD, byVotes: true } as const
     const [without, chain] = [start(), start(added)]
     expect(chain.runtime.contractSetHash).toBe(without.runtime.contractSetHash)
@@ -291,7 +291,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it('after the first do not contribute to the genesis state', () => {
+  it('do not contribute to the genesis state, except for the first version', () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))
@@ -323,7 +323,7 @@ describe('the proposal limit', () => {
     return chain.send('governance.propose', { from, args, authentication }).code
   }
 
-  it('reserves capacity for voting organizations, even after the other organizations have used up theirs', () => {
+  it('reserves slots for voting organizations, even if the others have used up all of their slots', () => {
     const chain = admitted(8)
     const roles = [{ kind: 'roles', organization: 'grid', roles: ['utility'] }]
     const four = (from: string) => Array.from({ length: 4 }, () => propose(chain, from, roles))

@@ -104,7 +104,7 @@ describe('an attested result', () => {
     expect([codeWith(needed - 1), codeWith(needed)]).toEqual(['measuring/not-attested', ''])
   })
 
-  it("is bound to the instrument's counter, and needs the instrument's signature over the salted hash rather than the raw data", () => {
+  it('is bound to the counter, and needs the instrument to sign the salted hash, not the raw data', () => {
     const bench = new ProgramBench().withProgram()
     expect(bench.recordSigned(3, { signed: bench.signedHash(4) }).code).toBe('measuring/not-attested')
     const about = { network: bench.network, instrument: 'meter', system: 'metered', counter: 3 }
@@ -169,7 +169,7 @@ describe('the files of a program', () => {
     expect(bench.uploadFile(new Uint8Array()).code).toBe('')
   })
 
-  it('are retained only once they are approved, and count only once toward the quota', async () => {
+  it('are protected from eviction only after approval, and count only once toward the quota', async () => {
     const bench = new DeviceBench().switchTo('1.2.0')
     const proposed = bench.proposeProgram()
     bench.evictFiles()
@@ -194,7 +194,7 @@ describe('the files of a program', () => {
     expect(bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 })).code).toBe('measuring/too-much-code')
   })
 
-  it('do not run if they were approved under an earlier contract version, which did not store them', () => {
+  it('do not run if an earlier contract version approved the program without storing its files', () => {
     const bench = new ProgramBench()
     bench.proposeProgram()
     bench.register('flat', 'heat')

@@ -130,7 +130,7 @@ describe('the comparison of consecutive records', () => {
     expect(findingsOf(['T1', [BEGIN]], ['T3', session(300, '101', '102')])).toEqual(['', 'counter-gap'])
   })
 
-  it('does not report a missing transaction end that may be in a batch', () => {
+  it("does not report a transaction's end as missing if an anchored batch may contain that end", () => {
     const chain = new StationChain('2.1.0')
     chain.findings('T1', [BEGIN])
     const args = { ...chain.batchOf('station', 2, 5), stream: 'ocmf-T' }
@@ -211,7 +211,7 @@ describe('pki 2.1.0', () => {
     expect([code, receipt.detail]).toEqual(['pki/bad-record', 'the SML file contains no signature'])
   })
 
-  it('lets a final PCDF record reuse the counter of the unfinished one, but refuses replays of either', () => {
+  it("lets a final PCDF record reuse an unfinished record's counter, but refuses a replay of either record", () => {
     const chain = chainWith(strong)
     const unfinished = pcdfRecord(strong, { SP: '0', CT: '260301101500', RV: '0004.000*kWh' })
     expect(findings(anchor(chain, 'pcdf', unfinished))).toEqual(['end-missing'])
@@ -246,7 +246,7 @@ describe('pki 2.1.0', () => {
     [5, 'undecided', ''],
     [13, 'entitled', ''],
   ])(
-    "allows for every time zone if a key is suspended %i hours after a record's local time",
+    "considers every possible time zone if a key is suspended %i hours after a record's local time",
     (hours, verdict, code) => {
       const chain = chainWith(weak)
       chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + hours * HOUR_MS })
@@ -255,7 +255,7 @@ describe('pki 2.1.0', () => {
     },
   )
 
-  it('lets a client re-evaluate a record without a signed time zone against a suspension that was recorded later', () => {
+  it('lets a client re-check a record with an unsigned time zone against a later, backdated suspension', () => {
     const chain = chainWith(weak)
     const { value: result, events } = anchor(chain, 'sml', edl40Sml(weak))
     const receipt = { result, events, height: chain.height, timeMs: chain.timeMs }

@@ -144,7 +144,7 @@ describe('suspension', () => {
 })
 
 describe('expiry', () => {
-  it("ends a key's validity without an event, and frees its usage for another key", async () => {
+  it("ends a key's validity without an event, so that another key can take over the same usage", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { validUntilMs: chain.timeMs + 5_500 })
     expect(chain.own('meter', one, 1).code).toBe('')
@@ -188,7 +188,7 @@ describe('a key rotation', () => {
     ).toBe('pki/bad-co-signature')
   })
 
-  it('in an emergency needs an authority instead of the old key, and revokes that key from a given time', async () => {
+  it('in an emergency is authorized by an authority, and revokes the old key from a given time', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.emergencyRotate('meter', two, 0, {}, 'body').code).toBe('identity/not-authorized')
@@ -200,7 +200,7 @@ describe('a key rotation', () => {
     expect(chain.own('meter', two, 1).code).toBe('')
   })
 
-  it('in an emergency is possible even after the key was revoked', () => {
+  it('in an emergency works even if the old key is already revoked', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     chain.withdraw('meter', 4_200)

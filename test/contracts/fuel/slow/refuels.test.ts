@@ -81,7 +81,7 @@ describe('a completed refuel', () => {
     expect(countings.at(-1)).toBe('many-visits')
   })
 
-  it("does not count if it was committed in an earlier window than the vehicle's last counted refuel", () => {
+  it('does not count if the vehicle already has a counted refuel in a later time window', () => {
     const field = ready()
     const old = field.plan({ ...open, dispenser: 'd2' })
     field.timeMs = Math.trunc(field.timeMs / SETTINGS.windowMs + 1) * SETTINGS.windowMs - 3_000
@@ -111,7 +111,7 @@ describe('the fuel contract refuses', () => {
     expect(field.changes).toEqual([])
   })
 
-  it("a reveal before the declaration, so that the dispenser's owner must declare without knowing the reading", () => {
+  it("a reveal before the declaration, so that the dispenser's owner cannot see the reading first", () => {
     const field = ready()
     const { commit, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -235,7 +235,7 @@ describe('the fuel contract refuses', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('a commitment while the vehicle has too many open refuels, until they expire and count as withheld', async () => {
+  it('a commitment from a vehicle with too many open refuels, until those expire and count as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')

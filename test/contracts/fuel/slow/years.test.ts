@@ -34,7 +34,7 @@ const stored = (chain: SurveyChain, id: string): StationEvidence =>
   JSON.parse(new TextDecoder().decode(chain.state.get(`fuel/station-evidence/sp/${id}`)))
 
 describe('an inspection', () => {
-  it('splits reports at its date, so that only results for later periods count', async () => {
+  it('separates results before and after its date, and only later ones decide the current verdict', async () => {
     const chain = accused([])
     inspect(chain, { dateMs: at('2026-03-31') })
     for (const fleet of ['bus', 'cab']) {
@@ -59,7 +59,7 @@ describe('an inspection', () => {
   it.each([
     [-1, ''],
     [0, 'fuel/bad-date'],
-  ])('must be dated less than a day ahead (tested at one day plus %i ms)', (offsetMs, code) => {
+  ])('must be dated less than one day in the future (date: one day ahead plus %i ms)', (offsetMs, code) => {
     const chain = accused()
     const nextBlockMs = chain.timeMs + 1_000
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
@@ -125,7 +125,7 @@ describe('an accusation from before an inspection', () => {
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it('expires with its supporting results, not with an older clean result from another fleet', async () => {
+  it("expires with the results that support it, even if another fleet's clean result expires sooner", async () => {
     const chain = accused()
     chain.report('van', [result('a', 0)], { from: '2025-06', to: '2025-08' })
     inspect(chain)
@@ -217,7 +217,7 @@ describe("a fleet's new result", () => {
     [10_000, 'counts'],
     [10_001, 'thinner'],
   ])(
-    'replaces the earlier result only if its detection limit is at most 25 % higher (uncertainty: %i ppm)',
+    'replaces the earlier result unless the detection limit rises by more than 25 % (uncertainty: %i ppm)',
     (uncertaintyPpm, standing) => {
       const chain = accused([])
       // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
@@ -240,7 +240,7 @@ it('identical figures from two reporters count once, and still count after one r
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
 })
 
-it('the stronger result counts if two results have the same overall figures but differ in their recent months', async () => {
+it('if two results differ only in their recent months, the one with the stronger evidence counts', async () => {
   const chain = accused([])
   chain.report('bus', [result('a', -1)])
   chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])
@@ -280,7 +280,7 @@ it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])(
   },
 )
 
-it('an upgrade from 1.1.0 preserves stations and evidence, and old accusations are dropped when their reporter withdraws', async () => {
+it('an upgrade from 1.1.0 keeps stations and evidence, and reporters can still withdraw old accusations', async () => {
   const chain = accused(['bus', 'cab'], '1.1.0')
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'b', -8)])
   inspect(chain)
@@ -300,7 +300,7 @@ it('an upgrade from 1.1.0 preserves stations and evidence, and old accusations a
   expect(await earlierOf(chain)).toBeUndefined()
 })
 
-it('the ranking matches a full sort and the verdicts match 0.4.0, over years of random calls', async () => {
+it('over years of random calls, the ranking matches a full sort and the verdicts match those of 0.4.0', async () => {
   const random = new Random(7)
   const chain = accused([])
   const ids = ['a', 'b', 'c']
