@@ -183,7 +183,7 @@ describe('a recovery', () => {
     }
   })
 
-  it("makes a light client reject blocks that the old view certified above the recovery's base", async () => {
+  it("makes a light client reject the old view's blocks above the recovery height", async () => {
     const light = new LightClient(network.genesis, nativeSuite)
     light.follow([good])
     const outcome = await network.append(0, 'above the base')
@@ -195,7 +195,7 @@ describe('a recovery', () => {
     expect(new LightClient(network.genesis, nativeSuite).headerProblem(sealed, finality)).toBeUndefined()
   })
 
-  it("is reported as conflicting with another recovery, or with the old view's regular successor", async () => {
+  it('makes a light client reject a competing recovery or a regular view change from the same view', async () => {
     const { recovery } = await resigned((link) => ({ ...link, recovery: { ...link.recovery, reason: 'another' } }))
     // The ledger has grown, so only the proofs of `good` fit the base.
     const signatures = recovery.signatures.map(({ signature }, i) => ({ ...good.recovery.signatures[i], signature }))

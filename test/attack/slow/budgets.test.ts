@@ -66,7 +66,7 @@ const small = (of: FrameClass, rate: Partial<(typeof perSecond)[FrameClass]>): P
 })
 
 describe('P1: a replica flooded by a peer', () => {
-  it("verifies the peer's forged votes only within the peer's budget, and stops reading while that budget is exceeded", async () => {
+  it("verifies forged votes only within the peer's budget, and pauses reading once the budget is used up", async () => {
     await begin()
     for (let i = 0; i < 4_000; i++) attacker.say(vote(next() + (i % 8)), { sender: 1 }, 0)
     await until(() => count(0, 'peers.paused.votes') > 0, 'the pause')

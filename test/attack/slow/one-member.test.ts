@@ -62,7 +62,7 @@ describe('one Byzantine member', () => {
       records.map((record) => ({ ...record, body: new Uint8Array(record.body).fill(1, -64) })),
     ))
 
-  it('cannot cause correct leaders to be skipped by reporting a lost disk to each member in turn (T2)', async () => {
+  it('cannot get correct leaders skipped by claiming a lost disk to one replica after another (T2)', async () => {
     const attack = await new ScriptedAttack(3).start()
     while (attack.status(0).finalized < 2) expect(await attack.serves()).toBe(true)
     await attack.run(10_000)
@@ -102,7 +102,7 @@ describe('one Byzantine member', () => {
     expect(await attack.serves()).toBe(true)
   })
 
-  it('cannot depose a correct leader by flooding the leader with batches while withholding the first (L3)', async () => {
+  it('cannot depose a correct leader by sending it a flood of batches with the first one missing (L3)', async () => {
     const attack = await new ScriptedAttack(3).start()
     for (let number = 2; number <= 100; number++) attack.send([1], attack.batch(number))
     await attack.run(500)

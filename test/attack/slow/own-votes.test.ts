@@ -94,7 +94,7 @@ it.each([
   expect(network.get(0).counters.get('unknown-votes')).toBe(0)
 })
 
-it("a replica still votes after a peer replays one of the replica's old votes, if its log or ledger covers that vote", async () => {
+it("a replica keeps voting if a peer replays an old vote that the replica's log or ledger accounts for", async () => {
   for (let i = 0; i < 3; i++) await network.append(i, `entry ${i}`)
   const accepts = attacker.inbox.flatMap(({ from, frame }) => {
     if (from !== 0 || frame.kind !== 'envelope') return []
@@ -130,7 +130,7 @@ it('a replica rate-limits its responses to vote queries', async () => {
   expect(answers.length).toBeLessThanOrEqual(10 * seconds)
 })
 
-it('a replica keeps voting even if one member falsely reports duplicate processes or claims several process ids', async () => {
+it('a replica keeps voting even if a member falsely reports twins or claims several process ids', async () => {
   await until(
     () => CORRECT.every((id) => attacker.inbox.some(({ from, frame }) => from === id && frame.kind === 'status')),
     'statuses',

@@ -343,7 +343,7 @@ describe('a regency change', () => {
     await expectNoChange()
   })
 
-  it('fails if a statement in the SYNC lacks its proof, and that SYNC is kept as evidence against the leader', async () => {
+  it("fails if the SYNC omits a STOPDATA's proof, and the SYNC is kept as evidence against the leader", async () => {
     // Looks as if two correct replicas had made the claim and the attacker had removed its own proof. Replicas would
     // not detect the removal.
     await attacker.leave()
@@ -416,7 +416,7 @@ describe('batches', () => {
     await counted(0, 'rejected.bad-batch', 4)
   })
 
-  it('are executed despite expired transactions, which are skipped, and unknown signers, which are refused', async () => {
+  it('are still executed if they contain expired transactions (skipped) or unknown signers (refused)', async () => {
     const { dedupWindowMs } = network.genesis.parameters
     const expired = await network.encode(network.identity(3), 'logbook', 'append', entry('old'), -1_000)
     const long = await network.encode(network.identity(3), 'logbook', 'append', entry('long'), 2 * dedupWindowMs)
@@ -536,7 +536,7 @@ describe('fetch requests', () => {
     expect((await answered(batches)).batches.map(({ length }) => length)).toEqual([0])
   })
 
-  it('have their responses verified, and invalid responses are counted', async () => {
+  it('accept no invalid or unsolicited responses, which are counted as rejected', async () => {
     await network.append(0, 'one')
     attacker.fetch({ fromHeight: 1, toHeight: 1 }, 0)
     await until(() => attacker.replies().length > 0, 'a true block')
@@ -719,7 +719,7 @@ describe('a lagging replica', () => {
     await catchUp(height)
   })
 
-  it('recovers a lost ledger from its peers and, with its log intact, never contradicts its votes', async () => {
+  it('restores a lost ledger from its peers, and does not equivocate if its write-ahead log is intact', async () => {
     for (let i = 0; i < 5; i++) await network.append(0, `${i}`)
     await network.stop(2)
     network.loseLedger(2)

@@ -61,7 +61,7 @@ describe('P3: a peer', () => {
     },
   )
 
-  it('is not charged for batches that become final, or for one late copy of each', async () => {
+  it('is not charged for batches that become final, even if it resends each batch once', async () => {
     for (let round = 1; round <= 6; round++) {
       const batches = Array.from({ length: 20 }, () => member.batch([transaction]).bytes)
       for (const batch of batches) member.sendBatch(batch)
@@ -71,7 +71,7 @@ describe('P3: a peer', () => {
     }
   })
 
-  it('is charged for fetching blocks only if it has fetched them before', async () => {
+  it('is charged only for fetching the same blocks again', async () => {
     const heights = Array.from({ length: 30 }, (_, i) => i + 1)
     for (const height of heights) await network.append(0, `${height}`)
     for (const height of heights) member.fetch({ fromHeight: height, toHeight: height }, 0)

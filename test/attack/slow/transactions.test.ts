@@ -112,7 +112,7 @@ describe('the signer', () => {
     await expectRefusal(small, 401, 'transaction/bad-signature')
   })
 
-  it('can be vouched for only with its own token, and only by a replica of its own organization', async () => {
+  it('can be vouched for only if it presents its own token to a replica of its own organization', async () => {
     const own = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
     await expectRefusal(await forge({ authentication: own }), 401, 'api/unauthorized')

@@ -262,7 +262,7 @@ describe('for public keys, all crypto suites', () => {
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('are tested with sound data: many small x coordinates are off the curve, and x = 5 is on it', () => {
+  it('use valid test data: many small x coordinates are off the curve, and x = 5 is on the curve', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })

@@ -42,7 +42,7 @@ describe('sha256', () => {
     }
   })
 
-  it('gets the same input bytes from joinedText as from TextEncoder, even after JIT optimization', () => {
+  it('relies on joinedText, which encodes text like TextEncoder even after JIT optimization', () => {
     const prefix = Uint8Array.of(4)
     const texts = [
       '',

@@ -139,7 +139,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^large.json is larger than 32 MiB/)
   })
 
-  it('needs only the series file on a published page, ignores a chosen genesis file, and works in German', async () => {
+  it('works in German on a published page, which needs only the series file and ignores a genesis file', async () => {
     await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
     await page?.close()
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
-  it('fits a phone screen on the page written by `verify --page`', async () => {
+  it('fits a phone screen when saved with `verify --page`', async () => {
     await open(withGap())
     await verify('--billed', '30 kWh', '--page', at('page.html'))
     await page.goto(pathToFileURL(at('page.html')).href)

@@ -297,7 +297,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the verification page rejects a receipt whose block was discarded by a recovery that another file proves',
+  'the verification page rejects a receipt if another file proves that a recovery discarded its block',
   async () => {
     const { genesis, kept, lost, inNewView } = await recoveryFiles()
     const chosen = {

@@ -122,7 +122,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     for (const { all } of [render(), render('--set=gateway=null')]) expect(all('Deployment')).toEqual([])
   })
 
-  it('adds gateways that are selected only by their own Service, and leaves the replica unchanged', () => {
+  it("adds gateways behind their own Service only, and leaves the replica's StatefulSet unchanged", () => {
     const { all, one } = render(OPTIONAL, GATEWAYS)
     expect(one('StatefulSet')).toEqual(render(OPTIONAL).one('StatefulSet'))
     const servicesOf = (kind: string) =>
