@@ -102,8 +102,8 @@ export async function* asidePages(store: Store, after = 0): AsyncGenerator<reado
 const compareKeys = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
 
 /**
- * Retries the set-aside entries that were waiting for an instrument whose directory entry has since changed. They are
- * matched by name (id, serial number or key).
+ * Retries the set-aside entries that were waiting for a change to an instrument in the directory, if that change has
+ * happened. Entries are matched to instruments by name (id, serial number or key).
  */
 export async function retryAwaiting(store: Store): Promise<void> {
   const names = await store.get(KEYS.changedNames)

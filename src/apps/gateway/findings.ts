@@ -15,13 +15,13 @@ import {
 import type { Change } from './store/store.js'
 
 /**
- * Number of open counter gaps that a gateway tracks per key.
+ * Number of open counter gaps that a gateway tracks per key and stream.
  * @limit gaps: The oldest gap stays in the findings even if it is filled. Conflicts at counters up to its end show only
  * in a series.
  */
 const GAPS_MAX = 256
 /**
- * Number of registers per key whose last value a gateway remembers.
+ * Number of registers per key and stream whose last value a gateway remembers.
  * @limit registers: A decrease in any other register shows only in a series.
  */
 const WATCHED_REGISTERS_MAX = 16
@@ -156,8 +156,8 @@ export class FindingTracker {
     const streams = this.#streams(selection.instrument)
     for (const [name, seen] of Object.entries(streams)) {
       if (seen.timeMs < selection.fromMs) continue
-      // With several registers, some values may come from a record older than the newest one, which may lie in the
-      // erased period.
+      // `seen.timeMs` is the time of the newest record. With several registers, some values may come from an older
+      // record, and that record may lie in the erased period.
       if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1) {
         streams[name] = { ...seen, values: {} }
       }

@@ -158,7 +158,8 @@ async function healthDocument(
   hasCaughtUp: boolean,
   isSubscribed: boolean | undefined,
 ) {
-  // The counts are read again, because other gateways may have written. A failure is ignored: the heartbeat reports it.
+  // Read the counts again, because other gateways may have changed them. Ignore a failure, because the heartbeat
+  // reports it.
   if (!health.problems.has('database')) {
     await Promise.race([store.currentCounts().catch(() => undefined), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
   }

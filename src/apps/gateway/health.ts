@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Logger } from '../../protocol/ports.js'
 
-/** The components of a gateway that can fail. All except the signer are retried. */
+/** The components of a gateway that can fail. The gateway retries after a failure of any of them except the signer. */
 export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting', 'signer'] as const
 export type Part = (typeof PARTS)[number]
 

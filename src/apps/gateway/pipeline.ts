@@ -32,8 +32,8 @@ const TRIM_BACKOFF_PASSES = 60
 const CLOCK_WARNING_MS = 60_000
 
 /**
- * Maximum time that an erasure waits for earlier deliveries to be processed. A requested closing waits this long, plus
- * `waitMs`, for records that are anchored individually.
+ * Maximum time that an erasure waits for earlier deliveries to be processed. A requested closing waits for records to
+ * be anchored individually for at most this time plus `waitMs`.
  */
 const READ_WAIT_MS = 10_000
 /** How long a requested closing waits during an outage before it fails. */

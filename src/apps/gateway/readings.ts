@@ -107,7 +107,8 @@ function* eventsOf(
     const block = place && blocks.get(place[0])
     const name = streamName({ key: key.number, stream })
     const before = lastByStream.get(name)
-    // A record is not compared with the one before an erased period, because the erased records would look like a gap.
+    // Do not compare a record with the previous one if an erased period lies between them, because the erased records
+    // would look like a gap.
     const followsErasure = erased.some(({ fromMs, toMs }) => fromMs < timeOf(archived) && toMs > (before?.timeMs ?? 0))
     const last = followsErasure ? undefined : before?.state
     const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial, last, latestMs: undefined })

@@ -84,7 +84,7 @@ export class Trimmer {
     const done = await store.get(key)
     if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
     const anchors = await store.read((rows) => anchorsOf(rows, done))
-    // A group has no anchors if a recovery or an erasure has removed all its records.
+    // `anchors` is empty if a recovery or an erasure has removed all of the group's records.
     const [newest] = anchors.toSorted((a, b) => b.height - a.height)
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {

@@ -42,8 +42,8 @@ type Result =
   /** The transaction was not executed and never will be, so the record needs another one. */
   | { readonly kind: 'not-executed'; readonly error?: unknown }
   /**
-   * The transaction may still be executed, so the next attempt for this record looks up its outcome instead of creating
-   * a new one.
+   * The transaction may still be executed. The next attempt for this record therefore looks up its outcome instead of
+   * creating a new transaction.
    */
   | { readonly kind: 'unknown'; readonly error: unknown }
 

@@ -89,7 +89,7 @@ export interface Closing extends Pick<PendingClosing, 'anchoredMs'> {
 export interface ArchiveState {
   /** Id of the archive on the ledger. `null` until one is chosen. */
   readonly id: Digest | null
-  /** Number of the archive on the ledger that this store's archive may replace, or 0 for none. */
+  /** The number of the ledger's archive that this store may replace with its own, or 0 if it may not replace any. */
   readonly replaces: number
   /** Sequence number of the last closing that belongs to an earlier archive, or 0 if there is none. */
   readonly before: number
@@ -105,8 +105,8 @@ export interface ArchiveState {
   /** The last closing that has been dropped (see `drop`). The trees of all closings before it have been deleted. */
   readonly dropped: number
   /**
-   * The network time at which the last closing began. Before the first closing, it is the time at which the store
-   * started waiting for one.
+   * The network time at which the last closing began. If there has been no closing yet, this is the time at which the
+   * gateway started waiting for the first one to become due.
    */
   readonly sinceMs: TimeMs | null
 }
@@ -124,8 +124,8 @@ export interface Erasure {
   /** Number of set-aside entries that were erased. */
   readonly aside: number
   /**
-   * Number of records without a plausible signed time that were kept although their counters lie between erased ones,
-   * because neither their date nor their arrival time is in the period.
+   * Number of records that were kept although their counters lie between those of erased records. They have no
+   * plausible signed time, and neither their date (see `dateOf`) nor their arrival time is in the period.
    */
   readonly outside: number
 }

@@ -62,7 +62,9 @@ export class Archiver {
   readonly #modules: CommonModules
   readonly #signal: AbortSignal
   readonly #changeLock = new AccessQueue()
-  /** Publishing and closing wait for the network. They have their own locks, so that they do not delay an erasure. */
+  /**
+   * Publishing and closing have their own locks, so that they do not delay an erasure while they wait for the network.
+   */
   readonly #publishLock = new AccessQueue()
   readonly #closeLock = new AccessQueue()
 

@@ -50,16 +50,16 @@ export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Ne
 }
 
 /**
- * Returns whether an erasure conflicts with a hold: it would remove a record that the hold protects, or would cause the
- * reading at the end of the held period to be rejected.
+ * Returns whether an erasure conflicts with a hold. It does if it would remove a record that the hold protects. It also
+ * does if it starts exactly where the hold ends, because the gateway would then reject the held period's final reading.
  */
 export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hold: Selection): Promise<boolean> {
   if (hold.instrument !== erasure.instrument) return false
   if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true
   const { records } = await neededBy(store, hold)
   if (records.some((it) => covers(erasure, it))) return true
-  // A record without a plausible time is dated by both its stated time and its arrival time, so it can belong to both
-  // periods.
+  // A record without a plausible signed time is covered by a period that contains either its stated time or its arrival
+  // time. It can therefore belong to both periods, even though they do not overlap.
   const isOfBoth = (it: ArchivedRecord): boolean => covers(hold, it) && covers(erasure, it)
   for (const summary of await store.summaries(hold.instrument)) {
     if (!overlaps(hold, summary) || !overlaps(erasure, summary)) continue

@@ -56,8 +56,8 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
       await store.saveState({ id })
       receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
     }
-    // These two refusals mean that the state has changed in the meantime, or that a replica was behind. They are
-    // treated like success (the empty code): the loop reads the state again.
+    // These two refusals mean that the state has changed in the meantime, or that a replica was behind. After either of
+    // them, as after success (the empty code), the loop reads the state again.
     if (!['', 'pki/wrong-archive', 'pki/wrong-closing'].includes(receipt.code)) {
       throw EtalonError.reported(receipt.code, receipt.detail)
     }

@@ -6,9 +6,10 @@ import { HoldCache } from './holds.js'
 /**
  * Deletes the records of the oldest unexpired closing, if all of them were anchored by `untilMs`.
  *
- * A hold preserves everything needed to write its series: the instrument's runs, and the hashes of all closings from
- * the first relevant one onwards. The instrument's later runs are reduced to their hashes instead of being deleted,
- * because a record of the held period may still arrive, and the series would then have to span them.
+ * A hold preserves everything needed to write its series: the instrument's runs in the closings that the series spans,
+ * and the hashes of those closings and all later ones. The instrument's runs in later closings are reduced to their
+ * hashes instead of being deleted. A record of the held period may still arrive, and the series would then have to span
+ * those runs too.
  * @returns whether a closing was expired
  */
 export async function expireClosing(

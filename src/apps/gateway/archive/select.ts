@@ -22,8 +22,9 @@ import {
 export interface Selected {
   readonly shown: ReadonlySet<ArchivedRecord>
   /**
-   * The time range that the selection depends on. The selection is complete only if the candidates included every entry
-   * in this range. A bound is infinite if no candidate can serve as the boundary record on that side.
+   * The time range that the selection depends on. The selection is complete only if the entries passed to `select`
+   * include every entry in this range. A bound is infinite if none of them can serve as the boundary record on that
+   * side.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -108,9 +109,9 @@ function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direc
 }
 
 /**
- * Returns the records that reuse a needed record's counter, regardless of their time. A record is excluded if its
- * counter continues the sequence of the record next to it in time. In that case the counter has wrapped around, and the
- * record may belong to another customer.
+ * Returns the records that conflict with a needed record by reusing its counter, regardless of their time. A record is
+ * left out if its counter is consecutive with that of a neighbour in time, other than a needed record. In that case the
+ * counter has wrapped around, and the record may belong to another customer.
  */
 function secondVersions(stream: readonly Counted[], needed: readonly Counted[]): readonly Counted[] {
   const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
@@ -172,7 +173,7 @@ function sessionIn(archived: ArchivedRecord | undefined): string | undefined {
 
 /**
  * Returns the earlier records of a charging transaction that is open at the start of the period and ends within it. The
- * result is empty if there is no such transaction, and `undefined` if its start is not among the candidates.
+ * result is empty if there is no such transaction, and `undefined` if its start is not in `stream`.
  */
 function beginOfTransaction(
   stream: readonly Counted[],

@@ -17,8 +17,8 @@ const BLOCKS_AT_ONCE = 8
 /** The follower saves its position whenever the height is a multiple of this number, and at the newest block. */
 const BLOCKS_PER_WRITE = 32
 /**
- * Number of missed blocks up to which the follower prefers reading them to listing all instruments again, however small
- * the fleet is.
+ * After missing at most this many blocks, the follower reads them instead of listing all instruments again, even if
+ * there are so few instruments that a listing would be cheaper.
  */
 const FEW_BLOCKS = 100
 /** Number of directory rows deleted per write. */

@@ -6,7 +6,7 @@ import type { InputModules } from '../inputs/input.js'
 import type { Outcome } from '../sorting/placer.js'
 
 /**
- * Time a gateway waits for the outcome of each record in a request.
+ * Time a gateway waits for the outcomes of the records in a request.
  * @limit ms: It answers 202 without these outcomes, once the body is safely stored.
  */
 const OUTCOME_WAIT_MS_MAX = 5_000

@@ -60,7 +60,10 @@ export class ClientId {
     return performance.now() < this.#provisionalUntilMs
   }
 
-  /** Whether the data folder was created by a release that did not record whether the gateway had a broker session. */
+  /**
+   * Whether the data folder may have had a broker session already. This is unknown for a folder from release 0.2.0,
+   * which did not record it.
+   */
   get mayHaveHadSession(): boolean {
     return this.#folder !== undefined && this.#folder.isNamed === undefined
   }

@@ -34,8 +34,8 @@ const NAME_BYTES = 160
 /** Matches hidden files, and the temporary names that programs use while they write. */
 const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp))$|^(?:thumbs\.db|desktop\.ini)$/i
 /**
- * Matches the name of a file that has been read: the time it was read, its version, a random part (absent in release
- * 0.2.0), and its original name.
+ * Matches the name that `stamped` gives a file after it has been read. The parts are the time of reading, the file's
+ * size and modification time, a random string (absent in release 0.2.0), and the original name.
  */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
 /** Subfolders that are expected in the input folder, and that the scan for new files skips. */
@@ -73,8 +73,8 @@ const byName = new Intl.Collator('en', { numeric: true }).compare
 const byAge = (a: File, b: File): number => a.stats.mtimeMs - b.stats.mtimeMs || byName(a.name, b.name)
 
 /**
- * Returns a unique name for a file that has been read, because a move would overwrite an existing file. A long name is
- * cut at a UTF-8 character boundary.
+ * Returns a unique name for a file that has been read, so that moving it cannot overwrite another file. If the original
+ * name is too long, only its end is kept, starting at a UTF-8 character boundary.
  */
 function stamped({ name, stats }: File): string {
   const end = name.length > NAME_BYTES ? name.slice(-NAME_BYTES).replace(/^[\x80-\xbf]{1,3}/, '') : name
@@ -113,9 +113,9 @@ export class FolderInput implements Input {
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
-    // A previous run may have left files unread, and those may contain lower counters than the stored records. Marking
-    // files as waiting holds back the records that are anchored individually, in counter order, until the first scan is
-    // done.
+    // A previous run may have left files unread, and those may contain lower counters than the stored records. Records
+    // that are anchored individually must be submitted in counter order, so hold them back until the first scan is
+    // done, by marking files as waiting.
     modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input

@@ -148,8 +148,8 @@ export class Session {
       signal.throwIfAborted()
     }
     const known = await store.get(clientId.noteKey)
-    // Detect a session whose subscriptions are unknown. This cannot happen with a provisional id: it was just derived
-    // from the topics, so an existing session with that id has the same topics.
+    // Detect an existing session whose subscriptions the store has no record of. A provisional id is exempt: it was
+    // just derived from the topics, so an existing session with that id has the same topics.
     const isInherited = sessionPresent && known?.clientId !== clientId.value && !clientId.isProvisional
     if (isInherited && topics.unshared.length > 0) {
       const doubt = `the session ${clientId.value} may have an earlier subscription such as ${topics.unshared[0]}`
@@ -184,8 +184,8 @@ export class Session {
   }
 
   /**
-   * Unsubscribes from a filter. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also removes this
-   * gateway's equivalent filters. This method therefore subscribes to the equivalent filters again.
+   * Unsubscribes from a filter, and then subscribes again to the configured filters that differ from it only in the
+   * shared subscription prefix. EMQX up to 5.3 ignores that prefix when unsubscribing, and so removes them too.
    */
   async #unsubscribe(filter: string, missing: Set<string>, signal: AbortSignal): Promise<void> {
     try {

@@ -21,8 +21,8 @@ export class Recoveries {
   /** Monotonic time from which `learnIfStale` asks the replicas again. */
   #staleMs = 0
   /**
-   * Why the client rejected the replicas' views, as of the last `learn` that got enough responses. Set only if it
-   * rejected the views of every replica that responded.
+   * The reason why the light client rejected the replicas' views, or `undefined` if it accepted those of at least one
+   * replica. It is updated by each `learn` that gets enough responses.
    */
   #conflict: string | undefined
 

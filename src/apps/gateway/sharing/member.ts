@@ -71,8 +71,8 @@ export class Member implements Leadership {
     if (this.#leading === undefined) return this.#forwarder.ask(name, ...args)
     const { leader, term } = this.#leading
     return leader.ask(name, ...args).catch(async (error: unknown) => {
-      // The error may be misleading if this gateway has lost the leadership. Test for that with an empty write, which
-      // then fails with an error that tells the sender to retry.
+      // The error may be misleading if this gateway has lost the leadership. Test for that with an empty write. If the
+      // leadership is lost, the write throws instead, with an error that tells the sender to retry.
       await term.update(() => undefined)
       throw error
     })

@@ -13,9 +13,10 @@ export function keepOfArchive(ownMs: number, { keeps = {}, disputedKeep }: Shari
 }
 
 /**
- * Stores a member's `--keep`. If the members' values differ, the longest value is recorded along with the number of
- * gateways involved. It stays in effect until that many gateways run with the same value. Otherwise a shorter retention
- * time would apply whenever the gateway with the longest one is down.
+ * Stores a member's `--keep`. If the members' values differ, it also records the longest value, and the largest number
+ * of gateways that ran while they differed. The longest value stays in effect until at least that many gateways are
+ * running and all agree. Without this rule, a shorter retention time would apply whenever the gateway with the longest
+ * one is down.
  * @param running the members known to be running. A crashed member stays listed for a while, but its value does not
  * count as a disagreement
  */

@@ -85,8 +85,8 @@ export class SharedSessions implements Input {
   }
 
   /**
-   * Claims one session as the member's own, and takes over the matching sessions that no gateway serves. Deletes the
-   * sessions whose broker and topics no gateway uses.
+   * Claims one session as the member's own, and takes over the matching sessions that no gateway serves. Also deletes a
+   * session if no gateway serves any session with the same broker and topics.
    * @returns the client ids of the deleted sessions
    */
   #claim({ sessions, members }: Sharing, member: string): readonly string[] {

@@ -53,8 +53,9 @@ export interface Refused {
 }
 
 /**
- * The verdict on one record. `objected` has one entry for each key that signed the record but is not currently allowed
- * to anchor it. If the store accepted the record earlier under such a key, the record counts as a duplicate.
+ * The verdict on one record. `objected` has one entry for each key that signed the record but under which the record
+ * may not be anchored at present. If the store accepted the record earlier under such a key, the record counts as a
+ * duplicate.
  */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 

@@ -82,8 +82,8 @@ export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void 
 }
 
 /**
- * Returns whether a repeat of this record can be recognized by its counter and time after `--keep` has trimmed it. For
- * all other records, the id is kept instead.
+ * Returns whether a repeat of this record can be recognized by its counter and time after `--keep` has trimmed it. If
+ * not, trimming keeps the record's id instead.
  */
 export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
   accepted.counter !== null && hasPlausibleTime(accepted)

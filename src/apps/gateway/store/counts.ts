@@ -5,8 +5,8 @@ import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.js'
 /** The `counts` row of the store, which is written with every commit. */
 
 /**
- * How much of each queue the leader has released to the sorters. The rows numbered below a queue's value may be judged,
- * because the directory was refreshed after they arrived.
+ * How much of each queue the leader has released to the sorters, as one row number per queue. The rows below that
+ * number may be judged, because the directory was refreshed after they arrived.
  */
 export interface Admitted extends Readonly<Record<Queue, number>> {
   /** The network time at which the released rows are judged. */
@@ -49,7 +49,10 @@ export interface Sharing {
   sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
   /** Each member's `--keep` in ms, where 0 means forever. */
   keeps?: Record<string, number>
-  /** The longest `--keep` among gateways that disagreed. It applies until `members` gateways agree. */
+  /**
+   * The longest `--keep` among gateways that disagreed. It applies until at least `members` gateways are running and
+   * all use the same value.
+   */
   disputedKeep?: { readonly keepMs: number; readonly members: number }
   /** When a gateway last found that commits were lost. */
   lostMs?: TimeMs
@@ -125,9 +128,9 @@ export interface Counts {
   /** The key up to which an `etalon-gateway-1` store has been converted, or `null` if nothing is left to convert. */
   migrated: string | null
   /**
-   * Sequence number of the last closing whose runs are fully indexed, that is, under every time by which a record can
-   * be looked up. Release 0.3.0 indexed only one time per record, and its runs cannot be distinguished from those of
-   * 0.4.0.
+   * Sequence number of the last closing whose runs are fully indexed. A run is fully indexed if its span covers every
+   * time by which its records can be looked up. Release 0.3.0 indexed only one time per record, and the runs that it
+   * wrote cannot be distinguished from those of 0.4.0.
    */
   indexed: number
   sharing: Sharing

@@ -30,8 +30,8 @@ interface Marker {
   /** This gateway's default MQTT client id, used unless `--mqtt-client-id` is given. */
   readonly id: string
   /**
-   * `false` while `id` is still the random placeholder of a new folder, which `DataFolder.name` replaces. Absent in
-   * folders from release 0.2.0, whose gateway may already have connected with `id`.
+   * `false` while `id` is still the random placeholder of a new folder, until `DataFolder.name` replaces the
+   * placeholder. Absent in folders from release 0.2.0, whose gateway may already have connected with `id`.
    */
   readonly isNamed?: boolean
   /** Set once the archive has been moved to a database. */

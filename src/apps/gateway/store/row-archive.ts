@@ -316,8 +316,9 @@ function deleteSingles(change: Change, ids: readonly string[]): void {
 }
 
 /**
- * Returns the records in a run that must be passed to `trimRecord`. These are the records that are remembered by id or
- * have their own row, the record with the highest counter for each key and stream, and the newest record.
+ * Returns the records in a run that must be passed to `trimRecord`, so that a repeat of any of the run's records can be
+ * recognized later. They are: all records that are remembered by id or have their own row, the record with the highest
+ * counter for each key and stream, and the newest record that has a counter and a plausible time.
  */
 function recordsToRemember(entries: readonly ArchivedRecord[]): readonly ArchivedRecord[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))

@@ -52,8 +52,9 @@ export interface Anchored {
 export type Place = readonly [page: number, index: number]
 
 /**
- * The row stored under a record's id. A batched record loses this row once it is closed, because the run index then
- * finds it by its counter. If it has no counter, the row holds its closing's sequence number instead.
+ * The row stored under a record's id. Once a batched record is part of a closing, this row is deleted, because the run
+ * index then finds the record by its counter. For a record without a counter, the row is kept and holds the closing's
+ * sequence number.
  */
 export type RecordRow = Single | Place | { readonly sequence: number } | 'trimmed'
 

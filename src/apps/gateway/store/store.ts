@@ -87,8 +87,9 @@ async function run<T>(
 }
 
 /**
- * A gateway's key-value store. **A task may run several times**, and only its last run sees the actual rows, so it must
- * have no side effects except on its `Change`. Passing the keys that it will read as `expected` avoids the extra runs.
+ * A gateway's key-value store. **A task may run several times**, and only its last run is sure to see the actual rows.
+ * A task must therefore have no side effects except on its `Change`. Passing the keys that it will read as `expected`
+ * avoids the extra runs.
  */
 export class Store {
   readonly engine: Engine

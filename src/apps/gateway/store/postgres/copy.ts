@@ -11,7 +11,10 @@ import { Statements } from './statements.js'
 /** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
 
 const KEYS_AT_ONCE = 4_096
-/** Number of rows read at once if any key does not match `SMALL`. Such rows can be as large as a whole delivery. */
+/**
+ * Number of rows read at once if some of them may be large, that is, if their keys do not match `SMALL`. Such a row can
+ * be as large as a whole delivery.
+ */
 const LARGE_ROWS_AT_ONCE = 32
 const SMALL = /^(?:record|turn|noted|seen|floor|instrument|name|run-index|finding)\//
 const WRITE_BYTES = 4 * 1024 * 1024

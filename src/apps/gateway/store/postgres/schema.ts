@@ -95,7 +95,8 @@ export interface Header {
   /** Identifies the `gateway move` run that is filling the tables, or `null` if there is none. */
   readonly moving: string | null
   /**
-   * The counts as JSON. Since version 2 they are stored in a row of `CURRENT`, which a move may not have written yet.
+   * The counts as JSON. Since schema version 2, they are stored in a row of `CURRENT`. `null` if that row is missing,
+   * as it can be while `gateway move` is filling the tables.
    */
   readonly counts: string | null
 }
