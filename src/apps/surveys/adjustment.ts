@@ -142,7 +142,7 @@ function sampleOf({ vehicle, observations }: Series) {
 /** Relative error of a correction. More refuels do not reduce it, because the model only approximates a real sensor. */
 const MODEL_ERROR = 0.3
 
-/** Typical size of a correction that is caused by noise alone. */
+/** Typical size of the correction that a station gets from noise alone. */
 const CORRECTION_NOISE = 0.015
 /** Cap on the standard deviation that is added for unmodelled errors. */
 const UNSEEN_MAX = 0.01
@@ -157,7 +157,8 @@ const unseenOf = (meanSquare: number): number =>
 
 /**
  * Parameters for the uncertainty caused by the sensor's dead zone, since the fuel that goes into it cannot be observed.
- * An `exposure` of up to `chance` is put down to chance. The fraction `share` of any excess is treated as uncertainty.
+ * A station's `exposure` is ignored up to the threshold `chance`. The excess, multiplied by `share`, is treated as
+ * uncertainty.
  */
 const EXPOSURE = { chance: 0.01, share: 0.7 } as const
 

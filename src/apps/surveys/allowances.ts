@@ -16,13 +16,13 @@ export interface Allowances {
   /** Allowance for fuel above the level sensors' range, as ln(1 + unmeasured fuel / measured fuel). */
   readonly credit: number
   /**
-   * The fraction of full tanks that reach the sensor's maximum reading at this station, minus that fraction at other
-   * stations.
+   * The fraction of full tanks that reach the sensor's maximum reading at this station, minus the same fraction at
+   * other stations. It is positive if tanks get fuller here.
    */
   readonly fuller: number
   /**
-   * The deviation when compared only with refuels made elsewhere at about the same time. Set if the vehicles drifted
-   * over time.
+   * The station's deviation if its refuels are compared only with refuels made elsewhere at about the same time.
+   * `undefined` unless the vehicles' drift over time is significant and makes the station look worse.
    */
   readonly contemporary: number | undefined
 }
@@ -30,13 +30,13 @@ export interface Allowances {
 /** Fraction of the tank that is assumed to lie above a level sensor's maximum reading (its "stop"). */
 const HEADROOM = 0.04
 /**
- * Relative uncertainty of the credit. It is higher at stations where tanks get fuller than elsewhere, because it is
- * unknown how much extra fuel they take.
+ * Relative uncertainty of `credit`. It is higher at stations where tanks get fuller than elsewhere, because it is
+ * unknown how much extra fuel those tanks take.
  */
 const CREDIT_ERROR = { base: 0.1, ifFuller: 0.3 } as const
 /**
- * A sensor is assumed to saturate if at least `refuels` of its full-tank readings, and at least the fraction `share` of
- * them, are within `tolerance` of its highest reading.
+ * A sensor is assumed to saturate if enough of its full-tank readings are within `tolerance` of its highest reading.
+ * Their number must be at least `refuels`, and their fraction at least `share`.
  */
 const STOP = { refuels: 3, share: 1 / 3, tolerance: 0.002_5 } as const
 /**

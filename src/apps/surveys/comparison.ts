@@ -178,7 +178,8 @@ function compared(place: Place, { visits, deviation: fitted }: Station, isPool: 
   for (let i = 0; i < ITERATIONS; i++) {
     deviation = sumOf(differences, (it) => it.value * weightOf(it)) / sumOf(differences, weightOf)
   }
-  // If the vehicles disagree more than their noise explains, the variance grows by the square of the Birge ratio.
+  // If the vehicles disagree more than their noise explains, multiply the variance by the reduced chi-square (the
+  // square of the Birge ratio).
   const chiSquare = sumOf(differences, (it) => (it.value - deviation) ** 2 * weightOf(it))
   const inflation = Math.max(1, chiSquare / Math.max(1, differences.length - 1))
   return {

@@ -23,8 +23,8 @@ export interface Contrast {
   readonly deviationPpm: number
   readonly uncertaintyPpm: number
   /**
-   * ln(odds), in thousandths. For `since` and `before`, the odds are divided by the number of tests, which is two per
-   * candidate month.
+   * The natural logarithm of the odds of a shortage, in thousandths. For `since` and `before`, the odds are divided by
+   * the number of tests, which is two per candidate month.
    */
   readonly evidenceMilli: number
 }

@@ -5,7 +5,10 @@ interface MethodTraits {
    * Typical standard deviation between honest stations. The same value is used for one vehicle's bias at one station.
    */
   readonly scatter: number
-  /** A ratio that differs from the vehicle's median by more than this factor indicates a typo or a missing refuel. */
+  /**
+   * Outlier factor. A refuel is dropped as a likely typo or missing refuel if its ratio of measured to billed volume
+   * differs from the vehicle's median by more than this factor. The threshold is higher for a vehicle with noisy data.
+   */
   readonly implausible: number
 }
 

@@ -26,8 +26,8 @@ export interface Observation {
 export type LeaveOut = (refuel: Refuel, reason: string) => void
 
 /**
- * Maximum time between two rows that are merged into one refuel. Their vehicle, station, product and odometer reading
- * must also match.
+ * Maximum time between two rows that are merged into one refuel. Their vehicle, station and product must also match,
+ * and their odometer readings, if both have one, may differ by at most 1.
  */
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full at or above this share of the vehicle's highest level. */
@@ -158,8 +158,8 @@ export function observe(
     for (const method of methods) {
       const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
       const isSaturated = method === 'level' && refuel.level >= fullLevel
-      // A partial fill that starts below the sensor's range has an unknown starting level. For a full tank, that level
-      // can be derived from the volume.
+      // Skip a partial fill that starts below the sensor's range, because its starting level is unknown. A refuel that
+      // fills the tank is kept, because its starting level can be derived from the volume.
       const isBlind = method === 'level' && !isSaturated && refuel.level - refuel.rise < emptyLevel
       if (typeof measured === 'string') reason = measured
       else if (isBlind) reason = 'partial fill that starts below the range of the level sensor'

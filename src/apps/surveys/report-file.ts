@@ -8,9 +8,9 @@ import { readDocument } from '../../node/files/json-document.js'
 import { writeNewJson } from '../../node/files/new-file.js'
 
 /**
- * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. Its hash
- * is the report's id on the ledger, so the fleet cannot later change the record or the statement, whose file hashes it
- * contains.
+ * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. The record
+ * contains the hashes of the statement's files, and its own hash is the report's id on the ledger. The fleet therefore
+ * cannot change either the record or the statement later.
  */
 
 const Texts = Type.Array(Type.String())

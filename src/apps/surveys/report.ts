@@ -46,8 +46,7 @@ export interface MatchedResult {
   /** The stations in the statement that were matched to the listed station. */
   readonly places: readonly Place[]
   /**
-   * Whether any of `places` was matched differently from how the automatic matching would match it, as after a manual
-   * correction.
+   * Whether automatic matching would give a different result for any of `places`, as it does after a manual correction.
    */
   readonly isCorrected: boolean
 }
@@ -207,8 +206,8 @@ export async function submitReport(
 
 /**
  * Recomputes a report, and compares it with what the fleet published.
- * @returns the results, plus `problem` if the report is not confirmed, and in `replaced` the stations where another
- * report has superseded it
+ * @returns the recomputed results. `problem` is set if the report is not confirmed, and `replaced` lists the stations
+ * where another report has superseded this one
  */
 export async function repeatReport(
   client: EtalonClient,

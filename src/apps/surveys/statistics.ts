@@ -7,7 +7,10 @@ export interface Estimate {
   readonly variance: number
 }
 
-/** Converts a value to parts per million, rounded to 0.01 % so that floating-point noise cannot change a report. */
+/**
+ * Converts a value to parts per million, with its magnitude capped at `RESULT_PPM_MAX`. It is rounded to 0.01 %, so
+ * that floating-point noise cannot change a report.
+ */
 export const toPpm = (value: number): number =>
   Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0
 
@@ -46,8 +49,8 @@ export function centreOf(estimates: readonly Estimate[], scatter: number): numbe
 }
 
 /**
- * Weight of the prior scatter, as an equivalent number of stations. The prior dominates in statements with few
- * stations.
+ * Weight of the prior for the spread between honest stations, as an equivalent number of stations. The prior dominates
+ * in statements with few stations.
  */
 const USUAL_SCATTER_STATIONS = 2
 /** Outliers above the centre, such as the fleet's own depot, are clipped at this many standard deviations. */

@@ -165,8 +165,8 @@ function plausibility(group: readonly Observation[], factor: number): (observati
 }
 
 /**
- * Compares the stations separately for each product, and estimates a single scatter from all products. The returned
- * variances include the scatter.
+ * Compares the stations separately for each product, and estimates the spread between honest stations (`scatter`) once,
+ * from all products. The returned variances include that spread.
  */
 function compareWith(method: SurveyMethod, series: readonly Comparable[], calculation: number, withContrasts: boolean) {
   const isAdjusted = calculation >= CALCULATIONS.adjusted

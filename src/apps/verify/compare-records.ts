@@ -30,7 +30,8 @@ const ABSENCES: readonly RecordFinding[] = ['counter-gap', 'begin-missing', 'end
  * the file is not signed.
  *
  * A record is compared only with records that have a good signature from the same key. A record without a good
- * signature is never used as evidence against other records, but it is not reported as missing from the file either.
+ * signature is never used as evidence against other records, but it still counts as present, so it causes no finding
+ * about a missing record.
  * @param latestMs the latest time that a record can plausibly have
  */
 export function qualitiesOf(records: readonly CheckedRecord[], latestMs: number): ReadonlyMap<CheckedRecord, Quality> {

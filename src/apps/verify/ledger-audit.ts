@@ -246,7 +246,8 @@ export class LedgerAudit {
   }
 
   /**
-   * Checks the signature of the replica that made the batch, and the signatures of clients that it does not vouch for.
+   * Checks the signature of the replica that made the batch, and the clients' signatures on the transactions that this
+   * replica does not vouch for.
    */
   #batchProblem(height: Height, { batch, view, signature }: CarriedBatch): string | undefined {
     const { members } = this.#views.at(height)

@@ -14,9 +14,15 @@ import { hasUnevenFills } from './uneven-fills.js'
  * confirm or overrule the comparison with other stations, but never accuses a station by itself.
  */
 
-/** A balance overrules a result only if the balance's deviation is higher by more than this many standard errors. */
+/**
+ * A balance overrules a result only if the balance shows less of a shortage, by more than this many of its standard
+ * errors.
+ */
 const VETO_ERRORS = 2
-/** A balance confirms a shortage if it falls below its method's margin by more than this many standard deviations. */
+/**
+ * A balance confirms a shortage if the shortage that it shows exceeds the method's margin by more than this many
+ * standard deviations.
+ */
 const CONFIRMING_DEVIATIONS = 2
 /**
  * Minimum uncertainty of a result that needs a balance but has none. It keeps the odds near 1, so that even many
@@ -103,9 +109,9 @@ function requireBalance(compared: StationResult, balances: readonly Balance[]): 
 }
 
 /**
- * Returns the most sensitive candidate. The credit for saturated sensors makes a level result less sensitive, but it
- * counts only in the choice between level and counter. It must not tip the choice to the odometer, because odometer
- * results alone can never make a station a suspect.
+ * Returns the most sensitive candidate. The credit for saturated sensors makes a result of the level method less
+ * sensitive, but that loss counts only when choosing between the level and counter methods. It must not tip the choice
+ * to the odometer, because odometer results alone can never make a station a suspect.
  */
 function mostSensitive(candidates: readonly Candidate[]): Candidate {
   const best = leastBy(candidates, (it) => it.blindPpm)
@@ -126,7 +132,8 @@ function checked(candidate: Candidate, balances: readonly Balance[]): StationRes
   const overrules = (it: StationResult): boolean =>
     best.deviation - it.deviationPpm / 1e6 > VETO_ERRORS * Math.sqrt(best.samplingVariance) &&
     balanced.evidenceMilli < it.evidenceMilli
-  // If the balance confirms the shortage, the fuel cannot be above the sensor's range, so the credit is dropped.
+  // If the balance confirms the shortage, fuel above the sensor's range cannot explain it, so the credit for saturated
+  // sensors is dropped.
   const waivesCredit = confirms && uncredited !== undefined && !overrules(uncredited)
   const result = waivesCredit ? { ...uncredited, detectablePpm: credited.detectablePpm } : credited
   const balance: BalanceCheck = {

@@ -167,7 +167,8 @@ function signOfTwoCars(exports: readonly FuelLog[], logs: readonly LevelLog[]): 
       const km = to.odometer - from.odometer
       return km < -DAILY_KM_MAX || km > DAILY_KM_MAX * (1 + (to.timeMs - from.timeMs) / DAY_MS)
     })
-    // Tolerate a few impossible steps, since one mistyped odometer reading already causes two.
+    // Tolerate impossible steps if they are less than a quarter of the steps. Within files, always tolerate two, since
+    // one mistyped odometer reading already causes that many.
     const [first] = impossible
     if (first === undefined || 4 * impossible.length < some.length || (isWithinFile && impossible.length <= 2)) continue
     const [from, to] = [first.from, first.to].map(

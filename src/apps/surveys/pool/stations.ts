@@ -10,13 +10,16 @@ import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.
  */
 
 /**
- * Distance from a refuel's position to its station. No other station may be within twice this distance.
+ * Distance from a refuel's position to its station. No other station may be within twice this distance of the refuel.
  * @limit metres: The refuel is matched by name, or not at all.
  */
 const STATION_METRES_MAX = 50
-/** A name does not match a station that is further than this from the refuel's position. */
+/** A refuel is not matched by name to a station that is further than this from the refuel's position. */
 const NAMED_METRES_MAX = 1_000
-/** Stations with a matching name are ignored beyond this distance, since the match is probably a coincidence. */
+/**
+ * A match by position is rejected if the refuel's station name matches only other stations within this distance. Beyond
+ * this distance, a matching name is probably a coincidence.
+ */
 const TOWN_METRES = 20_000
 const METRES_PER_DEGREE = 111_195
 

@@ -16,7 +16,10 @@ export const CLOCK_SKEW_MS_MAX = 600_000
 export interface RecordAge {
   readonly timeMs: number
   readonly authority: string
-  /** For each stamp that the proven time depends on and whose revocation could not be ruled out, the reason why. */
+  /**
+   * One explanation for each stamp whose signer could not be shown to be unrevoked. Only the stamps that the proven
+   * time depends on are included.
+   */
   readonly unchecked: readonly string[]
   /** Why an earlier stamp in the record was not accepted. */
   readonly lapse: string | undefined

@@ -48,8 +48,8 @@ const exceeds = (amount: Decimal, limitKWh: string | null): boolean =>
   limitKWh !== null && compareDecimals(amount, exactDecimal(limitKWh)) > 0
 
 /**
- * Returns the lowest energy that rounds to `volume` at the given number of decimal places. As on a bill, rounding to
- * whole watt hours is always allowed for, even if there are more than three places.
+ * Returns the lowest energy that rounds to `volume` at the given number of decimal places. As on a bill, the tolerance
+ * is at least half a watt hour, even if there are more than three places.
  */
 const lowestRoundedTo = (volume: Decimal, places: number): Decimal =>
   volume.unscaled === 0n ? volume : subtractDecimals(volume, decimalOf(5, Math.min(places, 3) + 1))

@@ -18,8 +18,8 @@ export interface StatedTime {
   readonly signed: string | null
   readonly verdict: BillVerdict['verdict']
   /**
-   * Set if the times match only because the signed time lies between the stated time and the OICP session's start or
-   * end.
+   * Set if the stated start or end of charging differs from the signed time, but counts as a match because the signed
+   * time lies between it and the start or end of the OICP session.
    */
   readonly withinSession?: true
 }
@@ -95,7 +95,10 @@ export function compareTimes(
 interface Comparison {
   readonly detail: ChargeDetail
   readonly signed: Times
-  /** For each stated time, how much longer it makes the session than the signed time does, in ms. */
+  /**
+   * For each stated time, how much longer the session is according to that time than according to the signed one, in
+   * ms. It is negative if the session is shorter.
+   */
   readonly longer: Times
   /**
    * Whether the meter's clock has the OCMF status `R` (relative): its durations are reliable, but its time of day is

@@ -38,8 +38,8 @@ export interface KeyEnergy {
 const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
 
 /**
- * Returns the signed energy for each key that has charges matching the bill line. If no key has, it returns the first
- * key's result, whose findings explain the mismatch.
+ * Returns the signed energy for each key that has charges matching the bill line. If there is no such key, it returns
+ * the first key's result, whose findings explain the mismatch.
  * @param scope `detail` if the records come from one charge detail record
  */
 export function energiesIn(

@@ -85,7 +85,7 @@ function checkSubtractsSignature(transform: XmlElement): void {
     throw new Unsupported('an XPath filter that does more than subtract the signature')
 }
 
-/** Returns the element with an id, unless there is none or more than one. */
+/** Returns the element with the given id, or `undefined` if there is none or more than one. */
 export function elementWithId({ root }: XmlDocument, id: string): XmlElement | undefined {
   const hasId = ['Id', 'ID', 'id', 'xml:id'].map((name) => `@${name}='${id}'`).join(' or ')
   const [found, ...others] = select(root, `descendant-or-self::*[${hasId}]`, DS)

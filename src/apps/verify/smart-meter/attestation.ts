@@ -31,8 +31,8 @@ export interface Proofs {
 }
 
 /**
- * Judges each key at the times of the readings that it signed. Returns `null` unless the proofs contain all the keys
- * for one instrument.
+ * Judges each key at the times of the readings that it signed. Returns `null` unless every key is in one of the proofs,
+ * and all keys belong to the same instrument.
  * @param readings sorted by time
  * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`
  */

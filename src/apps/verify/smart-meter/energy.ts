@@ -49,7 +49,8 @@ export const shown = ({ timeMs, kWh }: StatedReading): { timeMs: number; kWh: st
 })
 
 /**
- * Returns the energy, which holds only if the caller verifies the `used` readings.
+ * Returns the energy in a period. The result can be trusted only after the caller has verified the signatures of the
+ * readings in `used`.
  * @param readings sorted by time
  * @param isMerged the readings come from several exports, which must also agree outside the period
  */

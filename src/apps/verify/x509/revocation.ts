@@ -19,7 +19,7 @@ export interface Times {
   readonly nowMs: number
   /**
    * For time stamps only: the stated time plus its accuracy. The stamp stays valid if its certificate is retired after
-   * this time, that is, revoked for a reason that casts no doubt on the key.
+   * this time. Retired means revoked for a reason that casts no doubt on the key.
    */
   readonly stampedMs?: number | undefined
 }
@@ -65,9 +65,9 @@ function listFlawOf(list: RevocationList, issuers: Chain): string | undefined {
 }
 
 /**
- * Returns a phrase stating since when the certificate has been revoked or on hold, or `undefined` if it is neither.
- * Only a hold can end: through a newer complete list that omits it, through `removeFromCRL`, or through a retirement
- * that leaves the time stamp valid.
+ * Returns a phrase stating since when the certificate has been revoked or on hold, or `undefined` if it is neither. A
+ * revocation is permanent. A hold ends if a newer complete list omits the certificate, or if a newer list marks it as
+ * `removeFromCRL` or as retired after the time stamp was made.
  */
 function revokedOf(
   { serial }: Profile,
