@@ -21,8 +21,8 @@ const PAUSE_MS = 1_000
 const YEAR_MS = 365 * 24 * 3_600_000
 
 /**
- * The fraction of the declared volume that the cheating dispenser withholds, followed by the standard deviations of the
- * sensor error per vehicle and per refuel.
+ * The next three constants are fractions. `SHORTAGE` is the share of the declared volume that the cheating dispenser
+ * withholds. The other two are the standard deviations of the sensor error, per vehicle and per refuel.
  */
 const SHORTAGE = 0.08
 const VEHICLE_DEVIATION = 0.03

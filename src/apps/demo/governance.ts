@@ -6,11 +6,13 @@ const WEEK_MS = 7 * 24 * 3_600_000
 const ANALYSIS_MS = 5_000
 
 /**
- * The organizations approve two proposals with the roles and settings that the other scenes need. A third stays open.
+ * The demo scene for governance. The organizations approve two proposals with the roles and settings that the other
+ * scenes need. A third proposal stays open.
  */
 export const governanceScene: Scene = {
   name: 'governance',
-  // Use a parameter as the marker rather than a proposal, because `etalon up` also creates proposals to deploy code.
+  // The scene is skipped if the network already has this key. It is a setting's key rather than a proposal's, because
+  // `etalon up` also creates proposals to deploy code.
   mark: 'governance/parameters/fuel',
   async play(stage) {
     const voters = await votersOf(stage)
@@ -25,7 +27,8 @@ export const governanceScene: Scene = {
     const open = await propose(stage, 'The notified body may watch the market', [
       { kind: 'roles', organization: 'notified', roles: ['notified-body', 'laboratory', 'enroller', 'surveillance'] },
     ])
-    // The proposal should stay open, so cast no votes in a small network, where these two could decide it.
+    // The proposal should stay open. With fewer than four voters, skip the two votes below, because they could decide
+    // it.
     const [first, second, ...others] = voters
     if (first === undefined || second === undefined || others.length < 2) return
     await stage.submit(first, 'governance', 'vote', { proposal: open, approve: true })

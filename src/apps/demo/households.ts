@@ -25,7 +25,7 @@ const PROFILE = [120, 110, 420, 260, 340, 480, 760, 380]
 interface Household {
   readonly meter: Meter
   readonly serial: string
-  /** The time of the reading with counter 0. The `counter` field below belongs to the most recent reading. */
+  /** The time of the reading with counter 0. `counter` and `wattHours` describe the most recent reading. */
   readonly startMs: number
   counter: number
   wattHours: number
@@ -47,8 +47,8 @@ export async function households(stage: Stage, series: string): Promise<readonly
 }
 
 /**
- * Delivers the readings that are due. A later run recomputes the same readings, but sends only those from the last
- * `DAYS + 2` days.
+ * Sends the gateway the readings that have become due since the last call. After a restart of the demo, the earlier
+ * readings are recomputed, but only those from the last `DAYS + 2` days are sent.
  */
 export async function deliver(gateway: string, all: readonly Household[]): Promise<void> {
   const nowMs = Date.now()

@@ -40,7 +40,8 @@ const REPAIRED = {
 const RAW_DATA_FILE = 'brake-test.json'
 
 /**
- * A brake tester whose first software version wrongly passes a car with weak brakes. The corrected version fails it.
+ * The demo scene for measuring programs. A brake tester's first software version wrongly passes a car with weak brakes,
+ * and the corrected version fails that car.
  */
 export const measuringScene: Scene = {
   name: 'measuring',

@@ -7,8 +7,8 @@ import { type Meter, makeMeter } from './meter.js'
 import type { Stage } from './stage.js'
 
 /**
- * A household downloads one day of readings from its German smart meter gateway. Only the gateway's key is on the
- * ledger.
+ * Name of the demo file with one day of readings, as a household would download it from its German smart meter gateway.
+ * Only the gateway's key is on the ledger.
  */
 
 export const SMART_METER_FILE = 'smart-meter.xml'

@@ -44,7 +44,7 @@ export class DemoWorld {
   /** Receipt of the newest reading. */
   lastReceipt: VerifiedReceipt | undefined
 
-  /** @param added extra scenes, passed in because they depend on higher layers that this one may not import */
+  /** @param added extra scenes, passed in because they depend on higher layers, which this module may not import */
   constructor(cluster: LocalCluster, say: (problem: string) => void, added: readonly Scene[] = []) {
     // The first scene grants roles that the others need.
     this.#scenes = [governanceScene, ...added, ...SCENES]

@@ -120,9 +120,9 @@ async function checkByDays(bill: Bill, others: Others, checker: Checker): Promis
   )
   if (rival !== undefined) return undecided(checked, billedTwice(rival))
   if (checked.result !== 'differs') return checked
-  // The row gives only dates, so its charge was inferred from those and from the other rows, never from its amount.
-  // That inference may be wrong. If the amount may match another charge on those dates, report `undecided` instead of
-  // `differs`.
+  // The row gives only dates, so its charge was inferred from those dates and from the other rows, never from the
+  // billed amount. That inference may be wrong. If the amount may match another charge on those dates, report
+  // `undecided` instead of `differs`.
   if (touching.some((it) => it !== fitting[0] && mayHaveAmount(it, bill))) {
     return undecided(checked, {
       sentence: 'The row has only dates, and its amount may be that of another session on them. Add the times of day.',

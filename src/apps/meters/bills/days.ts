@@ -33,18 +33,19 @@ export interface DayFit {
   /** The charges that began or ended on the row's days, and that match its card, outlet and meter. */
   readonly touching: readonly SeriesCharge[]
   /**
-   * The charges in `touching` that fit a dating convention that the table may use, or all of them if no convention
-   * explains the table.
+   * The charges in `touching` that fit at least one dating convention that is consistent with the table's rows. If no
+   * convention is consistent with them, this is all of `touching`.
    */
   readonly fitting: readonly SeriesCharge[]
   /**
-   * The line number of another row that bills the same register, and whose only fitting charge is `fitting[0]`, if any.
+   * The line number of another row that also bills the charge `fitting[0]`, or `undefined` if there is none. A row
+   * counts only if it bills the same register and no other charge fits it.
    */
   readonly rival: number | undefined
 }
 
 export async function fitByDays(bill: Bill, others: Others, checker: Checker): Promise<DayFit> {
-  // Each search fetches one day more than its margin, to see both ends of the outermost charges.
+  // Fetch the records for one more day than `marginMs` on each side, to see both ends of the outermost charges.
   const fitWithin = async (marginMs: number): Promise<DayFit> => {
     const near = others.filter(
       ([, it]) => it.isOfDays && it.toMs > bill.fromMs - marginMs && it.fromMs < bill.toMs + marginMs,

@@ -73,8 +73,8 @@ export function event(
 export const refusal = (code: string, reason: string): Refusal => ({ code, reason })
 
 /**
- * An endorsement is the authority's own statement, so `attest` and `since` are read only from columns that `--column`
- * maps. A manufacturer's list cannot set them by itself.
+ * An endorsement is the authority's own statement, so `attest` and `since` are read from a column only if `--column`
+ * maps it explicitly. This keeps a manufacturer's list from setting them through its column titles.
  */
 const endorse = event(
   { method: 'endorse', done: 'endorsed', fields: { found: KEY_FIELDS, named: ['attest', 'since'] }, needs: [] },
@@ -124,7 +124,8 @@ const resume = event(
   ({ args, record: { history, instrument, keys } }) => {
     const { key = null } = args
     if (isSuspended(history, key)) return { send: args }
-    // The row does not count as done while a different suspension, of a key or of the whole instrument, still applies.
+    // The suspension that the row names is not in effect. Refuse the row, instead of reporting it as done, if the row
+    // names a key but the whole instrument is suspended, or the other way round.
     const other = (key === null ? keys.map(({ number }) => number) : [null]).find((it) => isSuspended(history, it))
     if (other === undefined) return 'already'
     const what = other === null ? `${instrument} as a whole` : `key ${other} of ${instrument}`

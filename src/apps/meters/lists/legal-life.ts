@@ -16,8 +16,8 @@ const ownProposal = (record: InstrumentRecord, organization: string): Refusal | 
     : undefined
 
 /**
- * The verification period is the authority's own statement, so `since` and `until` are read only from columns that
- * `--column` maps. A manufacturer's list cannot set them by itself.
+ * The verification period is the authority's own statement, so `since` and `until` are read from a column only if
+ * `--column` maps it explicitly. This keeps a manufacturer's list from setting them through its column titles.
  */
 const setVerification = event(
   {
