@@ -19,21 +19,21 @@ function install(one: OneReplica, from: number, to: number) {
   return one.step({ kind: 'adopted', blocks, certificate: markVerified(certificate), kept: true })
 }
 
-it('a lagging replica repeats its block request as soon as a peer has responded or blocks have been adopted', () => {
+it('a lagging replica requests blocks again as soon as it receives a response or adopts blocks', () => {
   const one = new OneReplica(2)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([{ from: 1, to: 200 }])
   expect(blocksAsked(one.step({ kind: 'sent-blocks' }))).toEqual([{ from: 1, to: 200 }])
   expect(blocksAsked(install(one, 1, 8))).toEqual([{ from: 9, to: 200 }])
 })
 
-it('a replica that is keeping up does not download blocks that only f peers report', () => {
+it('a replica that is keeping up downloads blocks only once f + 1 peers report having them', () => {
   const one = new OneReplica(2)
   one.decide(1)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([])
   expect(blocksAsked(one.hear(3, { final: 200 }))).toEqual([{ from: 2, to: 200 }])
 })
 
-it("a replica waits for a known proposal's batches before it downloads the block", () => {
+it("a replica briefly waits for a proposal's missing batches before downloading the whole block", () => {
   const one = new OneReplica(2)
   one.decide(1)
   one.propose(2)
@@ -42,7 +42,7 @@ it("a replica waits for a known proposal's batches before it downloads the block
   expect(blocksAsked(one.wait(1_000))).toContainEqual({ from: 2, to: 12 })
 })
 
-it('a replica does not ask peers outside the view while f + 1 members offer the blocks', () => {
+it('a replica downloads blocks only from members of the view as long as f + 1 members offer them', () => {
   const one = new OneReplica(2)
   for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { final: 200 })
   const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)

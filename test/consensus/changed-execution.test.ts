@@ -83,7 +83,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(sent(one.wait(1_000), 'accept')).toEqual([])
   })
 
-  it('does not blame the leader for the height whose header changed, and sends no ACCEPT above that height', () => {
+  it('sends no ACCEPT above the affected height, and does not request a leader change', () => {
     const one = changed()
     one.giveBatch(2)
     const effects = [...one.propose(2, one.value(2), 3), ...one.writes(2, one.value(2), 3), ...one.wait(10_000)]
@@ -134,7 +134,7 @@ describe('D3: if execution changes across a graceful restart, a replica', () => 
     return one
   }
 
-  it('is barred from voting in the regency in which it sent ACCEPT, and requests the next regency', () => {
+  it('is barred from voting in its current regency, and requests the next one', () => {
     const one = restarted()
     expect(one.core.status()).toMatchObject({ silent: 'barred', silentUntil: 0, changedExecution: { height: 1 } })
     expect(sent(one.wait(100), 'stop')).toMatchObject([{ regency: 2, reason: 'barred' }])
@@ -149,7 +149,7 @@ describe('D3: if execution changes across a graceful restart, a replica', () => 
     expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it("immediately joins a barred peer's leader change request while headers differ, even if a quorum is voting", () => {
+  it("joins a barred peer's leader change request at once while the replicas disagree on a header", () => {
     const one = new OneReplica(2)
     one.prepare(1)
     support(one, 2, NEW, 1)

@@ -103,7 +103,7 @@ describe('L4: the finish clock', () => {
     isAbout(one.waitFor('stop', 10_000), 8 * 300 + 4 * 400)
   })
 
-  it('also runs while a SYNC is missing', () => {
+  it('also runs while the replica waits for a SYNC', () => {
     const one = new OneReplica(2)
     one.stops(one.others, 3)
     isAbout(one.waitFor('stop', 5_000), finishMs)
@@ -138,7 +138,7 @@ describe('L4: timeouts', () => {
     expect([11, 12].map(waitIn)).toEqual([16, 2])
   })
 
-  it('exclude the proposal cost while waiting for a SYNC, so that a stalling leader causes little delay', () => {
+  it('do not include the time allowance for a proposal while the replica waits for a SYNC', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 2_000 })
     one.stops(one.others, 3)

@@ -13,7 +13,7 @@ const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
 describe('the cost of deployed code', () => {
-  it("limits a leader's proposal, while voters check only the agreed cost, not the expected cost (N1)", () => {
+  it("limits a leader's proposal by an estimate, which voters do not enforce (N1)", () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)
     leader.take(testBatch(0, 1), 1, { expectedCost: 2_500 })

@@ -33,7 +33,7 @@ describe('D2: a replica', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('logs nothing while idle that would bar it from voting after a restart', () => {
+  it('is not barred from voting after a crash if it was idle before the crash', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -113,7 +113,7 @@ describe('D3: after a crash, a replica', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')).toHaveLength(1)
   })
 
-  it('votes again in the same regency only after two windows of further blocks, even if peers report a lower height', () => {
+  it('resumes voting in the same regency only after two more windows of blocks, even if its peers lag', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()
@@ -147,7 +147,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(one.propose(2, one.value(1, 1)), 'write')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('keeps a leader from proposing a height twice, and lets it continue once it has refetched its old proposal', () => {
+  it('makes the restarted leader refetch its last proposal instead of proposing that height again', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.stopAndRestart()
@@ -192,7 +192,7 @@ describe('D4: a graceful shutdown', () => {
     expect(one.core.status().silent).toBe('barred')
   })
 
-  it('leaves a clean-shutdown record that is kept as long as the restarted replica does not vote', () => {
+  it('leaves a clean-shutdown record that stays valid until the restarted replica votes', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -225,7 +225,7 @@ describe('D4: a graceful shutdown', () => {
     for (const accept of again) expect(accept).toEqual(before)
   })
 
-  it('does not let the replica repeat its ACCEPT if execution gives a different header, and bars it in that regency (D3)', () => {
+  it('leaves the restarted replica barred, with no ACCEPT, if re-execution gives a different header (D3)', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.stopAndRestart()
@@ -240,7 +240,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2, reason: 'barred' })
   })
 
-  it('does not let the replica resend its STOPDATA for a regency in which it has sent ACCEPT (R4)', () => {
+  it('does not let the restarted replica resend a STOPDATA once it has sent ACCEPT in that regency (R4)', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2]) one.prepare(height)
     const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))

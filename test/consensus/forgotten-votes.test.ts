@@ -34,7 +34,7 @@ describe('D4: after a graceful restart, a barred replica', () => {
   it.each([
     ['it knows only from a certificate', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
-  ])('still does not vote if the block that lifts the bar is one that %s', (_, pass) => {
+  ])('stays barred if the block that would lift the bar is one that %s', (_, pass) => {
     const one = barred()
     pass(one)
     one.stopAndRestart(0)

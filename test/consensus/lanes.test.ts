@@ -62,7 +62,7 @@ describe('L1: lane numbering:', () => {
     expect(named(one.giveBatch(2)).flat()).toEqual([digest(2)])
   })
 
-  it('a leader that lacks an earlier block does not propose a batch that the block might contain', () => {
+  it('a leader that is missing a final block holds back batches that may already be in that block', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     const base = { height: 1, regency: 1, digest: leader.value(1, 3).digest, header: digestOf('block 1') }
@@ -173,7 +173,7 @@ describe('L3: a follower', () => {
     expect(stopsAfterServing(1)).toMatchObject([{ regency: 2 }])
   })
 
-  it('requests a leader change if a lane is skipped for a third of the dedup window, even if proposals are rare', () => {
+  it('requests a leader change once the leader has skipped a lane for a third of the deduplication window', () => {
     const one = new OneReplica(2, { dedupWindowMs: 9_000 })
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -189,7 +189,7 @@ describe('L3: a follower', () => {
     expect(stopped).toBe(6)
   })
 
-  it('does not count heights bound by the SYNC as proposals that skipped a lane', () => {
+  it('does not blame a new leader for skipping a lane at heights that the SYNC has bound', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 4; height++) one.prepare(height)
     const locks = [1, 2, 3, 4].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -267,7 +267,7 @@ describe('L3: a replica', () => {
     expect(asked).toEqual([1, 2, 3, 5, 8, 13, 23, 33])
   })
 
-  it('requests a leader change if the leader does not acknowledge a batch within T_finish plus a status period', () => {
+  it('requests a leader change if the leader does not acknowledge a batch in time', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     let waitedMs = 0

@@ -53,7 +53,7 @@ describe('L10: a relay', () => {
     expect(deliver()).toEqual([])
   })
 
-  it('forwards from only one source per peer, however many are requested, and stops when the peer disconnects', () => {
+  it("serves each peer with at most one member's messages, and stops when that peer disconnects", () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2], [3, 2]))
     expect(all(one.writes(1), 'relay')).toHaveLength(1)
@@ -93,7 +93,7 @@ describe('L6: to limit duplicate messages,', () => {
   const replicas = (ids) => ids.map((id) => new OneReplica(id, {}, 7))
   const senders = (ones, kind, act) => ones.filter((one) => all(act(one), kind).length > 0).length
 
-  it('only one member sends the leader a missing batch at first, and more join in only until the leader has it', () => {
+  it('one member sends the leader a missing batch, and others join in gradually until the batch arrives', () => {
     const ones = replicas([2, 3, 4, 5, 6])
     for (const one of ones) {
       one.giveBatch(1)
@@ -114,7 +114,7 @@ describe('L6: to limit duplicate messages,', () => {
     expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
   })
 
-  it("only the new leader forwards a regency's STOPs to peers whose links are all intact (R3)", () => {
+  it("a peer with no broken links receives a regency's STOPs only from the new leader (R3)", () => {
     const targets = replicas([2, 3]).map((one) => {
       hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
       return all(one.stops(one.others, 2), 'send-installation')[0].to

@@ -50,7 +50,7 @@ describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
     expect(one.core.status().silentUntil).toBe(3 + 2 * WINDOW)
   })
 
-  it('discards the highest response if more than a quorum responded, because that response may be false', () => {
+  it('discards the highest claim as possibly false if more than a quorum of peers responded', () => {
     const one = lost({}, [{ kind: 'lost' }], 7)
     for (const id of one.others) one.hear(id, { requested: id === 0 ? 1_000_000 : 1 })
     expect(one.log.at(-1)).toMatchObject({ kind: 'lost', bounds: { regency: 1 } })
@@ -73,7 +73,7 @@ describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
   })
 
-  it('reads them from its log if it had already determined them before a restart', () => {
+  it('reuses the bounds that it logged before a restart', () => {
     const one = told([1, 3, 1])
     expect(one.log).toEqual([{ kind: 'lost' }, { kind: 'lost', bounds: { view: 0, height: 0, regency: 3 } }])
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests a regency change only once it has passed its height bound and is held back by its regency bound', () => {
+  it('requests a leader change once a low regency is its only remaining reason to abstain', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])
@@ -115,7 +115,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(one.wait(1_000), 'stop')).toContainEqual(expect.objectContaining({ regency: 2, reason: 'barred' }))
   })
 
-  it('is granted a regency change at most once a minute', () => {
+  it("gets its peers' support for a leader change at most once a minute", () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -131,7 +131,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(ask()).toBeGreaterThan(0)
   })
 
-  it('is not granted a regency change unless its status shows a lost disk and a height past its bound', () => {
+  it('gets no support for a leader change unless its status shows that it lost a disk and has caught up', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -164,7 +164,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(cluster.run(30_000, () => cluster.node(2).core.status().silent === undefined)).toBe(true)
   })
 
-  it('abstains again if a crash loses the in-memory block that had put it past its voting bounds', () => {
+  it('abstains again if it crashes before writing the block that ended its abstention', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW)
     one.decide(9)
@@ -185,7 +185,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
   })
 
-  it('sends a STOPDATA only once it is past its regency bound and its ledger is past its height bound', () => {
+  it('sends a STOPDATA only once both the regency and its written height exceed its voting bounds', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(sent(one.stops(one.others, 3), 'stop-data')).toEqual([])
@@ -196,7 +196,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(memory.stops(memory.others, 3), 'stop-data')).toEqual([])
   })
 
-  it('reports having requested the regency after its bound, because its STOPs from before the loss still count', () => {
+  it('assumes that it requested the next regency before the loss, and reports that in its status', () => {
     const one = told([1, 3, 1])
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })

@@ -214,7 +214,7 @@ describe('T1: a replica raises no alarm when it is shown', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('votes that were in the log at startup, even after the replica has caught up past them', () => {
+  it('its own logged votes for blocks that it has since fetched from peers', () => {
     const one = freed()
     const said = acceptAt(one, 1)
     one.restart()
@@ -271,7 +271,7 @@ describe('T5: a second process with the same key', () => {
     expect(one.core.status()).toMatchObject({ silent: 'twin', silentUntil: 0 })
   })
 
-  it('makes the replica send no consensus messages until it restarts, and write no clean-shutdown record', () => {
+  it('silences the replica until it restarts, and prevents a clean-shutdown record', () => {
     const one = freed()
     one.step({ kind: 'twin' })
     expect(silent(one)).toBe('twin')

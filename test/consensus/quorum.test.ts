@@ -10,7 +10,7 @@ describe('for 1 to 100 replicas, quorums', () => {
     for (const { n, f } of all) expect(3 * f + 1 <= n && n <= 3 * f + 3).toBe(true)
   })
 
-  it('intersect pairwise in a correct replica', () => {
+  it('always have a correct replica in common with each other', () => {
     for (const { n, f, votes } of all) expect(2 * votes - n).toBeGreaterThanOrEqual(f + 1)
   })
 
@@ -22,7 +22,7 @@ describe('for 1 to 100 replicas, quorums', () => {
     for (const { n, f, votes } of all) expect(n - f).toBeGreaterThanOrEqual(votes)
   })
 
-  it('intersect every set of STOPDATA senders in a correct replica', () => {
+  it("always have a correct replica in common with the senders of a SYNC's STOPDATA messages", () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 

@@ -4,7 +4,7 @@ import { OneReplica } from './specification/one-replica.js'
 /** Replica 2 of four. Replica 1 leads regency 1. */
 
 describe('F1: the read index', () => {
-  it('covers what the replica has accepted, but not what it has only executed', () => {
+  it('includes heights for which the replica has sent ACCEPT, but not heights that it has only executed', () => {
     const one = new OneReplica(2)
     one.decide(1)
     expect(one.core.readIndex()).toBe(1)
@@ -14,7 +14,7 @@ describe('F1: the read index', () => {
     expect([one.core.status().executed, one.core.readIndex()]).toEqual([3, 2])
   })
 
-  it('survives a crash that loses a final block that was not yet written', () => {
+  it('does not decrease if a crash loses a final but unwritten block', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.restart(0)

@@ -103,7 +103,7 @@ describe('R2: leader change requests', () => {
   const isJoined = (effects: readonly Effect[], regency = 2) =>
     sent(effects, 'stop').some((stop) => stop.regency === regency)
 
-  it('make a replica send its own STOP once f + 1 peers have sent them, and not before', () => {
+  it('make a replica send its own STOP only once they come from f + 1 distinct peers', () => {
     const one = new OneReplica(SELF)
     expect(isJoined([...one.stop(0, 2), ...one.stop(0, 2), ...one.wait(100)])).toBe(false)
     expect(isJoined(one.stop(3, 2))).toBe(true)
@@ -152,7 +152,7 @@ describe('R2: leader change requests', () => {
     expect(sent(one.wait(500), 'stop')).toEqual([])
   })
 
-  it('are withdrawn by a replica that only joined them, as soon as the original senders withdraw theirs', () => {
+  it('are withdrawn by a supporting replica as soon as the original senders withdraw theirs', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stops([0, 3], 2))).toBe(true)
     expect(sent([...one.stops([0, 3], 0), ...one.wait(50)], 'stop')).toMatchObject([{ regency: 0 }])
@@ -165,7 +165,7 @@ describe('R2: leader change requests', () => {
     expect(wishing().core.status().regency).toBe(1)
   })
 
-  it('also count for all lower regencies, so requests for three different regencies install the lowest', () => {
+  it('also count for lower regencies, so requests for regencies 2, 3 and 4 install regency 2', () => {
     const one = new OneReplica(SELF)
     one.stop(0, 4)
     one.stop(1, 3)
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast by the replica that finds it, which keeps voting until the leader is replaced', () => {
+  it('is broadcast by its finder, which still votes in the current regency', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]

@@ -27,7 +27,7 @@ describe('after a leader change, value selection', () => {
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
   })
 
-  it('binds the locked heights from all reports up to the first gap, and none above the gap (R7)', () => {
+  it('binds consecutive locked heights, and stops at the first height without a lock (R7)', () => {
     const choice = choose([
       say({ locks: [lock(1, 1), lock(4, 4)] }),
       say({ locks: [lock(2, 3)] }),

@@ -63,7 +63,7 @@ describe('L6: retransmission', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('skips a WRITE that is outside the window after a graceful restart, until the window advances (N2)', () => {
+  it('holds back a WRITE that a graceful restart left outside the window, until the window advances (N2)', () => {
     const one = new OneReplica(2)
     const top = 1 + one.options.window
     one.decide(1)

@@ -105,7 +105,7 @@ describe('R5: data availability:', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('a replica reports an accepted lock even if it later saw a newer lock whose data it lacks', () => {
+  it('a replica falls back to its older accepted lock if it lacks the data for a newer one', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, NONE)
@@ -139,7 +139,7 @@ describe('R5: data availability:', () => {
 })
 
 describe('R6: SYNC', () => {
-  it('contains n - f STOPDATA messages, and one certificate each for the base and every height above it', () => {
+  it('contains n - f STOPDATA messages, and one certificate per height from the base upwards', () => {
     const leader = gathering((one) => {
       for (const height of [1, 2, 3]) one.giveBatch(height)
       for (const height of [1, 2, 3]) one.propose(height)

@@ -81,7 +81,7 @@ describe('N2: the window', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
-  it('advances for ACCEPTs only once a block is written to the ledger', () => {
+  it('lets a replica send ACCEPT for a further height only once a block is written to the ledger', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
@@ -262,7 +262,7 @@ describe('L1: a proposal', () => {
     expect(sent(one.propose(3, one.valueOf([])), 'write')).toHaveLength(1)
   })
 
-  it('is accepted despite a gap in a lane if an earlier, unseen proposal may contain the missing batch', () => {
+  it('may skip a batch in a lane if the replica has not yet seen the previous proposal', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(2)
     expect(sent(one.propose(2, one.value(2)), 'write')).toHaveLength(1)

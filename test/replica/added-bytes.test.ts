@@ -11,7 +11,7 @@ const batchOf = (lane, ...transactions) => ({
   bytes: new Uint8Array(transactions.reduce((sum, { bytes }) => sum + bytes.length, 10)),
 })
 
-it('a caller is charged for its own transactions, and a replica is charged for duplicates and for transactions that it forged', () => {
+it("ledger space is charged to the caller, but duplicates and forgeries are charged to the batch's author", () => {
   const [own, repeated, forged, last] = [100, 100, 5_000, 7].map((length) => sized('victim', length))
   const executed = {
     transactions: [own, forged, last],

@@ -46,7 +46,7 @@ describe("a replica's admission queue", () => {
     for (const { queue } of replicas) expect(queue.capacity).toBeCloseTo(2_500, -2)
   })
 
-  it('keeps more than an equal share while the other replicas have no clients', () => {
+  it("grows beyond an equal share of the network's capacity while other replicas have no clients", () => {
     for (let period = 0; period < 20; period++) {
       nowMs += 500
       admission.finished(8_000, 2_000)

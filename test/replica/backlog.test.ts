@@ -13,7 +13,7 @@ describe('a fair queue', () => {
     ])
   })
 
-  it('limits a connection to a third and a client to half of the queue, and frees dequeued space', () => {
+  it('gives one connection at most a third of its space and one client at most half, and reuses freed space', () => {
     const queue = new FairQueue(900)
     const fill = (client, connection) =>
       Array.from({ length: 1_000 }).filter(() => queue.push(client, connection, 0, 1)).length

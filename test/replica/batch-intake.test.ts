@@ -109,7 +109,7 @@ describe('P2: the batch intake', () => {
     expect(batches.filter(({ digest }) => one.isUnderWay(digest))).toHaveLength(64)
   })
 
-  it("starts verifying an author's batch immediately, even while another author floods it", async () => {
+  it("starts verifying an author's batch immediately, even during a flood from another author", async () => {
     const { begun, give } = intake()
     for (let number = 1; number <= 12; number++) void give(full(FLOOD, number))
     expect(begun.map(({ lane }) => lane)).toEqual([FLOOD, FLOOD])
@@ -118,7 +118,7 @@ describe('P2: the batch intake', () => {
   })
 
   it.each([0, 3, 6])(
-    'starts verifying a batch in lane %i after at most as many further batches as there are flooded lanes',
+    'makes a batch in lane %i wait for at most as many batches as there are flooded lanes',
     async (lane) => {
       const { begun, give, end } = intake()
       const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
@@ -209,13 +209,13 @@ describe('P2: batches with costly signatures', () => {
     return { ...batch, transactions: batch.transactions.map((it) => ({ ...it, authentication })) }
   }
 
-  it('are verified once each, in order, up to the first gap, even if the core has no batch from their lane yet', () => {
+  it('are verified once each and in order, from the start of a new lane up to its first gap', () => {
     const { begun, give } = intake()
     for (const number of [1, 2, 1, 3, 5, 6]) void give(signed(number))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3])
   })
 
-  it('are skipped after a gap in the lane, unless a proposal references them, another peer forwards them, or they are cheap', () => {
+  it('are skipped after a gap in their lane, unless a proposal references them or another peer forwards them', () => {
     const { begun, give, named } = intake()
     named.add(signed(3).digest)
     for (const number of [2, 3]) void give(signed(number))
@@ -224,7 +224,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
   })
 
-  it('are no longer skipped once the core has all batches before the first skipped one', () => {
+  it('are no longer skipped once the gap in their lane is filled', () => {
     const { begun, give, held } = intake()
     for (const number of [5, 6]) void give(signed(number))
     Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })

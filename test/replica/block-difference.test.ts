@@ -44,7 +44,7 @@ describe('the block difference report', () => {
     })
   })
 
-  it('names no key if a list is truncated before the difference, or if the peer no longer has the changes', () => {
+  it('names no state key if the compared changes are truncated or the peer no longer has them', () => {
     const many = Array.from({ length: COMPARED_ITEMS_MAX }, (_, i) => change(`a${String(i).padStart(5, '0')}`, '1'))
     const peer = block({ stateRoot: ROOT }, [...many, change('b', '1')])
     expect(compare(block({}, [...many, change('c', '1')]), peer)).toEqual({ field: 'stateRoot' })

@@ -167,7 +167,7 @@ describe('T6: downloading blocks', () => {
     expect(test.run()).toBeLessThan(10_000)
   })
 
-  it('discards blocks that a peer sends ahead without being asked for them', () => {
+  it('discards later blocks that a peer sends unrequested', () => {
     const test = new Downloading([GOOD], 8)
     test.step()
     for (const peer of [0, 3]) test.download.onReply(peer, recordsOf(5, 8), 1_000)

@@ -164,7 +164,7 @@ const tip = () => ledger.tip().header.height
 const since = (mark: number) => told.slice(mark)
 
 describe('speculative blocks', () => {
-  it('are rolled back if a lower height gets a different value, and kept if it gets the same one', async () => {
+  it('are rolled back if the value at a lower height changes, and kept if that value is only repeated', async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     await run(1, [a, b, c])
     expect(counters.get('blocks-executed')).toBe(3)
@@ -294,7 +294,7 @@ describe('final blocks whose write is deferred', () => {
 })
 
 describe('the chain', () => {
-  it("replaces speculative blocks with a peer's final blocks if their values differ, and keeps them otherwise", async () => {
+  it("replaces speculative blocks that differ from a peer's final blocks, and keeps those that match", async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks([a, b, c])
     await run(1, [a, valueAt(9), c])

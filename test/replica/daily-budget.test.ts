@@ -49,7 +49,7 @@ it('the daily budget imposes no limit if dailyBytesMax is 0', () => {
   expect([accepts(call('logbook.append')), budget.status(NOON), warn.mock.calls]).toEqual([true, undefined, []])
 })
 
-it('the daily budget does not double-count a block that is re-executed after a restart, or a skipped transaction that is replayed', () => {
+it('the daily budget does not double-count blocks or skipped transactions that are replayed after a restart', () => {
   const count = new DayCount()
   budgetOf(500, { count })
   const { budget, add } = budgetOf(500, { count: new DayCount(count.saved()) })
@@ -71,7 +71,7 @@ it("the daily budget exempts votes, key changes, revocations, expiry proofs and 
   expect(new Set(methods.filter((name) => isExempt(call(name)))).size).toBe(21)
 })
 
-it('the daily budget gives an exempt method its own daily limit, which does not block other methods or admins', () => {
+it('the daily budget limits each exempt method separately, so a flood of one blocks neither others nor admins', () => {
   const { accepts, add } = budgetOf(1_000)
   const flood = call('identity.retire', { length: 1024 * 1024 })
   expect(Array.from({ length: 5 }, () => accepts(flood))).toEqual([true, true, true, true, false])
@@ -80,7 +80,7 @@ it('the daily budget gives an exempt method its own daily limit, which does not 
   expect(accepts(flood, MIDNIGHT)).toBe(true)
 })
 
-it('the daily budget stops a burst at intake, does not charge other organizations for copied or forged transactions, and can be lifted by a vote', async () => {
+it('the daily budget refuses only the organization that exceeded it, until a vote lifts the limit', async () => {
   await avoidMidnight()
   const network = new InProcessNetwork(4, PATIENT)
   Object.assign(network.genesis, { contracts: foundingVersions() })

@@ -9,7 +9,7 @@ import { SimDisk } from '../../src/sim/adapters/disk.js'
 import { SimProcess } from '../../src/sim/process.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
 
-it('D2: a record logged just before a new core starts survives a power cut', async () => {
+it('D2: a record that is logged just before the consensus core is replaced survives a power cut', async () => {
   const scheduler = new Scheduler()
   const disk = new SimDisk(new Random(1))
   const process = new SimProcess(
@@ -44,7 +44,7 @@ it('D2: a record logged just before a new core starts survives a power cut', asy
 it.each([
   [WAL_BYTES_MAX - 1, 0],
   [WAL_BYTES_MAX, 1],
-])('D5: a log that starts at %i bytes is compacted %i times after the first sync', async (start, expected) => {
+])('D5: a write-ahead log of %i bytes is compacted %i times after the first sync', async (start, expected) => {
   let [size, rewrites] = [start, 0]
   const failures: unknown[] = []
   const wal = {

@@ -19,7 +19,7 @@ const genesis = testGenesis(4)
 const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
 
 it.each(['staged', 'written'])(
-  'N4: a transaction in a %s block is still a duplicate after blocks with future timestamps are rolled back',
+  'N4: rolling back future-dated blocks does not let a transaction from a %s block execute again',
   async (stage) => {
     const ledger = await openWith({ database: memoryDatabase() })
     const store = new BatchStore(context)

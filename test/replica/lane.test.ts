@@ -58,7 +58,7 @@ it("an author continues above its lane's head if the start counter was lost", ()
   expect(second.incarnation).toBeGreaterThan(first.incarnation)
 })
 
-it('an author starts a new incarnation if it learns during catch-up that an earlier process used the current one', () => {
+it('an author starts a new incarnation if catch-up shows that an earlier process already used its number', () => {
   const NOTHING = { incarnation: 0, number: 0 }
   // Both lives are the first start by their own count: the second one has only the key file.
   const earlier = live(1, NOTHING)

@@ -47,7 +47,7 @@ describe('T4: the state of the network', () => {
     expect(networkView(view, SELF, old, NOW_MS)).toMatchObject({ voting: 1, quorum: 'forming' })
   })
 
-  it('does not count a member whose key is used by two processes, whatever they report', () => {
+  it('does not count a member as voting while two processes use its key', () => {
     const seen = networkView(view, SELF, { ...heard(status(), status(), status('lost')), twins: [2] }, NOW_MS)
     expect(seen).toMatchObject({ voting: 2, quorum: 'forming' })
     expect(seen.advice).toContain('abstaining: maker (twin), utility (lost).')

@@ -93,7 +93,7 @@ describe('L8: the call queue', () => {
     expect([queued.place.withdraw(), network.get(0).replica.status().queued]).toEqual([true, undefined])
   })
 
-  it('responds to every call when the replica stops, and lets only calls that were not admitted be withdrawn', async () => {
+  it('fails all calls when the replica stops, and allows withdrawing only those that were never admitted', async () => {
     const { network, encode, enqueue, fillUp } = await stalled()
     const calls = await fillUp()
     const transaction = await encode()

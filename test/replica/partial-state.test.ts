@@ -8,7 +8,7 @@ import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.js'
 const { sha256 } = nativeSuite
 
 it.each([0, 1, 2, 3, 40, 300])(
-  'a partial state with %i keys is read and changed in the same way as the ledger',
+  'a partial state built from a ledger with %i keys gives the same values and state roots as the ledger',
   async (count) => {
     const ledger = await openWith({ database: memoryDatabase() })
     const keys = Array.from({ length: count + 5 }, (_, i) => `test/${i}`)

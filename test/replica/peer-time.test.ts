@@ -4,7 +4,7 @@ import { PeerTime } from '../../src/replica/intake/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
 
-it("P3: a batch's tasks run early only while its author has budget left, and their charge is refunded only once", () => {
+it("P3: a batch's tasks run ahead of time only within the author's budget, and are refunded at most once", () => {
   const clock = { monotonicMs: () => 0, after: () => () => undefined }
   const time = new PeerTime({ clock, logger: silent, counters: { add: () => undefined } })
   const pay = (number: number, lane = 1): boolean => time.payTasks(testBatch(lane, number), 20_000)
@@ -13,7 +13,7 @@ it("P3: a batch's tasks run early only while its author has budget left, and the
   expect([pay(2), pay(3)]).toEqual([true, false])
 })
 
-it('P3: fetching a height is free of charge only if it is above all heights fetched before', () => {
+it('P3: a peer fetches a height for free only if it has never fetched that height or a higher one', () => {
   const mark = new HighWaterMark()
   expect([1, 1, 5, 2, 3].map((height) => mark.advance(height))).toEqual([true, false, true, false, false])
   expect([mark.advance(6, 9), mark.advance(9, 12), mark.advance(12), mark.advance(13)]).toEqual([
@@ -31,7 +31,7 @@ it('P3: the first fetch of each snapshot part is free', () => {
   expect(served.add(20, ['a'])).toBe(true)
 })
 
-it('O3: greedy non-voters share one budget, and delay neither a non-voter with few requests nor a voter', () => {
+it('O3: greedy non-voters share one budget, and delay neither voters nor modest non-voters', () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, after: () => () => undefined }
   const [voter, modest] = [1, 100]

@@ -29,7 +29,7 @@ it('the quorum monitor detects immediately when an established quorum is lost', 
   expect([watch.isStarting, watch.sinceMs]).toEqual([false, 7])
 })
 
-it('a starting replica does not advise the operator to start peers whose first status may still be on its way', () => {
+it('a replica that is still starting does not yet advise the operator to start the missing replicas', () => {
   const replicas = [0, 1, 2, 3].map((id) => ({ id, organization: `org${id}` }) as ReplicaInfo)
   const heard = { statuses: new Map() }
   const advice = (isStarting: boolean) =>

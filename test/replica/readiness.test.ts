@@ -30,7 +30,7 @@ it.each([
     ({ peers }) => [0, 1].map((id) => peers.note(id, { final: 0, view: 1 }, 0)),
   ],
   ['knows of a later view', ({ views }) => views.learn({ ...views.newest, id: 1 })],
-])('V4: a replica is not ready if it has no status from any member, or %s', (_, change) => {
+])("V4: a candidate becomes ready after a member's status arrives, but is no longer ready if it %s", (_, change) => {
   const parts = candidate()
   expect(parts.readiness.statement()).toBeUndefined()
   parts.peers.note(0, { final: 0 } as Status, 0)

@@ -82,7 +82,7 @@ describe('missing contract versions', () => {
     ])
   })
 
-  it('are still reported by a replica that has halted because it lacks one of them', () => {
+  it('are still reported by a replica that cannot execute because a version is missing', () => {
     const chain = proposed([])
     approve(chain)
     while (chain.height < FROM - 1) chain.block()

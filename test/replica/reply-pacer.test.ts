@@ -71,7 +71,7 @@ describe('O3: the reply pacer', () => {
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
   })
 
-  it("waits for the matching pong, resumes after a lost probe, and serves only each peer's newest request", () => {
+  it("serves only a peer's newest request, after the previous reply is acknowledged or a lost probe is resent", () => {
     const { clock, link, pacer } = voter(1_250)
     const serves = [0, 1, 2, 3].map(() => vi.fn(() => MIB))
     const calls = (): number[] => serves.map(({ mock }) => mock.calls.length)

@@ -29,11 +29,11 @@ describe('a replica', () => {
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
     ['prunes, and is far behind', true, FAR],
-  ])('needs reports from f + 1 peers to fall back to a snapshot if it %s', (_, prunes, claim) => {
+  ])('falls back to a snapshot only on reports from f + 1 peers if it %s', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it("T3: falls back to a snapshot on one peer's report if it is below a recovery's base and f others are not ahead", () => {
+  it('T3: falls back to a snapshot after a recovery if one peer has pruned the next block and f others lag', () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)

@@ -13,12 +13,12 @@ function suspects(isConnectedAt: (second: number) => boolean, isHeardAt = (_seco
   return watch.isShadowed
 }
 
-it('T5: a replica suspects a twin if its connections keep coming and going, but not if its peers are simply gone', () => {
+it('T5: a replica suspects a twin if its connections flap, but not if they stay down', () => {
   expect(suspects((second) => second % 4 === 0)).toBe(true)
   expect(suspects((second) => second === 0)).toBe(false)
 })
 
-it('T5: a replica does not suspect a twin when it is cut off or reconnects, but does if its connections stay open and silent', () => {
+it('T5: a replica suspects a twin if its connections stay open but silent, and not after a mere outage', () => {
   expect(DEAD_LINK_MS).toBeGreaterThanOrEqual(DEFAULT_LIMITS.pingIntervalMs + DEFAULT_LIMITS.pingMsMax)
   for (let back = 1; back <= 60; back++) {
     const isConnectedAt = (second: number) => second <= DEAD_LINK_MS / 1_000 || second >= back
@@ -32,7 +32,7 @@ it('T5: a replica does not suspect a twin when it is cut off or reconnects, but 
   ).toBe(true)
 })
 
-it('T5: a replica logs once that a peer abstains because of a twin, even if it saw only one of the two processes', () => {
+it('T5: a replica logs once that a peer abstains because of a twin, even without seeing the twin itself', () => {
   const errors = []
   const logger = { ...silent, error: (facts, message) => errors.push([facts, message]) }
   const watch = new TwinWatch({ self: 0, instance: 1 }, { counters: new CounterMap(), logger })

@@ -30,7 +30,7 @@ it('the view schedule derives the same view for a height from speculative blocks
   expect([1, 19, 20, 29, 30, 99].map((height) => views.at(height).hash)).toEqual(before)
 })
 
-it("the view schedule reports the height from which a replica's current key has been in the view", () => {
+it("the view schedule reports the height at which a replica's current key took effect", () => {
   const views = new ViewSchedule(nativeSuite.sha256, genesis)
   const rotated = record(3, 40)
   const replicas = rotated.replicas.map((info) => (info.id === 1 ? { ...info, consensusKey: 'ab'.repeat(32) } : info))

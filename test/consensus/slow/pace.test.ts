@@ -126,7 +126,7 @@ describe('L4: the leader pace check', () => {
     expect(sent(new OneReplica(2).wait(MINUTES_10), 'stop')).toEqual([])
   })
 
-  it("doubles the next leader's allowance, until ten minutes pass without lateness", () => {
+  it('doubles its time allowance after replacing a slow leader, until ten minutes pass without lateness', () => {
     const one = new OneReplica(2)
     const slow = { turn: () => 0.9 * turnMs, heights: 60 }
     expect(serve(one, slow)).toBeDefined()
@@ -188,7 +188,7 @@ describe('L4: if proposed batches arrive late, the leader', () => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })
 
-  it('is not replaced once f + 1 leaders have been replaced for being slow, which suggests a slow network', () => {
+  it('is kept if f + 1 previous leaders were also slow, because the network is the likely cause', () => {
     const one = new OneReplica(2)
     expect(withhold(one, {})).toBeDefined()
     one.changeTo(3, NONE)

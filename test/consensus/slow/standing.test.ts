@@ -123,7 +123,7 @@ describe('a trickle of small batches', () => {
     expect(trickle(underLoad(new OneReplica(LEADER, ROOMY)), 1)).toBe(6)
   })
 
-  it('causes no extra proposals under load if its lane is penalized', () => {
+  it('does not increase the proposal rate under load if it comes from a penalized lane', () => {
     expect(trickle(underLoad(withoutStanding(new OneReplica(LEADER, ROOMY))), 4)).toBe(5)
   })
 
@@ -179,7 +179,7 @@ function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor
 }
 
 describe('L5: sending batches only to the leader', () => {
-  it.each([1, 2, 3])('forces the followers to fetch only a small share of them (seed %i)', (seed) => {
+  it.each([1, 2, 3])('makes the followers fetch fewer than 40 times for 80 such batches (seed %i)', (seed) => {
     const { fetches, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
     // Without the rule, two or three replicas would fetch each of its 80 batches.
     expect(fetches).toBeLessThan(40)

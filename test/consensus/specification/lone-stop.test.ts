@@ -66,7 +66,7 @@ describe('after sending a lone STOP and reconnecting, a replica', () => {
     cluster.checkAgreement()
   })
 
-  it("does not support another replica's later request, because it has withdrawn its own", () => {
+  it("has withdrawn that STOP, so another replica's later STOP causes no leader change", () => {
     const { cluster, digest } = afterLoneWish(3)
     cluster.run(5_000, () => [0, 1, 2, 3].every((id) => cluster.isFinal(id, digest)))
     cluster.run(500)

@@ -11,7 +11,7 @@ describe('L1: the lane order', () => {
     expect(heads.get(1)).toEqual({ incarnation: 4, number: 1 })
   })
 
-  it("tracks lanes separately, and looks up a lane's previous head if the value has no batch from that lane yet", () => {
+  it('tracks each lane separately, starting from its head in earlier blocks', () => {
     const heads = new Map<number, { incarnation: number; number: number }>()
     const below = (lane: number) => (lane === 1 ? { incarnation: 1, number: 7 } : NO_PLACE)
     const all = [batch(1, 1, 8), batch(2, 1, 1), batch(1, 1, 9), batch(2, 1, 1)]
@@ -23,7 +23,7 @@ describe('L1: the lane order', () => {
     expect(takeInOrder([batch(1, 5, 40), batch(1, 5, 42)], heads, () => undefined)).toEqual([batch(1, 5, 40)])
   })
 
-  it('treats every position up to the head as already passed', () => {
+  it("treats a batch at or below the lane's head as already ordered", () => {
     const head = { incarnation: 2, number: 3 }
     const places = [batch(1, 1, 9), batch(1, 2, 3), batch(1, 2, 4), batch(1, 3, 1)]
     expect(places.map((place) => isBehind(head, place))).toEqual([true, true, false, false])

@@ -267,7 +267,7 @@ describe('the wire format is pinned byte for byte for', () => {
     }
   })
 
-  it('the certificates that accompany a STOPDATA, which its signature does not cover and a SYNC omits', () => {
+  it("a STOPDATA's certificates, which lie outside its signature and are stripped in a SYNC", () => {
     const [bare, proven] = [signed(1, STOP_DATA), signed(1, STOP_DATA, PROOFS)]
     compare('proofs.json', hexOf({ 'stop-data with proofs': proven.bytes }))
     const carried = decodeEnvelope(CONTEXT, proven.bytes)

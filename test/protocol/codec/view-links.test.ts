@@ -26,7 +26,7 @@ it('the view link reader rejects an overlong list without reading any link', () 
   expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })
 })
 
-it("a list of view links may skip views only if it is a ledger's stored list of recoveries", () => {
+it("a ledger's stored recovery links may skip views, but an ordinary list of view links may not", () => {
   const bytes = utf8(JSON.stringify([to(2), to(5)]))
   expect(decodeStoredLinks(sha256, bytes)).toHaveLength(2)
   expect(decodeViewLinks(sha256, bytes)).toBeUndefined()

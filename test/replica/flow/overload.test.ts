@@ -42,7 +42,7 @@ it.each([
   },
 )
 
-it('L9: a saturated uplink keeps fewer than 50 transactions pending, and refuses a further burst as busy', async () => {
+it('L9: a replica with a saturated uplink queues fewer than 50 transactions, and refuses a burst as busy', async () => {
   const { replica, submit, run } = await slowNetwork()
   submit(25, 45_000)
   await run(4_000)
@@ -53,7 +53,7 @@ it('L9: a saturated uplink keeps fewer than 50 transactions pending, and refuses
   expect(new Set(outcomes)).toEqual(new Set(['replica/busy']))
 })
 
-it('L6: a voter still gets a batch that its author withheld, even after the other voters have written the block that contains it', async () => {
+it("L6: a voter can still fetch a withheld batch after the other voters have written the batch's block", async () => {
   const { world, submit, run } = await slowNetwork(100)
   for (const peer of [0, 1, 2]) world.network.quality(3, peer).delayMs = 400
   world.network.withhold = (_, to, frame) => to === 3 && decodeFrame(world.crypto.suite.sha256, frame).kind === 'batch'

@@ -174,7 +174,7 @@ describe('L9: acknowledgements', () => {
     expect(line.uplink.room(1)).toBeGreaterThan(0)
   })
 
-  it('are not needed for a final batch, or if two of the three peers run 0.7.0', () => {
+  it('are not needed once a batch is final, or if two of the three peers run 0.7.0', () => {
     const line = new Line()
     line.uplink.finalized(line.publish(100_000).number)
     expect(line.uplink.room(1)).toBeGreaterThan(0)

@@ -76,7 +76,7 @@ describe('rule H3: pruning', () => {
     expect([errors, counters.get('history.pruned-in-spite')]).toEqual([[], 0])
   })
 
-  it('does not wait for a full replica that lacks only blocks that have already been pruned', async () => {
+  it('does not wait for a full replica whose missing blocks have already been pruned', async () => {
     await ledger.prune(31)
     expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
   })
@@ -97,7 +97,7 @@ describe('rule H3: pruning', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('treats a replica on release 0.6.0 as full, and waits for it, as long as that replica has block 1', () => {
+  it('waits for a replica on release 0.6.0 as for a full replica, as long as that replica has block 1', () => {
     const wait = started({})
     peers.note(3, statusOf({ final: 20 }), 0)
     expect(limit(wait)).toBe(21)
@@ -120,7 +120,7 @@ describe('rule H3: pruning', () => {
 })
 
 describe('rule H3: pruning stops waiting for a full replica', () => {
-  it('after pruneWaitMs and raises an alert, but still keeps blocks younger than pruneWaitMs', () => {
+  it('after pruneWaitMs, with an alert, but still keeps blocks younger than pruneWaitMs', () => {
     nowMs = ledger.header(30)?.header.timeMs ?? 0
     const wait = started({ written: 20 })
     limit(wait)
@@ -149,7 +149,7 @@ describe('rule H3: pruning stops waiting for a full replica', () => {
     expect(errors).toHaveLength(1)
   })
 
-  it('well before disk space runs low', async () => {
+  it('when disk space gets low, before the replica has to refuse clients', async () => {
     const wait = started({ written: 20 })
     freeBytes = 1_024 * MIB
     await disk.check()
@@ -161,7 +161,7 @@ describe('rule H3: pruning stops waiting for a full replica', () => {
   })
 })
 
-it('the wait for a full replica starts over once pruning has caught up', () => {
+it('the pruneWaitMs timer restarts once a lagging full replica no longer holds pruning back', () => {
   const wait = started({ written: 20 })
   limit(wait)
   nowMs += WAIT_MS - 1

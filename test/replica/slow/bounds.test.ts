@@ -91,7 +91,7 @@ describe('N1: the proposal bounds', () => {
     expect(Math.max(...sizes(large))).toBeGreaterThan(3)
   })
 
-  it('take their newly voted values on a replica that restarts, and on one that was offline during the vote', async () => {
+  it('are updated after a vote, even on a replica that restarts or was offline during the vote', async () => {
     network = await InProcessNetwork.start(4)
     await network.stop(3)
     await setBounds({ costMax: 2 }, [0, 1, 2])

@@ -231,7 +231,7 @@ describe('a faulty block from a voter', () => {
     expect(verdict.rivalSigners.length).toBeGreaterThanOrEqual(3)
   })
 
-  it('gets the finding "undecided" if it names different contracts, because a vote may have added a trusted module', async () => {
+  it('is judged "undecided" if it names other contracts, because a vote may have added a trusted module', async () => {
     await setUp()
     send((await call()).bytes, { contracts: OTHER_HASH })
     await halted()
@@ -241,7 +241,7 @@ describe('a faulty block from a voter', () => {
     })
   })
 
-  it('gets the finding "undecided" if it executes a transaction again, because the evidence file lacks the earlier block', async () => {
+  it('is judged "undecided" if it repeats a transaction, because the evidence lacks the earlier block', async () => {
     await setUp()
     const transaction = await call()
     await network.submit(0, transaction)

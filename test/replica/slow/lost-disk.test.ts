@@ -105,7 +105,7 @@ describe('a replica that lost its disk', () => {
     await append(1)
   })
 
-  it('abstains even if it joined in a later view and restarts in the genesis view', async () => {
+  it('abstains even if it was not a founder and has to catch up from the genesis view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))

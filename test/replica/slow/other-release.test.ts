@@ -97,7 +97,7 @@ describe('when two of four replicas run a different release', () => {
 })
 
 describe('when three of four replicas each ran a different release,', () => {
-  it('the network stays blocked after they revert, until one of them is told to abandon its accepted header', async () => {
+  it('the network stays blocked after they revert, until one is restarted with --abandon-header', async () => {
     const changed = [1, 2, 3]
     for (const id of changed) await restart([id], 'stop', (runtime) => otherRelease(runtime, `release ${id}`))
     await allVote()

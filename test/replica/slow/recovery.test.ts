@@ -261,7 +261,7 @@ describe('T3: a recovery', () => {
     network.loseDisk(3)
   })
 
-  it('does not exempt a replica from abstaining if that replica loses its disk again after voting in the new view', async () => {
+  it('does not let a replica skip abstention if it loses its disk again after voting in the new view', async () => {
     await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -275,7 +275,7 @@ describe('T3: a recovery', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('is not replaced by a conflicting recovery statement, which is only counted as a contradiction', async () => {
+  it('stays in effect if a conflicting recovery arrives, and the conflict is counted', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()
@@ -291,7 +291,7 @@ describe('T3: a recovery', () => {
     expect(status(0).health).toBe('running')
   })
 
-  it('is void once an ordinary change has begun the next view', async () => {
+  it('is rejected once an ordinary view change has started the next view', async () => {
     await append(0, 1)
     await network.written([0, 1, 2, 3])
     const link = await agree()

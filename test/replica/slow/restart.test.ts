@@ -70,7 +70,7 @@ describe('a replica that shuts down gracefully', () => {
     await append()
   })
 
-  it('is still barred from voting after a later crash, because the clean-shutdown record is valid for only one start', async () => {
+  it('is still barred after a later crash, because a clean-shutdown record covers only one start', async () => {
     await append()
     await network.stop(3)
     await network.start(3)

@@ -34,7 +34,7 @@ it('V1: an idle network advances to a nearby version switch, and reports a dista
   expect(releases().pendingSwitches).toMatchObject([{ name: 'fuel', version: '1.1.0', from: 100_000, proposal: 1 }])
 })
 
-it('an admin takeover retires more members than fit in one call, even while a replica is offline, and then lets the new admin act', async () => {
+it('an admin takeover retires all old members over several calls, even while a replica is offline', async () => {
   const warn = vi.fn()
   await startWithGovernance24(warn)
   const thief = network.identity(3, 'admin')

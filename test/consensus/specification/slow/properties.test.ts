@@ -27,7 +27,7 @@ describe('quorums', () => {
 
   const bits = (mask: number): number => mask.toString(2).replaceAll('0', '').length
 
-  it('intersect pairwise in at least f + 1 replicas (exhaustive for small n)', () => {
+  it('always have at least f + 1 replicas in common with each other (exhaustive for small n)', () => {
     for (const { n, f, votes } of everyN.slice(0, 8)) {
       const quorums = subsets(n, votes)
       for (const one of quorums) for (const other of quorums) expect(bits(one & other)).toBeGreaterThanOrEqual(f + 1)
@@ -43,7 +43,7 @@ describe('quorums', () => {
     }
   })
 
-  it('contain enough correct replicas to make all others join a leader change, for n from 1 to 100', () => {
+  it('contain enough correct replicas to trigger a leader change, for n from 1 to 100', () => {
     for (const { f, votes, join } of everyN) expect(votes - f).toBeGreaterThanOrEqual(join)
   })
 
@@ -125,7 +125,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('starts at the highest base, and binds exactly the heights from there up to the first gap (R7)', () => {
+  it('binds exactly the consecutive locked heights above the highest base (R7)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const { base, top, bindings } = choose(reports)
@@ -192,7 +192,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('keeps a decided value whenever a replica that accepted it has sent a report (R7)', () => {
+  it('preserves a decided value if any report comes from a replica that sent ACCEPT for it (R7)', () => {
     // A decision in a regency, with all heights below. Every replica that accepted it has a lock for each height below,
     // and nothing else is prepared later.
     const decided = worlds.chain((world) =>

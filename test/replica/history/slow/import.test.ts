@@ -143,7 +143,7 @@ describe('rule H4: an import above the tip', () => {
     },
   )
 
-  it('computes the receipts itself, and writes no block whose result differs', async () => {
+  it('recomputes the receipts, and stops at a block whose execution gives a different result', async () => {
     const ledger = await emptyLedger()
     await importInto(ledger, withBlock(3, FORGERIES['a changed receipt']))
     expect(ledger.receipts(3)).toEqual(source.receipts(3))
@@ -158,7 +158,7 @@ describe('rule H4: an import above the tip', () => {
     expect(heightOf(other)).toBe(2)
   })
 
-  it('refuses the blocks that a known recovery abandoned, even if the source lists that recovery', async () => {
+  it('refuses blocks that were abandoned in a known recovery, even if the source lists that recovery', async () => {
     const ledger = await emptyLedger()
     await ledger.recover(link)
     await expect(importInto(ledger, abandoned)).rejects.toMatchObject({ code: 'replica/left-behind' })
@@ -188,7 +188,7 @@ describe('rule H4: an import above the tip', () => {
   })
 })
 
-it('rule H2: a source cannot skip a height by sending a whole block while that block is already arriving in parts', () => {
+it("rule H2: a source cannot skip a height by mixing a block's parts with a whole copy of that block", () => {
   const context = contextIn(source)
   const descent = new BlockDescent(context, new Ingress(context, modules()), 3, undefined)
   const { record, receipts } = source.whole(3) ?? expect.fail()
@@ -201,7 +201,7 @@ it('rule H2: a source cannot skip a height by sending a whole block while that b
 })
 
 describe('rule H4: an import below the tip', () => {
-  it('replaces damaged rows that have gone undetected, but never with forged rows', async () => {
+  it('repairs rows with undetected damage, but never from a forged source', async () => {
     await importInto(await emptyLedger(), source)
     const ledger = await network.openLedger(TARGET)
     for (const [space, height] of [

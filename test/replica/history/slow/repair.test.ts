@@ -93,7 +93,7 @@ it('H5: a client is never told that a transaction in a damaged block did not exe
   expect(await client.receipt(inIntactBlock.id)).toMatchObject({ height: 3 })
 })
 
-it('H6: a replica executes nothing until a peer has repaired a damaged block in its deduplication window', async () => {
+it('H6: a replica pauses execution until a damaged block in its deduplication window is repaired', async () => {
   const [, second] = await start(4, 3)
   await network.stop(3)
   await spoil(3, [2])
