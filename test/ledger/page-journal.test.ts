@@ -95,7 +95,7 @@ describe('the page journal', () => {
     expect(second).toBeLessThan(100 * 4 * 45)
   })
 
-  it('causes no false alarm in the scrub, even if the scrub sees a write before it is acknowledged', async () => {
+  it('causes no false alarm if the scrub runs during an unacknowledged write', async () => {
     let during: Promise<readonly unknown[]> | undefined
     let ledger: LevelLedger | undefined
     const database = watched(

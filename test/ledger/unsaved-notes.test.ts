@@ -30,7 +30,7 @@ describe("a failed save of the scrub's position", () => {
     return { ledger, logger }
   }
 
-  it('is logged with its cause, and counted by the next step only', () =>
+  it('is logged with its cause, and counted exactly once', () =>
     inFolder(async (path) => {
       const { ledger, logger } = await afterFailedSave(path)
       const steps = [await ledger.scrub(1, { nowMs: 60_001 }), await ledger.scrub(1, { nowMs: 60_002 })]

@@ -247,7 +247,7 @@ test('a crash at any point in a rewrite leaves either the old or the new write-a
   }
 })
 
-test("the write-ahead log keeps synced records if the previous process died between a rewrite's rename and its sync", async () => {
+test('the write-ahead log keeps synced records after a rewrite that failed to sync its rename', async () => {
   const disk = await diskWith('old')
   const first = await open(disk)
   disk.failOn('syncFolderOf')

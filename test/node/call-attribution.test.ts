@@ -52,7 +52,7 @@ it('call attribution names the client of a vouched call', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('call attribution names a signer that has since retired, but only from its enrolment and in its own organization', async () => {
+it('call attribution names a retired signer, but not before its enrolment or under another organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

@@ -69,7 +69,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('executes a call again with a different idempotency key or none, and keeps the property order if there is none', async () => {
+  it('executes a call again if its idempotency key is different or absent', async () => {
     const invoice = nextInvoice()
     const options = keyed('a')
     await handle().pay({ invoice }, options)
@@ -92,7 +92,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(0)
   })
 
-  it('reports an unknown outcome for a call with an idempotency key if the replica refuses the current attempt', async () => {
+  it("reports an unknown outcome instead of a replica's refusal if the call has an idempotency key", async () => {
     const { pay } = caller().contract({ ...till, name: 'missing' }, { key: network.adminKey('nmi') })
     await expect(pay({ invoice: 'a' })).rejects.toMatchObject({ code: 'runtime/unknown-contract' })
     await expect(pay({ invoice: 'a' }, keyed('a'))).rejects.toMatchObject({
@@ -139,7 +139,7 @@ describe.each([
     expect(await timesPaid(invoice)).toBe(1)
   })
 
-  it('cancels queries, and reports a height that is not reached in time', async () => {
+  it('lets a query be cancelled, and fails a query whose minHeight is not reached in time', async () => {
     const args = { invoice: 'a' }
     await expect(handle({ signal: AbortSignal.abort() }).count(args)).rejects.toMatchObject({
       code: 'client/cancelled',
@@ -147,7 +147,7 @@ describe.each([
     await expect(handle().count(args, { minHeight: 1e9, timeoutMs: 20 })).rejects.toMatchObject({ code: 'read/behind' })
   })
 
-  it('finds the outcome of a vouched, an unsent and an expired transaction', async () => {
+  it('finds the outcome of a transaction that is vouched, not yet sent, or expired', async () => {
     const invoice = nextInvoice()
     const vouched = await encode({ organization: 'nmi', client: 'embedded' }, invoice, Date.now() + 55_000)
     const { height } = await network.nodes[0].outcome(vouched)

@@ -42,7 +42,7 @@ it('the key ring changes nothing while its file cannot be written, and never han
 })
 
 describe('a key created for a recovery', () => {
-  it('stays marked as unused, even across restarts, until a view that contains it begins', () => {
+  it('stays marked as unused across restarts, until a view starts using it', () => {
     expect(open().isUnused(made)).toBe(true)
     expect(open().isUnused(first)).toBe(false)
     expect(open().signer(made)).toBeDefined()
@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('can be activated without changing the announced next key, which stays until it is reported as unusable', () => {
+  it('leaves the announced next key in place when activated, until that key is reported as unusable', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()

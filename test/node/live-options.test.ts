@@ -52,7 +52,7 @@ describe('a config reload', () => {
     expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('lists the changed options that need a restart every time, but not an option that is merely set to its default', () => {
+  it('reports on every reload which changed options need a restart, and ignores explicit defaults', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })

@@ -28,7 +28,7 @@ describe('a secret file', () => {
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],
   ])(
-    'is checked for private permissions when it belongs to %s (mode %i, owner %i:%i, user %i, private: %s)',
+    'is classified as private or not if it belongs to %s (mode %i, owner %i:%i, user %i, private: %s)',
     (_, mode, uid, gid, user, expected) => {
       expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
     },
@@ -36,7 +36,7 @@ describe('a secret file', () => {
 })
 
 describe('a node with a read-only key file', () => {
-  it('assumes that it has lost its votes if all its folders are missing after firstStartBefore has passed', async () => {
+  it('treats missing folders as lost votes once firstStartBefore has passed', async () => {
     const files = await create({ stateDir: 'volume/state', data: 'volume/data', firstStartBefore: inHours(1) })
     chmodSync(files.path('keys.json'), 0o400)
     await files.start()
@@ -81,7 +81,7 @@ it('a node starts only as many threads as the memory limit allows', () => {
   expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
 })
 
-it('a node reserves at least half of the memory for the replica, unless the config gives more to attestation programs', () => {
+it('a node gives attestation programs at most half of the memory, unless the config grants more', () => {
   const limitOf = (memoryMiB: number, given = {}) => attestationOptions(given, memoryMiB * MIB).memoryBytesMax / MIB
   expect([256, 1_024, 2_048, 8_192].map((memoryMiB) => limitOf(memoryMiB))).toEqual([128, 256, 512, 512])
   expect([limitOf(2_048, { processes: 4 }), limitOf(1_024, { memoryBytesMax: 600 * MIB })]).toEqual([256, 600])

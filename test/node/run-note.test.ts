@@ -21,7 +21,7 @@ async function tableIn(data: string): Promise<string> {
 }
 
 describe('startup after a crash', () => {
-  it('detects a read error after the second crash at the latest, and on every start after that', async () => {
+  it('refuses to continue with an unreadable table, from the second crash onwards at the latest', async () => {
     const data = at('large')
     const table = await tableIn(data)
     rmSync(table)

@@ -102,7 +102,7 @@ describe('the multiplexer', () => {
     expect(() => mux.onData(message(1, 3, 1, 7))).toThrow('too many small chunks')
   })
 
-  it('returns flow-control credit early on a slow link, which the sender treats as a sign of life', async () => {
+  it('sends flow-control credit early on a slow link, so that the sender sees the connection is alive', async () => {
     const now = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => now.mockRestore())
     const options = { ...OPTIONS, windowBytes: 1_000_000 }
@@ -136,11 +136,11 @@ describe('the multiplexer', () => {
     }
   }
 
-  it('keeps the connection open when the peer causes many resets but reads them', () => {
+  it('keeps the connection open if the peer triggers many stream resets and reads the reset messages', () => {
     expect(() => causeResets(true)).not.toThrow()
   })
 
-  it('closes the connection when the peer causes resets and does not read them', () => {
+  it('closes the connection if the peer triggers many stream resets and never reads the reset messages', () => {
     expect(() => causeResets(false)).toThrow('does not read them')
   })
 

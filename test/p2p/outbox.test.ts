@@ -167,7 +167,7 @@ describe('OutgoingLink', () => {
     expect(rest).toHaveLength(20)
   })
 
-  it('refuses frames before it opens and after it closes, and discards queued frames', () => {
+  it('refuses frames unless it is open, and discards queued frames when it closes', () => {
     const { link, ends, counters, runTurn } = createLink()
     expect(link.send('batch', frameOf(1))).toBe(false)
     link.open(ends)

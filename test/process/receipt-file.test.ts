@@ -107,7 +107,7 @@ describe.each(['done', 'refused'])('a receipt file with the status "%s"', (statu
     )
   })
 
-  it("is marked as reformatted if any object's keys are reordered, and does not verify with an additional key", () => {
+  it('is marked as reformatted if its JSON keys are reordered, and does not verify if a key is added', () => {
     const document: unknown = JSON.parse(read().toString('utf8'))
     const variants = reordered(document)
     expect(variants.length).toBeGreaterThan(5)

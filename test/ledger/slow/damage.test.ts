@@ -295,7 +295,7 @@ test.each([
   expect(await problemsOf(database)).toMatchObject([{ detail: expect.stringContaining(`format ${version}`) }])
 })
 
-test('the ledger does not treat a folder as new just because LevelDB opens it as empty', () =>
+test('the ledger reports corruption instead of starting empty if its LevelDB files are gone', () =>
   inFolder(async (path) => {
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 2)

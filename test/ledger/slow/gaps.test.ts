@@ -160,7 +160,7 @@ describe('rule H1: adopting a snapshot', () => {
 })
 
 describe('rule H2: filling a gap', () => {
-  it('joins the blocks on both sides, and keeps the first executed height', async () => {
+  it('joins the blocks on both sides, and does not change the height at which execution began', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await ledger.fill(descending(9, 11))
@@ -219,7 +219,7 @@ describe('rule H2: filling a gap', () => {
     expect(await problemsOf(database)).toMatchObject([{ code: 'ledger/wrong-index' }])
   })
 
-  it('is not needed to repair the last block below the gap', async () => {
+  it('does not have to precede a repair of the last block below the gap', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await database.del(heightKey('content', 5))
@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('by an older release is not mistaken for a gap to backfill, even after a snapshot is adopted', async () => {
+  it('done by an older release is not undone by backfill, even after a snapshot is adopted', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)

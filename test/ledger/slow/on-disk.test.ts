@@ -64,7 +64,7 @@ function watchSnapshots(): () => number {
 }
 
 describe('a LevelDB snapshot', () => {
-  it('stays open across at most one write, so that compaction cannot bring back old values', () =>
+  it('is never held open for more than one write, so that compaction cannot bring back old values', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
       await appendBlocks(source, 40)
@@ -236,7 +236,7 @@ describe('the block contents database', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('is not created when a ledger in an older format is refused', () =>
+  it('is not created in the folder of a ledger whose format is too old to open', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
@@ -245,7 +245,7 @@ describe('the block contents database', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it("does not hide the loss of the main database's CURRENT file: the ledger is reported as corrupt", () =>
+  it("does not keep the ledger from reporting corruption if the main database's CURRENT file is lost", () =>
     inFolder(async (path) => {
       await withTable(path)
       await rm(`${path}/CURRENT`)

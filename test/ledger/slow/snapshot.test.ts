@@ -184,7 +184,7 @@ describe('adopting a snapshot', () => {
     expect(await database.keys(spaceRange('chunk')).all()).toEqual([])
   })
 
-  it('sets the first executed height, which is unknown if an older release adopted the snapshot', async () => {
+  it('records the height at which execution begins, which older releases did not record', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })

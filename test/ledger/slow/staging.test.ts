@@ -119,7 +119,7 @@ describe.each([
     expect(one.tip().hash).toBe(other.tip().hash)
   })
 
-  it('cannot be extended on a branch that diverges from the written chain, unless both have the same state', async () => {
+  it('can be extended only from a state that matches or builds on the written chain', async () => {
     const ledger = await open()
     const [one, two] = nextRun(ledger, [{ changes: overlapping(0) }, { changes: overlapping(1) }]) as [
       NewBlock,

@@ -186,7 +186,7 @@ it.each([
   ['its manifest', (table) => rmSync(join(table, '../CURRENT'))],
   ['its headers', (table) => rmSync(table)],
 ])(
-  'salvaging a ledger that has lost a block and %s yields all other blocks, and does not modify the ledger',
+  'salvage recovers all other blocks from a ledger that lost one block and %s, without modifying it',
   async (what, damage) => {
     const { path, table } = copy()
     flip((bytes) => offsetOf(bytes, 80))(table)

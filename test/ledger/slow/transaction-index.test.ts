@@ -54,7 +54,7 @@ describe('a transaction index page', () => {
 })
 
 describe('transaction index runs', () => {
-  it('are merged without gaps or overlaps, so that fewer than 20 cover 1,000 blocks', () => {
+  it('are merged without gaps or overlaps, so that 1,000 blocks need fewer than 20 runs', () => {
     let runs: readonly IndexRun[] = []
     for (let height = 1; height <= 1_000; height++) {
       runs = [...runs, { first: height, last: height, bits: 2 }]
@@ -344,7 +344,7 @@ describe('the transaction index', () => {
       expect(await problemsOf(database)).toEqual([])
     })
 
-    it("eventually writes its pages without that block, and adds the block's transactions after a repair", async () => {
+    it('is eventually written without that block, whose transactions are added after a repair', async () => {
       const { block, database, ledger, pages } = await damaged()
       await appendBlocks(ledger, 60)
       expect(await pages()).toBe(2)

@@ -12,7 +12,7 @@ it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(metricOf('dialFailures')).toBe('etalon_dial_failures_total')
 })
 
-it("a node exports the transport's counters under their own metrics, and keeps their deprecated names", async () => {
+it("a node exports the transport's counters as dedicated metrics, and also under their deprecated names", async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   const { url } = await files.start()

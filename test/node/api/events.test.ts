@@ -102,7 +102,7 @@ describe('GET /v1/events', () => {
       expect(data.transactions).toMatchObject([{ events: [{ name: 'identity/enrolled' }] }])
   })
 
-  it('sends a bare event id for blocks that the filter skips, so that a listener can resume after them', async () => {
+  it('sends only the event id for filtered-out blocks, so that a listener can resume after them', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     const controller = new AbortController()
     try {

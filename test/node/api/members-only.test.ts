@@ -51,7 +51,7 @@ async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promi
   })
 }
 
-it('a signature for the receipts of all blocks does not authorize other routes', async () => {
+it('a read signature for `/v1/blocks/*/receipts` does not authorize other routes', async () => {
   const headers = await signed(signerOf(0), '/v1/blocks/*/receipts')
   expect((await get('/v1/blocks/1/receipts?minHeight=1', headers)).status).toBe(200)
   for (const path of ['/v1/blocks/1', `/v1/transactions/${transaction}/content`, '/v1/state/v1/blocks/1/receipts'])
@@ -80,7 +80,7 @@ describe('a client with a hardware key', () => {
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 1])
   })
 
-  it('signs each block request separately if the replica does not accept a signature for all blocks', async () => {
+  it('signs each block request separately if the replica rejects wildcard signatures', async () => {
     let ofAllBlocks = 'none yet'
     const sign = async (statement: Uint8Array) => {
       const signature = await working(statement)
@@ -181,7 +181,7 @@ it('web pages from allowed origins may send credentials', async () => {
   expect([response.status, response.headers.get('access-control-allow-headers')]).toEqual([204, 'authorization'])
 })
 
-it('public reports do not reveal the state key on which replicas differ', async () => {
+it('public status and health responses do not reveal which state key caused a divergence', async () => {
   const { replica } = network.get(0)
   const problem = differenceText({ field: 'stateRoot', stateKey: `pki/"${SECRET}"` })
   vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), health: 'halted', problem })

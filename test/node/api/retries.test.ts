@@ -83,7 +83,7 @@ it('the API recognizes a retry with reordered JSON keys after a restart, and lon
   expect(await executed()).toBe(1)
 })
 
-it('the API holds back a retry with reordered JSON keys until a restarted replica has caught up', async () => {
+it('a retry with reordered JSON keys executes only once, even at a replica that is still catching up', async () => {
   const { transaction } = await pay(FIRST)
   await network.stop(0)
   network.loseDisk(0)

@@ -11,7 +11,7 @@ it.each([
   [0, 'http://127.0.0.1:41234', 41_234],
   [80, 'http://127.0.0.1:80', 80],
   [443, 'https://127.0.0.1:443', 443],
-])('a node with the configured port %i that serves %s restarts on port %i', async (port, url, expected) => {
+])('a node configured with port %i and listening at %s restarts on port %i', async (port, url, expected) => {
   startNode.mockReset().mockResolvedValue({ url, stop: async () => undefined })
   const node = await RestartingNode.start({ data: tmpdir(), api: { port } }, { logger: { warn: vi.fn() } })
   const [[, { onDamagedTable }]] = startNode.mock.calls

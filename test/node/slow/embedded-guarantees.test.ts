@@ -84,7 +84,7 @@ describe('in a network of four with an observer', () => {
     expect(values.toSorted()).toEqual([202, 203, 204, 205])
   })
 
-  it('a call uses the identity of its contract handle unless its own options override that identity', async () => {
+  it("a call uses its contract handle's identity unless the call's options specify another", async () => {
     const [node] = network.nodes
     const key = network.adminKey('nmi')
     const [signed, named] = [node.contract(register, { key }), node.contract(register, { client: 'app' })]

@@ -27,7 +27,7 @@ async function networkFiles(): Promise<RealNode> {
   return files
 }
 
-it("a bundled program works, reports its missing features, and does not mistake its own files for etalon's", async () => {
+it('a program that bundles etalon runs, reports unavailable features, and keeps its own files apart', async () => {
   const folder = temporaryFolder()
   const file = join(folder, 'app/bin/program.mjs')
   const external = (name: string): boolean => !isAbsolute(name) && !/^([.#]|etalon\b)/.test(name)

@@ -253,7 +253,7 @@ it('an observer limits its requests to an unresponsive voter', async () => {
   expect(await forward()).toMatchObject({ code: 'replica/busy' })
 })
 
-it('an observer detects a forwarding address that leads to another network, an observer or a read-only proxy', async () => {
+it('an observer detects if it would forward to another network, another observer or a read-only proxy', async () => {
   await observer.launch([])
   const { network } = observer.network.get(0).context.genesis
   const problem = async (url, name = network) => (await checkVoter(url, name)).problem
@@ -337,7 +337,7 @@ it('a client does not count an observer when it confirms queries, state or refus
   await expect(mixed.submitEncoded(tooLong)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
 })
 
-it('an observer does not count as a witness that a transaction was not executed', async () => {
+it('a client does not count an observer towards confirming that a transaction was not executed', async () => {
   const { context } = await observer.start(observer.voters)
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() - 2_000 }
   const expired = await encodeCall(context, observer.network.identity(0), call)
@@ -371,7 +371,7 @@ it.each([
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
 
-it("an observer hides a refusal's code from the 0.5.0 Python client unless f + 1 voters agree", async () => {
+it('an observer gives the 0.5.0 Python client an unknown outcome unless f + 1 voters agree on a refusal', async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
   await observer.launch(observer.voters.slice(0, 1))
   const transaction = await ofStranger()

@@ -188,7 +188,7 @@ describe('when an observer is cut off from the voters,', () => {
     )
   })
 
-  it('the time-stamp service keeps the blocks that it receives, and reports itself as unhealthy', async () => {
+  it('the time-stamp service saves the blocks that are available, and reports itself as unhealthy', async () => {
     const trust = () => ({ anchors: [], revocationLists: [] })
     const folder = new StampFolder(join(network.folder, 'stamps'), network.genesis)
     const stamper = new Stamper({ authorities: [], trust, everyMs: 1_000, renewBeforeMs: 0 }, folder, silent)
@@ -197,7 +197,7 @@ describe('when an observer is cut off from the voters,', () => {
     expect(healthOf(stamper)).toMatchObject({ healthy: false, failures: [expect.stringContaining(CUT_OFF)] })
   })
 
-  it('a listener is notified of the outage, and an export writes its blocks but fails', async () => {
+  it('a listener is notified of the outage, and an export fails after writing the available blocks', async () => {
     const stop = new AbortController()
     const onOutage = (error: unknown) => stop.abort(error)
     const blocks = clientOf([url]).client.blocks({ from: oldTip + 1, wait: true, onOutage, signal: stop.signal })
@@ -260,7 +260,7 @@ describe('when only one of four voters is running,', () => {
     }
   })
 
-  it('client.height() fails once the voter finds that it lacks blocks', async () => {
+  it('client.height() fails once the voter learns that it is missing final blocks', async () => {
     const { views } = network.get(0).replica.context
     views.learn({ ...views.newest, id: views.newest.id + 1 })
     await expect(clientOf().height()).rejects.toMatchObject(behind('it lacks final blocks'))

@@ -39,7 +39,7 @@ describe('signature workers', () => {
   it.each([
     ['throws', 'throw new Error("broken")', /broken/],
     ['exits', 'process.exit(3)', /status 3/],
-  ])('leave their jobs to the calling thread if a worker %s', async (_, source, problem) => {
+  ])('fall back to the calling thread if a worker %s', async (_, source, problem) => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-worker-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const module = join(folder, 'module.mjs')

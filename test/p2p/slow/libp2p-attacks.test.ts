@@ -279,7 +279,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('has a violation counted against it if it writes to a stream that the victim opened', async () => {
+  it('is charged with a violation if it writes to a stream that the victim opened', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostileHost(await generateTransportKey())
     for (const protocol of Object.values(PROTOCOLS)) {

@@ -141,7 +141,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('other')).toEqual([[1, 10, 10]])
   })
 
-  it('reports which blocks were pruned, and starts above them on request', async () => {
+  it('fails if the blocks it needs are pruned, and can start above them with --from', async () => {
     await expect(run('late', chainOf(50, 30))).rejects.toMatchObject({
       ...failure('block/pruned', 'needs block 1,'),
       remedy: expect.stringContaining('--from 30'),
@@ -185,7 +185,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     return { tip, log, progress: feed.progress }
   }
 
-  it('copies what a stale replica has, but reports the network as failing', async () => {
+  it('copies the blocks that a stale replica has, and reports a network failure', async () => {
     const stale = new EtalonError('read/behind', 'it is cut off')
     const once = run('once', { ...chainOf(0), tip: async () => ({ block: blocks[4], stale }) })
     await expect(once).rejects.toBe(stale)
@@ -203,7 +203,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     ])
   })
 
-  it('detects a database restore and a database crash while the network is idle, and reports its lag while the database is down', async () => {
+  it('notices a database restore or crash even while the network is idle, and then catches up', async () => {
     const { tip, log, progress } = await following('quiet', 10)
     const deletions = TABLE_NAMES.map((name) => `DELETE FROM quiet.${name} WHERE height > 4;`).join('')
     await postgres.query(
@@ -251,7 +251,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await postgres.query('SELECT max(height) FROM blocks', 'limited')).toEqual([[10]])
   })
 
-  it('distinguishes a recovery to a lower height from a lagging replica', async () => {
+  it('fails if a recovery abandoned the blocks it copied, but not if the replica merely lags', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))
     const tip = async () => ({ block: { height: 8, time: '2100-01-01T00:00:00.000Z' } })

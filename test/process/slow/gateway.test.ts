@@ -33,7 +33,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
   )
 
   it.each([5, 4] as const)(
-    'leaves messages with the broker while its own backlog is full, and collects them after a restart; protocol %i',
+    'leaves messages at the broker while its backlog is full, and fetches them after a restart (protocol %i)',
     async (protocolVersion) => {
       const broker = await startBroker()
       let isAway = false

@@ -181,7 +181,7 @@ describe('the SQL query for invalid readings', () => {
   })
 })
 
-it('examples/inspector.mjs gives the expected verdict for a record in a fleet batch, for each reason in the test history', async () => {
+it('examples/inspector.mjs gives the expected verdict and reason for records in a fleet batch', async () => {
   const titles = { entitled: 'VALID', 'not-entitled': 'NOT VALID', undecided: 'NOT DECIDED' } as Record<string, string>
   for (const { verdict, reason, entry, inFleet } of new Map(readings.map((it) => [it.reason, it])).values()) {
     const state = await network.client(0).stateFile(instrumentStateKey(entry.instrument))
@@ -233,7 +233,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await table().getByText('the record is dated before the revocation').waitFor()
   })
 
-  it('exports the columns of earlier releases first, followed by the signed time and a note on omitted records', async () => {
+  it('exports CSV with the older columns first, then the signed time and a note on omitted records', async () => {
     const rows = await csvOf('stolen?signedFrom=2026-02-11&signedTo=2026-02-28')
     expect(Object.keys(rows[0] ?? {}).join()).toBe(
       'Time,Counter,Last counter of the batch,Value,Unit,Expanded uncertainty,Key at that time,Findings,Transaction,' +

@@ -107,7 +107,7 @@ describe('a stopped replica with a module', () => {
     expect((await etalon('snapshot', 'import', at('snapshot'), '--config', imported)).exit).toBe(0)
   })
 
-  it('does not start without the module, even in a 0.1.0 folder, which does not record its modules', async () => {
+  it('does not start without the module, even from a 0.1.0 data folder that has no list of modules', async () => {
     expectMissing(await etalon('start', without))
     rmSync(at('network', 'nmi', 'data', 'contracts.json'))
     expectMissing(await etalon('start', without), 'weights')

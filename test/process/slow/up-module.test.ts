@@ -121,7 +121,7 @@ describe('`etalon up` with a module and a persistent folder', () => {
     expect(printed).toContain('tally mean failed: Error: no mean yet\n')
   })
 
-  it('loads the same module again without --module, and does not reprint earlier errors', async () => {
+  it('remembers the module on a restart without --module, and does not reprint earlier errors', async () => {
     const { exit, stderr } = await up(FIRST)
     expect([exit, stderr]).toEqual([0, expect.stringContaining('contract   tally 1.0.0\n')])
     expect(stderr).not.toContain('failed')

@@ -37,7 +37,7 @@ describe('a replica with a wrong clock', () => {
     expect((await processes.client(WRONG).submit('logbook', 'append', entry)).status).toBe('done')
   })
 
-  it('does not keep another replica from serving a client whose own clock is wrong', async () => {
+  it('does not prevent a client with a wrong clock from submitting through another replica', async () => {
     const now = Date.now
     const spy = vi.spyOn(Date, 'now').mockImplementation(() => now() - 3_600_000)
     const client = processes.client(0)

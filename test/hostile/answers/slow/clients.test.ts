@@ -185,7 +185,7 @@ it('a client with one address marks a refusal as unconfirmed, and still reads an
   for (const name of ['state', 'height', 'submit']) await CALLS[name](client)
 })
 
-it('a client gives up after two pages if a voter sends view links slowly, one at a time', async () => {
+it('a client stops asking a slow voter for view links after two pages with one link each', async () => {
   let [skippedMs, pages] = [0, 0]
   const dripping = changed(({ view, links }) => {
     skippedMs += 190_000

@@ -78,7 +78,7 @@ it.each<[string, RequestListener]>([
   expect(parse.mock.calls.filter(([text]) => text === costliest).length).toBe(0)
 })
 
-it("a replica does not parse maximally expensive view links that arrive on a voter's channel", () => {
+it("a replica rejects worst-case view links from a voter's channel without parsing them", () => {
   const parse = vi.spyOn(JSON, 'parse')
   const reply = encodeWire(wire.ChannelReply, { views: Buffer.from(costliest) })
   expect(decodeChannelAnswer(nativeSuite.sha256, reply)).toBeUndefined()

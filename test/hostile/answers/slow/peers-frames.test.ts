@@ -166,7 +166,7 @@ describe('an up-to-date voter', () => {
   )
 })
 
-it('N8: a diverged replica asks the next peer for the block if a peer sends an uncertified header or does not respond', () => {
+it('N8: a diverged replica asks peers in turn until one returns the certified block for comparison', () => {
   const { replica, ledger, counters } = site.network.get(1)
   const [own = expect.fail(), certified = expect.fail()] = [ledger.header(1), ledger.header(2)]
   const send = vi.fn((_to: number) => true)

@@ -68,7 +68,7 @@ describe('V5: the search for voters', () => {
     await sim.pass(2 * ANSWER_MS_MAX)
   })
 
-  it('charges a peer for a maximally expensive response, and does not parse it (P3)', async () => {
+  it('charges a peer for a worst-case response, without parsing the response (P3)', async () => {
     const parse = vi.spyOn(JSON, 'parse')
     sim.connect(0, () => costliest)
     await sim.pass(SECONDS * 1_000)
@@ -121,7 +121,7 @@ describe('V5: the search for voters', () => {
 })
 
 describe('V5: an address hint', () => {
-  it('that a peer gives for an offline voter is not passed on, and is forgotten when the voter returns', async () => {
+  it('about an offline voter is not passed on, and is forgotten when the voter returns', async () => {
     sim.owners.set(at(666), 2)
     sim.connect(0, hinting([at(666)]))
     await sim.pass(1_000)
@@ -140,7 +140,7 @@ describe('V5: an address hint', () => {
     expect(sim.search.whereabouts().addresses).toContain(at(2))
   })
 
-  it('cannot be crowded out by a lying peer, even if that peer was the first to report the hint', () => {
+  it('survives a flood of false hints, even from the peer that first reported it', () => {
     for (const id of [0, 1]) sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(id) })
     for (const address of many(10)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(0) })
     expect(sim.hintsOf(2)).toHaveLength(3)
@@ -148,7 +148,7 @@ describe('V5: an address hint', () => {
     expect([sim.hintsOf(2), sim.book.found.length]).toEqual([[at(2)], FOUND_MAX])
   })
 
-  it('written by release 0.7.0 is read, stays readable by that release, and expires across restarts', () => {
+  it('from release 0.7.0 is loaded, saved in a compatible format, and expires despite restarts', () => {
     const path = join(sim.data, 'addresses')
     writeFileSync(path, `${keyOf(2)} ${at(2)}\n`)
     const running = sim.openBook()

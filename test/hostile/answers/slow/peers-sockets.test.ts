@@ -108,7 +108,7 @@ describe('P4: a request for view links', () => {
     expect([b.node.count('refused.viewsRequest'), b.node.count('violations.churn')]).toEqual([3, 0])
   })
 
-  it('from a banned peer is refused, even on a connection that the answering replica dialled', async () => {
+  it('is refused if the peer is banned, even over a connection that the replica dialled itself', async () => {
     const views = vi.fn(() => '{}')
     const [a, b] = await Promise.all([open(0), open(1, { views })])
     b.transport.bar(0, 600_000)

@@ -240,7 +240,7 @@ describe('the OpenAPI document', () => {
     for (const path of ['/v1/health', '/v1/ready']) await call(observer, path, 503)
   })
 
-  it('has been checked against a successful response from every route that the server has', () => {
+  it('is checked by these tests against a successful response from every route', () => {
     expect(served.size).toBeGreaterThan(20)
     expect([...served].filter((route) => !seen.has(`${route} 200`))).toEqual([])
   })
@@ -254,7 +254,7 @@ describe('the OpenAPI document', () => {
     }
   })
 
-  it('permits fields that later releases may add, although the stricter check in these tests rejects them', async () => {
+  it('permits unknown fields, so that later releases can add some', async () => {
     const schema = document.components.schemas.NodeStatus ?? {}
     const status = await call(observer, '/v1/status')
     for (const addition of [{ later: 1 }, { scrub: { ...status.scrub, later: 1 } }, { quorum: 'later' }]) {

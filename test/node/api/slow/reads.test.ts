@@ -174,7 +174,7 @@ describe('waiting reads', () => {
     gate.close()
   })
 
-  it('that are part of a quorum read are answered once the executed blocks are final or rolled back', async () => {
+  it('for a quorum read are answered once the speculative blocks are final or rolled back', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
       const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
@@ -214,7 +214,7 @@ describe('waiting reads', () => {
     expect(listeners.size).toBe(0)
   })
 
-  it('do not block transactions, and neither do slow readers', async () => {
+  it('do not block transactions, even together with event streams that nobody reads', async () => {
     await network.append(0, 'first')
     const controller = new AbortController()
     setMaxListeners(0, controller.signal)

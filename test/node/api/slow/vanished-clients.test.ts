@@ -77,7 +77,7 @@ describe('a channel', () => {
 })
 
 describe('a new event stream', () => {
-  it("evicts its address's oldest stream at the per-address limit, and the oldest of all at the global limit", async () => {
+  it('evicts the oldest stream within the limit that was reached, whether per-address or global', async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)

@@ -82,7 +82,7 @@ describe.each(Object.entries(TIERS))('%s runs of generated floating-point progra
   })
 })
 
-it('without a profile, a program gives different results in cold and warm runs', () => {
+it('without a WebAssembly profile, a program gives different results before and after JIT optimization', () => {
   expect(inNode(process.execPath, TIERS.cold)).not.toEqual(inNode(process.execPath, TIERS.warm))
 })
 

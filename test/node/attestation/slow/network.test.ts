@@ -114,7 +114,7 @@ describe('the approval of a program', () => {
     expect(native).toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('wasm32-wasip1') })
   })
 
-  it("must precede any measurement, and is refused unless the approver's files match the proposal", async () => {
+  it("is required before any measurement, and needs the approver's files to match the proposal", async () => {
     await done('maker', ...proposal('1.0.0', at('heat.wasm'), '123'))
     await done('utility', 'measure', 'register', 'flat', 'heat')
     const early = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`)
@@ -224,7 +224,7 @@ describe('the SDK', () => {
     expect(measured.failures).toMatchObject([{ url: urls[0], error: { code: 'client/unreachable' } }])
   })
 
-  it('reports rejected input after asking f + 1 replicas, but reports a trap only after trying all replicas', async () => {
+  it('gives up after f + 1 replicas if the input is rejected, but tries them all if the program traps', async () => {
     const rejected = clientOf()
     const rejection = rejected.measure({ ...FLAT, rawData: utf8(`!${SECRET}`) })
     await expect(rejection).rejects.toMatchObject({ code: 'measuring/bad-input', message: SECRET })
@@ -370,7 +370,7 @@ describe('a result', () => {
     expect([codes, final.result.attestation.view]).toEqual([['measuring/other-view', ''], 1])
   })
 
-  it('is attested by the number of voters that the organizations have set by vote', async () => {
+  it('needs as many attesting voters as the `attestersMin` setting requires', async () => {
     const earlier = clientOf()
     await earlier.measure()
     await approveChange('parameters', 'measuring', '{"attestersMin":3}')

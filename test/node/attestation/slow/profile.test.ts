@@ -121,25 +121,25 @@ describe('NaNs', () => {
       ...ARITHMETIC.binary.map((name) => `${name} ${load(type)} ${load(type)}`),
     ]
 
-    it('are canonical after arithmetic, but only with a profile', () => {
+    it('are canonicalized after arithmetic only if the program has a WebAssembly profile', () => {
       const file = commandPrinting(operations.map(bitsOf), NANS)
       expect(valuesIn(withProfile(file))).toEqual(operations.map(() => canonical))
       expect(valuesIn(withoutProfile(file))).not.toEqual(valuesIn(withProfile(file)))
     })
 
-    it('keep their bits and are not reported if only their sign changes', () => {
+    it('are neither canonicalized nor reported after `neg` or `abs`', () => {
       const file = commandPrinting([bitsOf(`neg ${load(type)}`), bitsOf(`abs ${load(type)}`)], NANS)
       expect(withProfile(file)).toEqual(withoutProfile(file))
       expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
     })
 
-    it('are detected without a profile', () => {
+    it('are detected in a program that has no WebAssembly profile', () => {
       const file = commandPrinting([bitsOf(`sqrt ${load(type)}`)], NANS)
       expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: true })
     })
   })
 
-  it('are canonicalized wherever their bits can still be observed, even next to later arithmetic', () => {
+  it('are canonicalized wherever the program could observe their bits, such as through `copysign`', () => {
     const nan = `(f64.sqrt ${load('f64')})`
     const one = '(f64.const 1)'
     const expressions = [
@@ -159,7 +159,7 @@ describe('NaNs', () => {
     expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
   })
 
-  it("are handled so that generated programs match wasmtime's results, in cold and warm runs", () => {
+  it('give the same results as in wasmtime, before and after JIT optimization', () => {
     for (const [i, digest] of WASMTIME_DIGESTS.entries()) {
       const run = loadProgram('wasi', floatProgram(i + 1), 1)
       // V8 optimizes a function after some thousand calls.
@@ -271,7 +271,7 @@ describe('a failure', () => {
 })
 
 describe('the program runner process', () => {
-  it('caches a file separately for each profile, and detects NaNs only on request', async () => {
+  it('compiles a file separately for each WebAssembly profile, and detects NaNs only on request', async () => {
     const process = new ProgramProcess({ timeMsMax: 300_000, memoryBytesMax: 2 ** 30 })
     onTestFinished(() => process.stop())
     const file = commandPrinting([`(i64.reinterpret_f64 (f64.sqrt ${load('f64')}))`], NANS)

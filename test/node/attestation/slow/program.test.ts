@@ -156,7 +156,7 @@ describe('the scheduler for program runs', () => {
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it("stops a process that has seen one organization's raw data before serving another organization", async () => {
+  it('stops a process between organizations, so that no process sees the raw data of two of them', async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
