@@ -32,7 +32,7 @@ describe('a limit constant in the source', () => {
     expect(missing).toEqual([])
   })
 
-  it('is reported if only its neighbour has a comment', () => {
+  it('is reported as undocumented even if the preceding constant has a comment', () => {
     expect(uncommented('/** Rows. */\nconst ROWS_MIN = 1\nexport const ROWS_MAX = 7\n')).toEqual(['ROWS_MAX'])
   })
 })
@@ -56,7 +56,7 @@ describe('docs/reference/limits.md', () => {
     ])
   })
 
-  it('leaves out the paragraphs that explain a value', () => {
+  it('includes only the first paragraph of a doc comment', () => {
     const source = '/**\n * Rows.\n *\n * They fit\n * in a frame.\n * @limit rows: It is cut.\n */\nconst ROWS = 3'
     expect(limitsOf('a.ts', source)).toEqual([
       { file: 'a.ts', meaning: 'Rows.', limit: '3 rows', beyond: 'It is cut.' },

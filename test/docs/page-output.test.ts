@@ -17,7 +17,7 @@ describe("a page's example output", () => {
     [['a', '…'], 'b\n', false],
     [['a'], '  imported block 7\na\n', true],
     [['a'], 'warning: slow\na\n', false],
-  ])('%j matches the actual output %j: %s', (expected, output, ok) => {
+  ])('%j is compared with the actual output %j (matches: %s)', (expected, output, ok) => {
     expect(matches(expected, output)).toBe(ok)
   })
 

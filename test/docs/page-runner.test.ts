@@ -51,7 +51,7 @@ describe('the example runner', () => {
     ['$ echo text', false],
     ['$ pwd\n/home/you', true],
     ['$ echo /tcp/4001 | grep 23456\n/tcp/4001', true],
-  ])('runs the block %j (passes: %s)', async (block, passes) => {
+  ])('checks the console block %j (passes: %s)', async (block, passes) => {
     const shell = new Shell(at(), {})
     onTestFinished(() => shell.close())
     await shell.run('etalon() { echo text; return $1; }')

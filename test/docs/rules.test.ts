@@ -45,7 +45,7 @@ describe('the protocol rules', () => {
     expect(missing(defined, new Set(MUTANTS.map(({ rule }) => rule)))).toEqual([])
   })
 
-  it('exist for every id that code or tests cite', () => {
+  it('include every rule id that the code or the tests cite', () => {
     expect(missing(code, defined)).toEqual([])
     expect(missing(tests, defined)).toEqual([])
   })

@@ -5,7 +5,7 @@ import { TestNetwork } from '../../src/contracts/index.js'
 import { startNetwork } from '../../src/index.js'
 import { silent } from '../support/in-process.js'
 
-it('a lease lasts until it expires, can be renewed, and appears expired in queries only after the next block', async () => {
+it('a lease can be renewed before it expires, and queries see its expiry only after the next block', async () => {
   const network = new TestNetwork([store])
   const swap = (expected: string | undefined, value: string): string =>
     network.submit('maker', 'store', 'swap', { key: 'lock', expected, value, leaseMs: 1_000 }).status

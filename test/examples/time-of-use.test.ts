@@ -36,7 +36,7 @@ describe.each([
     tariff = tariffOf(timeZone, 2026, 2026)
   })
 
-  it('gives the same local time as Intl at both ends of each UTC offset period, and covers the local year', () => {
+  it('covers the whole local year, and agrees with Intl at both ends of each UTC offset period', () => {
     const { zone } = tariff
     const times = zone.periods.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs - 1])
     const shown = times.map((timeMs) => wallClock(zone, timeMs).toISOString().slice(0, 19).replace('T', ' '))

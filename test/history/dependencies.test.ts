@@ -50,7 +50,7 @@ describe('consensus-critical packages', async () => {
   })
 
   it.each(packages)(
-    'are pinned to the installed version, as are their dependencies that can affect a result: %s',
+    'are pinned to the installed version, along with any dependency that can affect results: %s',
     (name) => {
       const { version, dependencies = {} } = manifestOf(join('node_modules', name))
       expect(pinned[name]).toBe(version)

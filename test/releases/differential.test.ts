@@ -30,7 +30,7 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     await compareSeed(released, THIS_BUILD, seed, tally, versions)
   })
 
-  it('are compared on a mix of many successful and many refused calls', () => {
+  it('are compared on a workload in which 40 to 80 % of the calls succeed', () => {
     process.stdout.write(`${release}, ${SEEDS.length} seeds from ${FIRST_SEED}: ${tally}\n`)
     expect(tally.done / tally.transactions).toBeGreaterThan(0.4)
     expect(tally.done / tally.transactions).toBeLessThan(0.8)
@@ -45,7 +45,7 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
     expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
   })
 
-  it('are reported as different, with the seed and the call, if one of them rejects every Ed25519 signature', async () => {
+  it('fail the comparison, with the seed and the call, if one build rejects every Ed25519 signature', async () => {
     const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
     await expect(compareSeed(released, deaf, 7, new Tally(), versions)).rejects.toThrow(
       /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,

@@ -313,7 +313,7 @@ describe.each(WAYS)('the package installed %s', (way) => {
       expect(await example('fuel-app.mjs')).toContain('measured 29.75 L at market-1: counted')
     })
 
-    it('they all compile, and their custom contract runs in an embedded node', async () => {
+    it('all examples compile, and the custom contract runs in an embedded node', async () => {
       const compile = [
         '-p',
         'examples',

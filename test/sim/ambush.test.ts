@@ -19,7 +19,7 @@ describe('the ambush fault', () => {
     expect(sprung.some((line) => line.includes('by ACCEPT'))).toBe(true)
   })
 
-  it('occurs in some plans with at least four replicas, and shares a round only with full disks and stalled ledgers', () => {
+  it('appears only with at least four replicas, and is combined only with full disks and stalled ledgers', () => {
     let rounds = 0
     for (let seed = 1; seed <= 100; seed++) {
       // This scenario combines an ambush with a restart on purpose.

@@ -65,7 +65,7 @@ it('the simulated network shares a downlink equally', async () => {
   expect(await arrivals()).toEqual({ short: 20, long: 60 })
 })
 
-it('the simulated network lets a slow receiver hold back only its own connection', async () => {
+it("the simulated network does not let a slow receiver delay the sender's other connections", async () => {
   const { send, arrivals } = await connect({ upMbit: 8 }, { downMbit: 0.8 })
   send('slow', 0, 1, 20_000)
   send('fast', 0, 2, 90_000)

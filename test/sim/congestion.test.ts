@@ -6,7 +6,7 @@ import { GOOD_LINK } from '../../src/sim/network.js'
 import { makePlan, type PlanOptions } from '../../src/sim/search/plan.js'
 import { World } from '../../src/sim/world.js'
 
-it('some ordinary plans have bandwidth-limited links, but dense plans have them only on request', () => {
+it('some ordinary fault plans limit bandwidth, but `--dense` plans do so only with `--limited-links`', () => {
   const limited = (options: PlanOptions): number =>
     Array.from({ length: 40 }, (_, seed) => makePlan(seed, 0.01, options)).filter(({ lines }) => lines).length
   expect(limited({})).toBeGreaterThan(4)

@@ -59,7 +59,7 @@ describe('the message checker', () => {
     expect(tell(stopData(2, 0, lock(1, 1)), stopData(2))).toBeUndefined()
   })
 
-  it("accepts a STOPDATA that covers each of its sender's ACCEPTs with a lock or with its base", () => {
+  it('accepts a STOPDATA if each earlier ACCEPT from its sender has a lock or is at or below the base', () => {
     expect(tell(accept(1, 1), stopData(2, 0, lock(1, 1)))).toBeUndefined()
     expect(tell(accept(1, 1), stopData(3, 0, lock(1, 2, b)))).toBeUndefined()
     expect(tell(accept(3, 1), stopData(2, 3))).toBeUndefined()

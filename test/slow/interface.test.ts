@@ -19,7 +19,7 @@ describe('the public interface', () => {
   })
 })
 
-it('every planted change that tests the interface check still applies to the compiled program', () => {
+it('the planted changes for the interface check all still apply to the compiled program', () => {
   const stale = ALL_PLANTS.filter(([file, from, to]) => {
     const text = readFileSync(join('dist/src', file), 'utf8')
     return text.replace(from, to) === text

@@ -20,7 +20,7 @@ function evaluate(body: string) {
 }
 
 describe('the library bundle', () => {
-  it('exports the same names and values as the compiled modules, and shares them between entry points in the same way', () => {
+  it('has the same exports as the compiled modules, and duplicates no value between entry points', () => {
     // Each value gets a number, so two entry points that export one class must show the same number.
     const describeAll = (specifiers: readonly string[]) =>
       evaluate(`

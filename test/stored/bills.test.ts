@@ -14,7 +14,7 @@ describe.each(OPENED)('the billing run of %s', (release) => {
   it.each([
     ['right', '2_right.json --billed 30kWh', 'matches'],
     ['wrong', '3_wrong.json --billed 35kWh', 'differs'],
-  ])('produced a series that still gives the same verdict on the %s bill', async (name, words, verdict) => {
+  ])('includes a series that still gives the same verdict on the %s bill', async (name, words, verdict) => {
     const at = copy(release)
     const { json } = await etalon(at, `verify /bills/run/${words} G`)
     expect(json).toMatchObject(jsonOf(at(`printed/bill-${name}.json`)))

@@ -25,7 +25,7 @@ async function start(endorsements: number, entries: Entry[], tally: Tally, measu
   })
 }
 
-it('the generator reaches every event and refusal of the program methods', async () => {
+it('the history generator covers every event and refusal of the measuring program methods', async () => {
   const tally = new Tally()
   const driver = await start(1, [], tally)
   await measuringProgramsScenario(driver)
@@ -39,7 +39,7 @@ it('the generator reaches every event and refusal of the program methods', async
   expect(tally.faults).toBe(0)
 })
 
-it('the generator reaches every event and refusal that 1.3.0 adds, and a replay reproduces them', async () => {
+it('the history generator covers the events and refusals added in measuring 1.3.0, and replays match', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   const driver = await start(1, entries, tally, '1.3.0')
   await measuringDevicesScenario(driver)
@@ -51,7 +51,7 @@ it('the generator reaches every event and refusal that 1.3.0 adds, and a replay 
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('the generator produces results that are attested in several views, and a replay reproduces them', async () => {
+it('the history generator produces attested results in several views, and replays match', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   await runPrograms(new World(await start(2, entries, tally), 2), 12)
   const results = entries.flatMap(([, { transactions = [] }]) =>
@@ -63,7 +63,7 @@ it('the generator produces results that are attested in several views, and a rep
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('the generator calls each program method successfully, and causes no contract fault', async () => {
+it('the history generator calls each measuring program method successfully, without a contract fault', async () => {
   const tally = new Tally()
   await generate(new World(await start(1, [], tally), 100), { measuring: 1, governance: 0.2 }, 1_500)
   expect([...tally.reached]).toEqual(

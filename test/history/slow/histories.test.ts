@@ -141,7 +141,7 @@ describe('the recorded histories', () => {
     expect(new Set(eventsOf('fuel@1.0.0', 'fuel/refuelled').map(({ counting }) => counting)).size).toBe(10)
   })
 
-  it('cover every station verdict in fuel 1.1.0, and the standings `counts`, `before-inspection` and `station-full`', () => {
+  it('cover every station verdict and every reachable survey `standing` in fuel 1.1.0', () => {
     const valuesOf = (event: string, member: string) => new Set(eventsOf('fuel@1.1.0', event).map((it) => it[member]))
     expect(valuesOf('fuel/station-judged', 'stationVerdict')).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
     expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))
@@ -149,7 +149,7 @@ describe('the recorded histories', () => {
     expect(valuesOf('fuel/surveyed', 'standing')).toEqual(new Set(['counts', 'before-inspection', 'station-full']))
   })
 
-  it('cover every `standing` of a survey result that fuel 1.2.0 added', () => {
+  it('cover every survey `standing` that is new in fuel 1.2.0', () => {
     const standings = new Set(eventsOf('fuel@1.2.0', 'fuel/surveyed').map(({ standing }) => standing))
     expect([...standings]).toEqual(expect.arrayContaining(['expired', 'before-sale', 'older', 'thinner', 'copy']))
   })
@@ -161,7 +161,7 @@ describe('the recorded histories', () => {
     expect([...new Set(codes.slice(0, 8))]).toEqual(['runtime/unknown-method', ''])
   })
 
-  it.each(['fuel@1.0.0', 'fuel@1.1.0', 'pki@2.0.0', 'privacy@1.0.0'])('change the settings of %s', (name) => {
+  it.each(['fuel@1.0.0', 'fuel@1.1.0', 'pki@2.0.0', 'privacy@1.0.0'])('include a settings change for %s', (name) => {
     const keys = entriesOf(name).flatMap(([, { changes = [] }]) => changes.map(([key]) => key))
     expect(keys).toContain(`governance/parameters/${name.split('@')[0]}`)
   })

@@ -28,7 +28,7 @@ describe.each([
     expect(readCorrected('sml', altered)).toMatchObject({ seals, readings })
   })
 
-  it('still changes the readings in the parser that released contracts use', () => {
+  it('still changes the readings in the older parser, which released contracts use', () => {
     const record = readWithIsoTimes('sml', altered)
     expect(record.seals).toEqual(seals)
     expect(record.readings).not.toEqual(readings)

@@ -133,7 +133,7 @@ describe('signed records', () => {
 })
 
 describe('compensated meters', () => {
-  it('sign both values, and the compensated value is used as the reading', () => {
+  it('sign a raw and a compensated value, and the latter becomes the reading', () => {
     const record = read(edl40Sml(strong, { value: 330_000, compensated: 329_000 }))
     expect(record.readings).toMatchObject([{ value: '32900.0' }])
     expect(verdicts(record, strong)).toEqual(['good', 'good'])

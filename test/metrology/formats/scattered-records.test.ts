@@ -32,7 +32,7 @@ describe('a key stored next to a record', () => {
     expect(await verdictsOf(file)).toBe('good,good,not-checked')
   })
 
-  it("neither overrides the key assigned to a record nor invalidates another meter's record", async () => {
+  it("does not override a record's own key, and is not applied to another meter's record", async () => {
     expect(await verdictsOf([{ record, publicKey: otherSpki }, { spki }])).toBe('bad')
     expect(await verdictsOf([{ record, publicKey: spki }, { foreign }])).toBe('good,not-checked')
   })

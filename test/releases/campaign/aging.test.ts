@@ -7,7 +7,7 @@ import { importReleased, releaseFolder } from '../builds.js'
 const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((seed) => [release, seed] as const))
 
 it.each(RUNS)(
-  'a new replica gets the whole history of a network that was founded with release %s, seed %i',
+  'a new replica fetches the whole history of a network that was founded with release %s, seed %i',
   async (release, seed) => {
     const path = 'src/node/config/network-files.js'
     const files = await importReleased<{ readonly createDevelopmentNetwork: Release['found'] }>(release, path)

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { RealObserver } from '../../support/real-observer.js'
 import { importReleased } from '../builds.js'
 
-it('the 0.5.0 client sees a forwarded refusal, and does not count it as coming from a second voter', async () => {
+it("the 0.5.0 client does not count a refusal forwarded by an observer as a second voter's confirmation", async () => {
   const { EtalonClient } = await importReleased<typeof import('../../../src/client/index.js')>(
     '7129efe',
     'src/client/index.js',

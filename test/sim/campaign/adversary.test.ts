@@ -66,7 +66,7 @@ describe('a Byzantine replica', () => {
     expect(expected.filter((name) => !seen.has(name))).toEqual([])
   })
 
-  it('occurs in some plans, within the fault limit and never together with permanent failures', () => {
+  it('appears in some generated plans, with at most f such replicas and no permanent failures', () => {
     const strategies = new Set<string>()
     for (let seed = 1; seed <= 1_000; seed++) {
       const { n, adversaries = [], rounds } = makePlan(seed, 0.5)

@@ -11,7 +11,7 @@ async function run(seed: number, faults: readonly Fault[], lastsMs = 30_000) {
 }
 
 describe('the simulated fault', () => {
-  it('`blackout` strikes during speculative execution, and loses no block that only one replica knows to be final', async () => {
+  it('`blackout` loses no final block, even if only one replica knew that the block was final', async () => {
     const blackout = (at: number, lone: number, depth: number): Fault => ({
       kind: 'blackout',
       at,
@@ -25,7 +25,7 @@ describe('the simulated fault', () => {
     expect(transcript.notable.filter((line) => line.includes('all but r')).length).toBeGreaterThan(1)
   })
 
-  it('`stalled-ledger` cuts the power before final blocks are written, and loses none of them', async () => {
+  it('`stalled-ledger` loses no final block when it cuts the power before the blocks are written', async () => {
     const stall: Fault = {
       kind: 'stalled-ledger',
       at: 2_000,
@@ -73,7 +73,7 @@ describe('the simulated fault', () => {
     expect(untold.counts.get('old-disks.unnoticed')).toBe(1)
   })
 
-  it('`restart` takes down all four replicas in turn, and their leader-change counters add up to at most 16', async () => {
+  it('`restart` causes no violation and few leader changes when it hits all four replicas in turn', async () => {
     const faults = [0, 1, 2, 3].map(
       (target): Fault => ({
         kind: 'restart',

@@ -71,7 +71,7 @@ describe("a planted bug's patch", () => {
     ['function f(a) { return a }', 'function f(a) { return 0; { return a } }', 'return 0'],
     ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
     ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
-  ])("targets the start of a function or a constant's value if it has no pattern: %s", (code, planted, replace) => {
+  ])('without a pattern changes a constant or the start of a function: %s', (code, planted, replace) => {
     expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
   })
 

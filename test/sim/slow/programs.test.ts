@@ -33,7 +33,7 @@ it('L8, F2: calls keep their order and reads are fresh, despite a lying replica,
   for (const name of ['regency-changes', 'views-begun']) expect(counts.get(name), name).toBeGreaterThan(0)
 })
 
-it('the checker detects the stale reads that occur if voters report their final height as the read index', async () => {
+it('the checker detects stale reads if voters wrongly report their final height as the read index', async () => {
   vi.spyOn(ReplicaCore.prototype, 'readIndex').mockImplementation(function (this: ReplicaCore) {
     return this.status().finalized
   })

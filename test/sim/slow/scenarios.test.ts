@@ -12,7 +12,7 @@ async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-it('ordinary seeds cover every scenario, and both ordinary and dense seeds get the scenario that is assigned to them', () => {
+it("every scenario is assigned to an ordinary seed, and each seed's plan uses its assigned scenario", () => {
   expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
   for (const dense of [false, true]) {
     const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']
@@ -25,7 +25,7 @@ it('ordinary seeds cover every scenario, and both ordinary and dense seeds get t
   }
 })
 
-it('R7: two successive colluding leaders among seven replicas cannot replace a value that they decided in secret', async () => {
+it('R7: two colluding leaders in a row, among seven replicas, cannot overturn a secretly decided value', async () => {
   const adversaries = [1, 2].map((target) => ({ target, strategy: 'collude' as const }))
   const { violations, counts } = await run({ n: 7, adversaries })
   expect(violations).toEqual([])
@@ -44,7 +44,7 @@ it('V3: a view change is safe even if the leader votes in both the old and the n
 describe('T3: a recovery that leaves final blocks behind', () => {
   const leftBehind = { survivor: 0, receipts: 4, overlooked: 2, returnsEarly: false, isPublished: true }
 
-  it('halts the replica that holds those blocks, and the SDK still reads its own writes at the lower heights', async () => {
+  it('halts the replica that holds those blocks, while the SDK keeps reading its own writes', async () => {
     const { violations, counts } = await run({}, { leftBehind })
     expect(violations).toEqual([])
     expect(counts.get('left-behind.blocks')).toBeGreaterThanOrEqual(leftBehind.receipts)

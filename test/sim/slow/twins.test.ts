@@ -67,7 +67,7 @@ describe('the Twins search', () => {
     expect(sampleTwins(2, 50, 7).filter((seed) => !all.has(seed))).toEqual([])
   })
 
-  it('connects machines to one partition, the other, or both', () => {
+  it('assigns each machine to one side of a network partition, or to both sides', () => {
     const scenario: TwinsScenario = { twins: [0], rounds: [['a', 'b', 'both', 'a', 'b']] }
     const [round] = planOfTwins(scenario).rounds
     expect(round?.faults).toMatchObject([{ kind: 'split', targets: [1, 4], parameters: { both: 0b100 } }])

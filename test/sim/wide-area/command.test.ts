@@ -11,7 +11,7 @@ async function wideArea(line: string, ...more: string[]) {
   return { status, out: out.join('\n'), errors: errors.join('\n') }
 }
 
-it('the wide-area command sweeps over lists of parameter values, writes identical labelled files on every run, and never overwrites results', async () => {
+it('the wide-area command sweeps parameters, writes reproducible files, and never overwrites results', async () => {
   const root = mkdtempSync(join(tmpdir(), 'etalon-wide-area-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   const sweep = (name: string) =>

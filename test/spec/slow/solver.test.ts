@@ -38,7 +38,7 @@ describe.each([loseDisk, prune])('the durability proof for the action $name', (a
     expect(await refuted(action, eraseEverywhere)).toEqual([`${action.name}: blocksStored`])
   })
 
-  it('still fails if the action erases the block on every node and also exempts every node from keeping it', async () => {
+  it('still fails if the action erases the block everywhere and also marks it as legitimately discarded', async () => {
     const excuseAll = assign(s.discarded, (n, h) => or(next(action, s.discarded(n, h)), isErased(h)))
     expect(await refuted(action, eraseEverywhere, excuseAll)).toEqual([`${action.name}: excuses no other node`])
   })

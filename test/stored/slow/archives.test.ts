@@ -34,7 +34,7 @@ async function exportedRows(folder: string): Promise<readonly object[]> {
 const RELEASES = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(RELEASES)('the archives of %s', (release) => {
-  it.each(NAMES)('produced series that still verify as before, and fail if a value is changed: %s', async (name) => {
+  it.each(NAMES)('include series that still verify, and fail verification if a value is changed: %s', async (name) => {
     const at = copy(release)
     for (const [file, complete] of Object.entries({ series: true, 'series-hidden': false })) {
       const path = `archives/${name}/${file}.json`
@@ -131,7 +131,7 @@ describe.each(RELEASES)('the archives of %s', (release) => {
     },
   )
 
-  it('produced an export, which this build regenerates with the same rows from a backup', async () => {
+  it('include an export that this build reproduces from a backup', async () => {
     const at = copy(release)
     const folder = at('archives/folder/export')
     const [files, rows] = [readdirSync(`${folder}/readings`), await exportedRows(folder)]

@@ -94,7 +94,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect((await etalon(at, 'log verify-export /files/log-export.json G')).exit).toBe(0)
   })
 
-  it('include an envelope that still opens, and gives the same field disclosure as in the release', async () => {
+  it('include an envelope that still opens and discloses a field exactly as the release did', async () => {
     const secret = String(jsonOf(at('files/recipient.key.json')).secretKey)
     const { fields } = openEnvelope(
       toHex(new LightClient(genesis).networkId),

@@ -83,7 +83,7 @@ describe('`ledger verify` on a format-2 ledger', () => {
     expect((await etalon(at, VERIFY)).json.problems).toMatchObject([{ detail: expect.stringContaining('checksum') }])
   })
 
-  it('verifies the view link that came with a snapshot', async () => {
+  it('detects a forged view link that was stored with a snapshot', async () => {
     const at = copy('138621a')
     await forgeRow(at('network/utility/data/ledger'), Buffer.from('mviews'), replace('maker', 'faker'))
     const { json } = await etalon(at, 'ledger verify --config /network/utility/config.json')
@@ -272,12 +272,12 @@ describe('the format-2 compatibility rules', () => {
     expect(lightOf(oldGenesis).readReceipt(text)).toHaveProperty('problem')
   })
 
-  it("do not accept a newer release's genesis file that lacks only some of the proposal bounds", () => {
+  it("reject a newer release's genesis file if one of its proposal bounds is missing", () => {
     const { proposalCostMax: _, ...parameters } = DEFAULT_PARAMETERS
     expect(() => lightOf({ ...laterGenesis, parameters })).toThrow('genesis/parameters/proposalCostMax must be')
   })
 
-  it('still accept genesis files that later releases would reject', () => {
+  it('still accept an old genesis file that violates the stricter rules of later releases', () => {
     const parameters = { ...(oldGenesis.parameters as object), clockDriftMsMax: 100 }
     const replicas = (oldGenesis.replicas as readonly object[]).map((replica, i) => ({
       ...replica,

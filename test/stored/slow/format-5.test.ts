@@ -96,7 +96,7 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
 })
 
 it.each(releasesSince('f2da1a4'))(
-  'the proof for an exchanged meter from %s shows the meter as active until the exchange',
+  'a meter exchange proof from %s shows the old meter as active until the exchange, and then as retired',
   async (release) => {
     const at = copy(release)
     const { sinceMs } = jsonOf(at('receipts/pki-exchange.json')).result as { sinceMs: number }

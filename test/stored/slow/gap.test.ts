@@ -27,7 +27,7 @@ describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap", (relea
     expect((await etalon(at, `ledger verify ${CONFIG} --replay`)).json).toMatchObject(WHOLE)
   })
 
-  it('can be replayed after that release has filled the gap', async () => {
+  it('passes replay in a copy whose gap was filled by that release', async () => {
     const at = copy(release)
     rmSync(at(DATA), { recursive: true })
     cpSync(at('gap/filled'), at(DATA), { recursive: true })
@@ -35,7 +35,7 @@ describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap", (relea
     expect(json).toMatchObject({ ...jsonOf(at('printed/ledger-filled.json')), ...WHOLE })
   })
 
-  it('is backfilled from the replica that deferred pruning, and then serves the old receipts', async () => {
+  it('is backfilled from a peer that still has the blocks, and then serves the old receipts', async () => {
     const at = copy(release)
     // The default wait has run out since the recording.
     changeJson(at('gap/network/nmi/config.json'), { pruneWaitMs: Date.now() })

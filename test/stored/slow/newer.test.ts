@@ -93,7 +93,7 @@ describe('a file from a newer release', () => {
     expect(() => pendingTransaction('1')).toThrow(NEWER)
   })
 
-  it('can be recognized for every file format that appears in the source code', () => {
+  it('is tested here for every file format that appears in the source code', () => {
     const sources = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
     const text = sources.map((file) => textOf(join('src', file))).join('\n')
     const names = [...text.matchAll(/'etalon-([a-z-]+)-([0-9]+)'/g)]
@@ -131,7 +131,7 @@ describe('a file from a newer release', () => {
   it.each([
     ['network/genesis.json', 'genesis/invalid'],
     ['network/nmi/config.json', 'config/invalid'],
-  ])('is suggested as a possible cause of an unknown field in %s', async (path, code) => {
+  ])('is suggested as the cause when there is an unknown field in %s', async (path, code) => {
     const changed = copy('1e5742b')
     changeJson(changed(path), { futureField: 1 })
     expect((await etalon(changed, 'start /network/nmi/config.json')).json).toMatchObject({

@@ -31,7 +31,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     ['suspect', { judged: { stationVerdict: 'suspect' } }],
     ['inspected', { judged: { stationVerdict: 'inconclusive', earlier: { finding: { stationVerdict: 'suspect' } } } }],
     ['dispenser', { dispenser: 's1-p1' }],
-  ])('produced evidence that still verifies as before, and fails if a value is changed: %s', async (name, fuel) => {
+  ])('include evidence that still verifies, and fails verification if a value is changed: %s', async (name, fuel) => {
     const at = copy(release)
     const path = `surveys/${name}.json`
     const { exit, json } = await etalon(at, `verify /${path} G`)
@@ -48,7 +48,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     expect(stored).toMatchObject({ format: 'etalon-fuel-report-1', salt: expect.stringMatching(/^[0-9a-f]{64}$/) })
   })
 
-  it('still work in their network, which confirms the reports and keeps the ranking and register', async () => {
+  it('are still confirmed by their resumed network, which keeps the station ranking and register', async () => {
     const at = copy(release)
     await resume(at, 'network', async (client, [url]) => {
       const run = (line: string) => etalon(at, `${line} --url ${url} G`)

@@ -43,7 +43,7 @@ describe.each(OPENED)('the time stamps of %s', (release) => {
   })
 
   it.skipIf(!hasFaketime)(
-    'can be continued with another authority, which stamps the old blocks and a new one',
+    'can be extended by another time-stamp authority, covering the old blocks and a new one',
     async () => {
       const at = copy(release)
       vi.setSystemTime('2025-02-01')
