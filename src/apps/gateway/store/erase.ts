@@ -198,8 +198,8 @@ export async function purgeErased(store: Store): Promise<void> {
 
 /**
  * Deletes the row stored under a record's id, because the id includes a hash from which the content could be guessed.
- * If the erased period is not enough to recognize the record, it stores a marker so that the record is rejected if it
- * arrives again.
+ * If the erased period is not enough to recognize the record, it stores a tombstone so that the record is rejected if
+ * it arrives again. For a record without a counter, that tombstone still contains the id.
  */
 function deleteId(change: Change, archived: ArchivedRecord, selection: Selection): void {
   change.delete(KEYS.record(archived.id))

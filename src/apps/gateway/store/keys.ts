@@ -65,7 +65,10 @@ export const KEYS = {
    * are waiting for them have been retried.
    */
   changedNames: 'changed-names' as Key<readonly string[]>,
-  /** A record's row. When a record without a counter or a plausible time is trimmed, the value becomes `trimmed`. */
+  /**
+   * A record's row. Trimming deletes it if the record has both a counter and a plausible time. Otherwise, the value
+   * becomes `trimmed`.
+   */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /**
    * Holds the id of a record that is waiting to be anchored individually. An instrument's rows sort by key number and
@@ -111,8 +114,9 @@ export const KEYS = {
     `tree/${sorted(sequence)} ${part} ${sorted(prefix)}`,
   erasures: (instrument: string): Key<readonly Period[]> => `erased/${instrument}`,
   /**
-   * Marks an erased record that the erased period does not identify, because its signed time is missing or lies outside
-   * the period. The record is rejected if it arrives again.
+   * Tombstone for an erased record whose signed time is missing or outside the erased period. Such a record cannot be
+   * recognized by its time, so this row is needed to reject it if it arrives again. If the record has no counter
+   * either, the key must contain its id, which is an unsalted hash of its content.
    */
   erasedRecord: ({ instrument, key, stream, counter, id, timeMs }: Accepted): Key<true> =>
     `erased-record/${instrument} ${key} ${stream} ${counter ?? id}${timeMs === 0 ? '' : ` ${timeMs}`}`,
