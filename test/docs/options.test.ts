@@ -10,5 +10,6 @@ it.each(['cli.md', 'etalon.1'])('%s documents every option, including those grou
   const page = readFileSync(`docs/reference/${file}`, 'utf8').replaceAll('\\-', '-')
   const options = optionsOf((await createProgram()) as Command)
   expect(options).toContain('--mqtt-client-id')
-  expect(options.filter((option) => !page.includes(option))).toEqual([])
+  const documented = new Set(page.match(/--[a-z][a-z0-9-]*/g))
+  expect(options.filter((option) => !documented.has(option))).toEqual([])
 })
