@@ -51,6 +51,7 @@ import { BlockAdopter } from './transfer/block-adopter.js'
 import { BlockDownload } from './transfer/block-download.js'
 import { PeerSpeeds } from './transfer/peer-speeds.js'
 import { ReplyPacer } from './transfer/reply-pacer.js'
+import { SnapshotLeases } from './transfer/snapshot-leases.js'
 import { SnapshotServer } from './transfer/snapshot-server.js'
 import { SnapshotTransfer } from './transfer/snapshot-transfer.js'
 
@@ -72,6 +73,9 @@ export function wire(
   const { self, genesis, views } = context
   const { snapshots: { everyBlocks = SNAPSHOT_EVERY_BLOCKS, ...maintenanceOptions } = {} } = options
   const budgets = defaultBudgets(views.current.view.replicas.length, genesis.parameters.window)
+  const peers = new PeerStatuses()
+  const disk = new DiskWatch(modules, options.diskFreeBytesMin)
+  const leases = new SnapshotLeases({ ...modules, disk, peers })
   const base = {
     ...modules,
     context,
@@ -80,21 +84,22 @@ export function wire(
     sandboxProblem: options.sandboxProblem,
     health: new Health(),
     store: new BatchStore(context),
-    peers: new PeerStatuses(),
+    peers,
     measures: new Measures(modules.clock),
     clocks: new ClockWatch(modules, genesis.parameters.clockDriftMsMax, () => quorumOf(views.newest.replicas.length).f),
     quorums: new QuorumWatch(modules),
     ages: new Ages(context, modules),
     evidence: new EvidenceLog(modules),
     leaderChanges: new LeaderChanges(modules),
-    disk: new DiskWatch(modules, options.diskFreeBytesMin),
+    disk,
     watchdog: new DiskWatchdog(modules),
     budgets: new PeerBudgets(modules, { ...budgets, ...options.budgets }),
     time: new PeerTime(modules, (peer) => views.current.members.has(self) && !views.isVoter(peer)),
     twins: new TwinWatch({ self, instance: options.instance }, modules),
     ingress: new Ingress(context, modules),
     cores: new CurrentCore(context, modules, options, log),
-    snapshots: new SnapshotServer(context, modules, { everyBlocks }, options.answerBytesMax),
+    leases,
+    snapshots: new SnapshotServer(context, { ...modules, leases }, { everyBlocks }, options.answerBytesMax),
   }
   const auditor = new Auditor(context, base, (): boolean => ordering.observing.audits, options.divergence)
   const executing = { ...base, auditor, executor: new Executor(context, base) }

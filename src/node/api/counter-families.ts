@@ -49,7 +49,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   sendRefused: 'Messages that could not be sent to a peer',
   'signatures-checked': 'Replica signatures checked',
   'signatures-made': 'Signatures made with the consensus key',
-  snapshot: 'Snapshot parts fetched, and transfer outcomes',
+  snapshot: 'Snapshot parts fetched, transfer outcomes, and older snapshots retained for peers',
   submissions: 'Transactions submitted to this replica by clients',
   'submissions-queued': 'Transactions that had to wait for their turn because the replica was overloaded',
   'tasks-ahead': 'Contract tasks that a worker thread ran ahead of execution',

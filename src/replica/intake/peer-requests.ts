@@ -13,6 +13,7 @@ import type { Health } from '../status/health.js'
 import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
 import type { Purpose, ReplyPacer } from '../transfer/reply-pacer.js'
+import type { SnapshotLeases } from '../transfer/snapshot-leases.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { BatchStore } from './batch-store.js'
 import { HighWaterMark, ServedParts } from './first-times.js'
@@ -29,6 +30,7 @@ export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
   readonly budgets: PeerBudgets
   readonly cores: CurrentCore
   readonly chain: Chain
+  readonly leases: SnapshotLeases
   readonly pacer: ReplyPacer
   readonly report: Report
   readonly roles: PeerRoles
@@ -135,8 +137,11 @@ export class PeerRequests {
 
   /** @returns the size of the reply, in bytes */
   async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
-    const { budgets, chain, health, snapshots, time, transport } = this.#modules
+    const { budgets, chain, health, leases, snapshots, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()
+    // Renew before answering, because a snapshot can be superseded while its manifest is being built.
+    if (purposeOf(request) === 'snapshot')
+      leases.renew(from, request.height === 0 ? snapshots.newest() : request.height)
     const reply = await snapshots.answer(request, bytesMax)
     if (reply === undefined || !health.isRunning) return 0
     const bytes = encodeFrame({ kind: 'snapshot-reply', reply })

@@ -13,7 +13,7 @@ export const ROOM_CHECK_MS = 1_000
 /**
  * Upper bound on the disk reserve that old blocks may not use. The reserve is three times the minimum free space, at
  * least 64 MiB, and comes on top of that minimum.
- * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
+ * @limit bytes: Backfill pauses, pruning stops waiting for full replicas, and older snapshots are dropped.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
 /**

@@ -125,6 +125,7 @@ export class Housekeeping {
     speeds.tick()
     download.tick()
     if (observing.maySkipBlocks) transfer.tick()
+    this.#parts.snapshots.dropSuperseded()
     pruning.tick(chain.length > 0)
     scrub.tick()
     repair.tick()

@@ -10,14 +10,15 @@ import type { ReplicaContext } from '../context.js'
 import type { SnapshotServerOptions } from '../options.js'
 import type { SnapshotSummary } from '../status/status-types.js'
 import { receiptsPart, wholeOrHead } from './block-parts.js'
+import type { SnapshotLeases } from './snapshot-leases.js'
 import { snapshotFirstHeight } from './snapshot-window.js'
 import { viewLinks } from './view-links.js'
 
 /**
- * Maximum number of snapshots served. Each open snapshot keeps its data on disk, even after the ledger has overwritten
- * it.
+ * Number of newest snapshots that are always served. Older ones are superseded. Each open snapshot keeps its data on
+ * disk, even after the ledger has overwritten it.
  */
-const SNAPSHOTS_MAX = 2
+const CURRENT_SNAPSHOTS = 2
 /**
  * Maximum number of replies that are being built at once. Further requests are ignored, and the requesting peer then
  * asks other replicas.
@@ -30,17 +31,29 @@ interface Served {
   readonly manifest: () => Promise<Uint8Array>
 }
 
+export interface SnapshotServerModules {
+  readonly ledger: Ledger
+  readonly logger: Logger
+  /** Without leases, a snapshot is dropped as soon as it is superseded. */
+  readonly leases?: Pick<SnapshotLeases, 'retain'>
+}
+
+const heightOf = ({ snapshot }: Served): Height => snapshot.sealed.header.height
+
 const EMPTY_REPLY = { manifest: new Uint8Array(), chunks: [], blocks: [] } as const
 
 /**
  * Takes periodic snapshots, and serves their manifests, chunks and blocks to peers.
  *
- * Invariant: at most `SNAPSHOTS_MAX` snapshots are held, and at most `ANSWERS_MAX` replies are being built at once.
+ * Invariants:
+ * - It holds only the newest `CURRENT_SNAPSHOTS` snapshots, and the superseded ones that the leases retain.
+ * - At most `ANSWERS_MAX` replies are being built at once.
  */
 export class SnapshotServer {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
   readonly #logger: Logger
+  readonly #leases: SnapshotServerModules['leases']
   readonly #options: SnapshotServerOptions
   readonly #answerBytesMax: number
   /** Ascending by height. */
@@ -53,13 +66,14 @@ export class SnapshotServer {
    */
   constructor(
     context: ReplicaContext,
-    modules: { ledger: Ledger; logger: Logger },
+    modules: SnapshotServerModules,
     options: SnapshotServerOptions,
     answerBytesMax: number = LIMITS.fetchReplyBytesMax,
   ) {
     this.#context = context
     this.#ledger = modules.ledger
     this.#logger = modules.logger
+    this.#leases = modules.leases
     this.#options = options
     this.#answerBytesMax = answerBytesMax
   }
@@ -86,7 +100,7 @@ export class SnapshotServer {
 
   #take(): void {
     const { height } = this.#ledger.tip().header
-    if (height === 0 || this.#held.some(({ snapshot }) => snapshot.sealed.header.height === height)) return
+    if (height === 0 || this.#held.some((served) => heightOf(served) === height)) return
     try {
       const snapshot = this.#ledger.snapshot()
       this.#held.push({ snapshot, manifest: untilSuccess(() => this.#makeManifest(snapshot)) })
@@ -95,11 +109,22 @@ export class SnapshotServer {
       // A failure is not fatal. The older snapshots are still served, and pruning keeps the blocks that they need.
       this.#logger.warn({ height, problem: String(error) }, 'taking a snapshot failed')
     }
-    while (this.#held.length > SNAPSHOTS_MAX) this.#drop(this.#held.shift())
+    this.dropSuperseded()
   }
 
-  #drop(served: Served | undefined): void {
-    served?.snapshot.close().catch((error: unknown) => {
+  /** Drops the superseded snapshots that are not retained for a peer. Called periodically, and after taking one. */
+  dropSuperseded(): void {
+    const superseded = this.#held.slice(0, -CURRENT_SNAPSHOTS)
+    const current = this.#held.slice(-CURRENT_SNAPSHOTS)
+    if (current[0] === undefined) return
+    const retained = this.#leases?.retain(superseded.map(heightOf), heightOf(current[0])) ?? new Set()
+    const kept = superseded.filter((served) => retained.has(heightOf(served)))
+    for (const served of superseded) if (!kept.includes(served)) this.#drop(served)
+    this.#held = [...kept, ...current]
+  }
+
+  #drop({ snapshot }: Served): void {
+    snapshot.close().catch((error: unknown) => {
       this.#logger.warn({ problem: String(error) }, 'closing a snapshot failed')
     })
   }
@@ -113,8 +138,7 @@ export class SnapshotServer {
   async describe(): Promise<readonly SnapshotSummary[]> {
     const described = this.#held.map(async ({ snapshot }) => {
       const { hash, header } = snapshot.sealed
-      // Reading the size fails if a newer snapshot has replaced this one in the meantime. This snapshot is then left
-      // out.
+      // Reading the size fails if the snapshot has been dropped in the meantime. It is then left out.
       const bytes = await snapshot.bytes().catch(() => undefined)
       return bytes === undefined ? [] : [{ height: header.height, header: hash, timeMs: header.timeMs, bytes }]
     })
@@ -158,14 +182,12 @@ export class SnapshotServer {
     if (fromHeight > 0) return { height, ...EMPTY_REPLY, blocks: this.#blocks(fromHeight, toHeight, bytesMax) }
     const served = this.#find(height)
     if (served === undefined) return { height, ...EMPTY_REPLY }
-    const own = served.snapshot.sealed.header.height
-    if (request.manifest) return { height: own, ...EMPTY_REPLY, manifest: await served.manifest() }
+    if (request.manifest) return { height: heightOf(served), ...EMPTY_REPLY, manifest: await served.manifest() }
     return { height, ...EMPTY_REPLY, chunks: await this.#chunks(served.snapshot, request.chunks, bytesMax) }
   }
 
   #find(height: Height): Served | undefined {
-    const served = this.#held
-    return height === 0 ? served.at(-1) : served.find(({ snapshot }) => snapshot.sealed.header.height === height)
+    return height === 0 ? this.#held.at(-1) : this.#held.find((served) => heightOf(served) === height)
   }
 
   async #makeManifest(snapshot: LedgerSnapshot): Promise<Uint8Array> {

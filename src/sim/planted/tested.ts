@@ -240,6 +240,14 @@ export const TESTED: readonly Mutant[] = [
     test: 'replica/slow/snapshot-transfer.test.ts',
   },
   {
+    name: 'snapshot-in-use-dropped',
+    rule: 'T6',
+    about: 'A snapshot is dropped although a peer is still fetching it.',
+    in: 'RETAINED_SNAPSHOTS_MAX',
+    replace: '0',
+    test: 'replica/slow/snapshot-transfer.test.ts',
+  },
+  {
     name: 'receipts-part-unchecked',
     rule: 'T6',
     about: 'The later parts of a large block are kept without a check.',

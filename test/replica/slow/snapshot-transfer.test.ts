@@ -21,6 +21,7 @@ import { contextOf, type ReplicaContext } from '../../../src/replica/index.js'
 import type { Ingress } from '../../../src/replica/intake/ingress.js'
 import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
 import { PeerSpeeds } from '../../../src/replica/transfer/peer-speeds.js'
+import { SnapshotLeases } from '../../../src/replica/transfer/snapshot-leases.js'
 import { SnapshotServer } from '../../../src/replica/transfer/snapshot-server.js'
 import { SnapshotTransfer } from '../../../src/replica/transfer/snapshot-transfer.js'
 import { certificateOf, memoryDatabase, openWith, sha256 } from '../../ledger/support.js'
@@ -330,6 +331,40 @@ describe('a snapshot transfer', () => {
     expect(network.adopted?.height).toBe(30)
   })
 
+  it.each([
+    ['completes if its source retains the snapshot', true],
+    ['keeps starting over if its source drops the snapshot', false],
+  ])('T6: on a slow link, %s', async (_, retains) => {
+    const source = await openWith({ database: memoryDatabase() })
+    await grow(source, 30, rows(1_000))
+    const leases = new SnapshotLeases({
+      clock: { monotonicMs: () => network.nowMs },
+      counters: { add: () => undefined },
+      disk: { hasRoomForHistory: true },
+      logger: silent,
+      peers: new PeerStatuses(),
+    })
+    const server = new SnapshotServer(context, { ledger: source, logger: silent, leases }, { everyBlocks: 1 })
+    const leasing: Behaviour = (reply) => {
+      if (retains) leases.renew(context.self, reply.height)
+      return reply
+    }
+    const database = memoryDatabase()
+    const network: Fetching = new Fetching(source, await openWith({ database }), [server], [leasing])
+    network.delayMs = () => TICK_MS
+    network.partsOf = () => 1
+    server.start()
+    // Every 2 s, a new block changes every chunk. One transfer takes about 8 s.
+    for (let round = 1; round <= 10 && !(await network.run(2_000 / TICK_MS)); round++) {
+      const { height } = source.tip().header
+      await grow(source, 1, rows(1_000, round))
+      server.written(height)
+    }
+    expect(network.adopted?.height).toBe(retains ? 30 : undefined)
+    expect(network.counted.has('snapshot.given-up')).toBe(!retains)
+    if (retains) await expectSame(network, database)
+  })
+
   it('never adopts a modified part, whichever byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(
@@ -377,7 +412,6 @@ describe('a snapshot transfer', () => {
     const database = memoryDatabase()
     const fetch = await fetching([honest], database)
     let chunks = 0
-    fetch.behaviours[0] === honest || expect.fail()
     const stingy = new Fetching(fetch.source, fetch.target, fetch.servers, [
       (reply) => {
         chunks += reply.chunks.length === 0 ? 0 : 1

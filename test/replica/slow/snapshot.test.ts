@@ -9,8 +9,8 @@ import { heightKey, spaceRange, stateKey } from '../../../src/ledger/keyspaces.j
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
 import { inlineVerifier } from '../../../src/node/workers/inline-verifier.js'
-import { encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { decodeWholeBlock, encodeWholeBlock } from '../../../src/protocol/codec/snapshot.js'
+import { encodeFrame, type SnapshotReply, type SnapshotRequest } from '../../../src/protocol/codec/frame.js'
+import { decodeManifest, decodeWholeBlock, encodeWholeBlock } from '../../../src/protocol/codec/snapshot.js'
 import type { WalRecord } from '../../../src/protocol/types/index.js'
 import { type Outcome, reachedHeight } from '../../../src/replica/index.js'
 import { Ingress } from '../../../src/replica/intake/ingress.js'
@@ -183,6 +183,41 @@ describe('a replica that lacks pruned blocks', () => {
       await attacker.leave()
     }
     await expectVerified(3)
+  })
+})
+
+describe('a replica whose snapshot a slow peer is fetching', () => {
+  /** Sends a request to replica 0, and waits for the reply. */
+  async function ask(peer: ByzantineMember, request: Partial<SnapshotRequest>): Promise<SnapshotReply> {
+    const whole = { height: 0, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request }
+    const reply = () => peer.inbox.flatMap(({ frame }) => (frame.kind === 'snapshot-reply' ? [frame.reply] : []))[0]
+    peer.inbox.length = 0
+    peer.send(encodeFrame({ kind: 'snapshot-request', request: whole }), 0, 'transfer')
+    await until(() => reply() !== undefined, 'a reply')
+    return reply() ?? expect.fail()
+  }
+
+  it('T6: keeps that snapshot and the blocks above it until the peer has caught up', async () => {
+    await start([0, 1, 2])
+    await work(0, 20)
+    const peer = await ByzantineMember.join(network, 3)
+    await until(() => peer.connected().includes(0), 'connected')
+    const { height, manifest } = await ask(peer, { manifest: true })
+    const path = decodeManifest(nativeSuite.sha256, manifest)?.chunks[0]?.path ?? expect.fail()
+
+    await work(0, height + 15)
+    passDedupWindow()
+    await work(0, height + 60)
+    await until(() => oldest(1) > height + 1, 'another replica has pruned the blocks above the snapshot')
+    expect((await ask(peer, { height, chunks: [path] })).chunks).toHaveLength(1)
+    expect(oldest(0)).toBeLessThanOrEqual(height)
+    expect(countOf(0, 'snapshot.retained')).toBe(1)
+    expect(await network.get(0).replica.snapshots()).toHaveLength(3)
+
+    peer.send(encodeFrame({ kind: 'status', status: statusOf({ final: finalized(0) }) }), 0, 'transfer')
+    await until(() => oldest(0) > height + 1, 'pruning has resumed')
+    expect((await ask(peer, { height, chunks: [path] })).chunks).toEqual([])
+    await peer.leave()
   })
 })
 
