@@ -65,9 +65,9 @@ export interface ClientOptions extends Environment {
   /** How long to wait for a replica before trying the next one, in ms. */
   readonly timeoutMs?: number
   /**
-   * Makes every read reflect this client's earlier submissions. The client tracks the height of its newest receipt and
-   * never requests older state, whichever replica answers. This does not cover submissions made through a channel, or
-   * those that a network recovery abandoned.
+   * Makes queries, state reads and `receipt` reflect this client's earlier submissions. The client tracks the height of
+   * its newest receipt and never requests older state, whichever replica answers. This does not cover submissions made
+   * through a channel, or those that a network recovery abandoned.
    */
   readonly readYourWrites?: boolean
   /** Hash of the header at height 0. Required to read state from a network that has no blocks yet. */
@@ -160,7 +160,7 @@ export class EtalonClient {
    * Submits a call and waits until it is final.
    * @returns the receipt. If the contract refused the call, its status is `refused`.
    * @throws EtalonError with the replica's code if the transaction was rejected, or `client/unreachable` if it was not
-   *   sent. A rejection is `unconfirmed` if the client could not ask f + 1 replicas.
+   *   sent. A rejection is `unconfirmed` if fewer than f + 1 voters gave it.
    * @throws OutcomeUnknownError if it may have been executed
    */
   async submit<const C extends string, const M extends string>(
@@ -188,8 +188,9 @@ export class EtalonClient {
 
   /**
    * Asks voters to run a measuring program on raw data, and records the result they attest. The raw data stays off the
-   * ledger. It is sent to f + 1 voters in the order of `urls`, and to another only if one of those fails, disagrees or
-   * holds up the result. If possible, one of them belongs to neither the operator nor the software's manufacturer.
+   * ledger. It is sent, in the order of `urls`, to as many voters as must sign: f + 1, or more if the setting
+   * `attestersMin` is higher. Another voter is asked only if one of those fails, disagrees or holds up the result. If
+   * possible, one of the voters belongs to neither the operator nor the software's manufacturer.
    * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measuring/not-calibrated`,
    *   `measure/too-few-attesters`, and the errors of `submit`
    * @example
@@ -329,9 +330,9 @@ export class EtalonClient {
   }
 
   /**
-   * Returns the highest proven height among the first quorum of replicas to answer, or 0 if there are no blocks. If the
-   * answer comes from a voter that runs without peers, such as one restored for an audit, it returns that voter's
-   * height and calls `onStale`.
+   * Returns the highest height that a replica proves, or 0 if there are no blocks. It waits until a quorum of
+   * up-to-date voters has answered, or all requests have ended. If no replica is up to date, but one is a voter that
+   * only lacks peers (such as one restored for an audit), it still returns the height and calls `onStale`.
    * @param options set `rejectStale` to throw in that case instead, if the program must not miss a block
    * @throws EtalonError `read/behind` if every replica that answers is behind, has halted, or is a cut-off observer
    */

@@ -31,8 +31,8 @@ export interface RefuelOpening {
 /**
  * Computes the refuelled volume as the difference of the medians, which ignores single spikes. Samples of 0 are sensor
  * drop-outs and are skipped.
- * @returns the volume, with `samples` as the smaller of the two sample counts, or `undefined` if either median has no
- *   samples or the level did not rise
+ * @returns the volume, with `samples` as the smaller of the two sample counts, or `undefined` if `before` or `after`
+ *   has no usable samples, or the level did not rise
  * @param tankMicrolitre nominal capacity of the tank
  * @example
  * const measured = measuredVolume({ before: [120_000, 121_000], after: [870_000, 869_000] }, 50_000_000)

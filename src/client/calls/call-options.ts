@@ -41,9 +41,10 @@ export interface CallOptions extends CallerOptions, WaitOptions {
 /** Options for a query on a node or a client. */
 export interface QueryOptions extends WaitOptions {
   /**
-   * Guarantees that the read sees every write acknowledged anywhere before it began, even if f replicas lie. It asks
-   * a quorum of voters, and throws `client/no-quorum` if they do not confirm this in time (10 s by default on a node).
-   * A client needs their URLs, and also has f + 1 replicas confirm a query's result or refusal.
+   * Guarantees that the read sees every write acknowledged anywhere before it began, even if f replicas lie. It asks a
+   * quorum of voters, and throws `client/no-quorum` if they do not confirm this in time (10 s by default on a node). A
+   * client must have the URLs of those voters. For a query, the client also requires f + 1 replicas to return the same
+   * result or refusal.
    */
   readonly fresh?: boolean | undefined
   /** Reads at this height or later. Throws `read/behind` if it is not reached in time (10 s by default on a node). */

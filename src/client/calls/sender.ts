@@ -166,7 +166,8 @@ export class Sender {
   }
 
   /**
-   * Checks a rejection with the other replicas. One replica may be faulty, so a rejection counts only if f + 1 agree.
+   * Checks a rejection with the other replicas. One replica may be faulty, so a rejection counts only if f + 1 agree. A
+   * client with fewer URLs, or with a token, has to trust its replicas.
    */
   async #secondOpinion(transaction: EncodedTransaction): Promise<Submitted> {
     try {

@@ -57,7 +57,8 @@ export class Submissions {
 
   /**
    * @param wasSent whether a replica may have accepted the transaction in an earlier attempt
-   * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
+   * @throws EtalonError `transaction/expired` only with evidence that the transaction never executed
+   * @throws OutcomeUnknownError
    */
   async submit(transaction: EncodedTransaction, wasSent: boolean, signal?: AbortSignal): Promise<VerifiedReceipt> {
     const requests = this.#requests
@@ -111,8 +112,10 @@ export class Submissions {
   }
 
   /**
-   * Submits a transaction that may have been sent before. A refusal proves nothing about the earlier attempt.
-   * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
+   * Submits a transaction that may have been sent before. A refusal proves nothing about the earlier attempt, unless it
+   * shows that the transaction itself is invalid (see `isInvalid`).
+   * @throws EtalonError `transaction/expired` only with evidence that the transaction never executed
+   * @throws OutcomeUnknownError
    */
   async resubmit(transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> {
     const nowMs = await this.#requests.networkClock.nowMs()

@@ -12,8 +12,8 @@ import type { Answers, ReplicaAttestation } from './attestation-answers.js'
 import type { Needs } from './attestation-round.js'
 
 /**
- * The maximum number of attempts to collect signatures. A new attempt is needed if the view, the version or the device
- * values change in the meantime.
+ * The maximum number of attempts to collect signatures. A new attempt is needed if the view, the software version or
+ * the device values (the instrument's calibration) change in the meantime.
  */
 const ROUNDS_MAX = 4
 const SETTINGS_KEY = 'governance/parameters/measuring'
@@ -56,8 +56,8 @@ export interface AttestedMeasurement {
   /** Store this with the raw data. The result cannot be recomputed without it. */
   readonly salt: Uint8Array
   /**
-   * Voters that signed a different result. Either they or the attesters are faulty, or the program is not
-   * deterministic.
+   * Voters that signed a different result. This suggests that they or the attesters are faulty, or that the program is
+   * not deterministic.
    */
   readonly dissent: readonly ReplicaAttestation[]
   /** Replicas that were asked but did not sign, by URL. */

@@ -237,7 +237,8 @@ function malformed(why: string): EtalonError {
 }
 
 /**
- * Discloses selected fields. Anyone with the ledger record can verify them without learning anything about the others.
+ * Discloses selected fields. Anyone with the ledger record can verify them without learning the names or values of the
+ * other fields.
  * @example
  * const disclosure = discloseFields(openEnvelope(networkId, text, secretKey), ['owner'])
  */

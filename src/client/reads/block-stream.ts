@@ -60,9 +60,9 @@ export class BlockStream {
   #isInOutage = false
 
   /**
-   * @param isPositional whether the caller used the older form `client.blocks(from)`, which behaves differently. It
-   * continues across a recovery. And because it cannot report an outage, it does not wait for an offline replica if all
-   * the others (at least f + 1) have pruned a block, but throws.
+   * @param isPositional whether the caller used the older form `client.blocks(from)`, which differs in two ways. It
+   * does not throw if a recovery replaces the previous block. It does throw if at least f + 1 voters have pruned a
+   * block and at most one other replica is left, because it cannot report an outage while waiting for that replica.
    */
   constructor(blocks: Blocks, requests: Requests, options: BlocksOptions, isPositional = false) {
     this.#blocks = blocks

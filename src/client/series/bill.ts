@@ -167,8 +167,8 @@ function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number, 
 }
 
 /**
- * Returns an upper bound on the number of lost records. If the counters do not give that number, each watt hour that no
- * known charge accounts for could be a separate charge.
+ * Returns an upper bound on the number of lost records. If the counters do not give that number, it assumes the worst
+ * case: one lost record for each watt hour that no known charge accounts for.
  */
 function lostRecordsMax(energy: SeriesEnergy): number {
   if (energy.missingRecords !== null) return energy.missingRecords

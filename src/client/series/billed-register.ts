@@ -11,7 +11,10 @@ const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
 /** Matches the four OBIS codes that OCMF reserves for total imported charging energy. */
 const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
 
-/** Returns the quantity that a register measures. All import totals count as one, as they differ only by cable loss. */
+/**
+ * Returns the quantity that a register measures. All totals of imported energy map to `import`, whatever their channel
+ * and whether or not they include cable loss. Any other register is its own quantity.
+ */
 export const quantityOf = (register: string): string =>
   IMPORTED_TOTAL.test(register) || CHARGED_TOTAL.test(register) ? 'import' : register
 

@@ -28,7 +28,10 @@ export function periodInPlace(
   return { inPlace: { fromMs, toMs }, exchanges }
 }
 
-/** Finds a broken seal or a suspension between the readings, even if no record was signed during it. */
+/**
+ * Reports a broken seal or a suspension, even if no record was signed while it lasted. The check covers the period,
+ * extended back to the earliest record in `used`.
+ */
 export function legalStatusFindings(
   keys: InstrumentRecord,
   counted: readonly Counted[],
@@ -46,8 +49,8 @@ export function legalStatusFindings(
 }
 
 /**
- * Reports undisclosed chain entries whose times suggest that they could be records of the period, or could conflict
- * with the records from which the energy is computed.
+ * Reports hidden chain entries that could belong to the period, or could conflict with the records in `used`, from
+ * which the energy is computed. An entry is judged by its time, and is also reported if its time is hidden.
  * @param counters `undefined` when judging a single session. Entries without a time are then assumed to belong to other
  * customers
  */

@@ -40,8 +40,8 @@ export interface Counters {
   readonly streams: readonly Stream[]
   readonly segments: readonly SeriesSegment[]
   /**
-   * The inclusive time range that all streams cover. In each stream, two records enclose the period. `firstMs` is the
-   * latest time among those at its start, and `lastMs` the earliest among those at its end.
+   * The inclusive time range that all streams cover. Each stream covers the time between its two records that enclose
+   * the period. If such a record is missing, the period's boundary is used instead.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -158,8 +158,8 @@ function addSegments(records: Stream, period: Period, segments: SeriesSegment[],
 /** Returns why two consecutive records of a stream are not in one segment. */
 function breakBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
   const { key, counter, timeMs, signed } = after
-  // The clock jumped back into the period. Records after the period's end may be hidden, so `before` does not prove
-  // that none is missing.
+  // The clock jumped back into the period. Records dated after the period's end may be hidden, so report a break even
+  // if the counters look consecutive.
   if (before.timeMs > toMs && timeMs <= toMs) return { code: 'counter-restarted', timeMs, counter }
   if (follows(before, after)) return key === before.key ? undefined : { code: 'key-changed', timeMs, counter }
   const count = (signed.firstCounter ?? counter) - before.counter - 1

@@ -120,7 +120,7 @@ type Found = Omit<Register, 'register' | 'findings'> & {
 export function registersOf(streams: readonly Stream[], asked: EnergyQuestion): readonly Register[] {
   const { serial, inPlace, session } = asked
   // If no record has the serial number, do not filter by it. The number then names either the instrument as a whole, or
-  // a different instrument.
+  // a different instrument, which `partyFindings` reports.
   const question = serial !== undefined && namesSerial(streams, serial) ? asked : { ...asked, serial: undefined }
   return [...sourcesOf(streams, inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))

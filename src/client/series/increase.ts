@@ -59,8 +59,9 @@ export function increase(
 }
 
 /**
- * Bounds the energy of a register, which never decreases. The energy is at least the increase within the period, and at
- * most the increase between the nearest values around it. Returns `undefined` if these values do not rise steadily.
+ * Bounds the energy used in a period. A register never decreases, so the energy is at least the increase within the
+ * period, and at most the increase between the nearest values around it. Returns `undefined` if these values decrease,
+ * go back in time, have errors, or come from different meters.
  */
 export function boundsOfIncrease(values: readonly Value[], period: Period): Bounds | undefined {
   const [low, high] = enclosing(values, period)

@@ -93,8 +93,8 @@ function isExact({ first, last }: Charge, when: TimeMs | Period): boolean {
 }
 
 /**
- * Returns the steps that a charge contributes to the signed energy. When billing a period, each part of the charge
- * belongs to the period in which it ends.
+ * Returns the steps that a charge contributes to the signed energy. When billing a period, a charge has one step for
+ * each of its end values, and only the steps that end in that period count.
  */
 export function stepsOf({ first, ends, isConnected }: Charge, question: EnergyQuestion): readonly Step[] {
   if (!isConnected) return []

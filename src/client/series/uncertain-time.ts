@@ -57,8 +57,8 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
 }
 
 /**
- * Moves each undated record back to the time of the next record in its stream, if that is earlier. It must have been
- * signed before any record with a higher counter.
+ * Moves each undated record back to the time of the next record in its stream, if that is earlier. The undated record
+ * must have been signed before any record with a higher counter.
  */
 export function beforeSuccessors(counted: readonly Counted[]): readonly Counted[] {
   if (!counted.some(({ isUndated }) => isUndated)) return counted

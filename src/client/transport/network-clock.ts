@@ -20,8 +20,9 @@ interface Reading {
  * Estimates the network's time, which is used to set a transaction's expiry. The local clock may be wrong, so it asks
  * the replicas on first use, after the local clock jumps, and every few minutes.
  *
- * Until enough replicas agree, it uses the earliest time that it has seen. That is the safe direction: a transaction
- * that expires too soon is settled immediately, whereas one that is valid next week stays undecided until then.
+ * Until enough replicas agree, it uses the earliest time that it has seen. That is the safe direction: if a transaction
+ * expires too soon, its outcome can be determined immediately. If its expiry is far in the future, its outcome may stay
+ * unknown until that time.
  */
 export class NetworkClock {
   readonly #urls: readonly string[]

@@ -35,7 +35,8 @@ export interface RequestOptions extends Environment {
 export interface Question extends RequestInit {
   /**
    * How to authenticate. With `token`, only the replica that knows the token can answer, so its refusal is final. With
-   * `member`, credentials are sent immediately. By default, they are only sent to replicas that require them.
+   * `member`, credentials are sent immediately, and with `nobody` they are never sent. By default, they are only sent
+   * to replicas that require them.
    */
   readonly as?: 'token' | 'member' | 'nobody'
   /** Overrides the client's timeout, in ms. */
