@@ -5,7 +5,7 @@ import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingText } from './versions.js'
 
-/** Delay between two calls in ms, so that each lands in its own block. */
+/** Delay between two calls in ms, so that they usually land in separate blocks. */
 const PACE_MS = 10
 /**
  * A proposal number that does not exist. A call to withdraw it is refused, so it produces a block without changing
@@ -27,8 +27,8 @@ export function refuseStop(states: readonly ReplicaState[], height: Height, wind
 }
 
 /**
- * Produces blocks until the ledger reaches a height, because an idle network produces none. Each block costs one
- * refused admin call.
+ * Produces blocks until the ledger reaches a height, because an idle network produces none. It does so by submitting
+ * admin calls that the contract refuses.
  * @param from the current final height
  * @returns the new final height
  */

@@ -30,9 +30,9 @@ export function twinsIn(rows: readonly Row[]): readonly OperatedReplica[] {
 }
 
 /**
- * Returns the members that did not respond, provided that their number equals the number of failed addresses. Otherwise
- * returns an empty list. Addresses cannot be mapped to members, so equal counts are the only sign that those members
- * were asked at all.
+ * Returns the members that did not respond, or an empty list if they may not have been asked. A failed address does not
+ * reveal which member it belongs to, so the missing members count as asked only if there are exactly as many of them as
+ * failed addresses.
  */
 export function unansweredMembers(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)

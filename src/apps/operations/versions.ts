@@ -160,9 +160,10 @@ export function builtInCode(name: string, version: string): string | undefined {
 }
 
 /**
- * Warns about members that lack a proposed contract version. Unless `unseen` is set, it also rejects a version that is
- * not built into this release, except if all responding replicas have it and there was nothing to warn about. Approving
- * a version that no replica has would stop them all, and no vote could then revert the change.
+ * Warns about members that lack a proposed contract version. A version that is not built into this release is accepted
+ * only if all responding replicas have it and there were no such warnings. Otherwise it throws, because approving a
+ * version that no replica has would stop them all, and no vote could then revert the change.
+ * @param unseen whether to accept such a version without this check
  */
 export async function checkVersions(
   { id, changes }: ProposalRecord,

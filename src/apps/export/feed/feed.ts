@@ -51,8 +51,8 @@ export interface Progress {
 }
 
 /**
- * Streams a network's blocks into PostgreSQL. All progress is kept in the database, so the feed recovers from any
- * failure as it does from a kill: it reads the cursor again and continues from there.
+ * Streams a network's blocks into PostgreSQL. All progress is kept in the database, so the feed recovers from a
+ * transient failure in the same way as from being killed: it reads the cursor again and continues from there.
  */
 export class Feed {
   readonly progress: Progress = {
@@ -77,7 +77,8 @@ export class Feed {
 
   /**
    * Runs the feed.
-   * @param once whether to stop once the database has all blocks that were final at the last poll
+   * @param once whether to stop once the database has all blocks that were final at the last poll, and backfilling has
+   * finished
    * @throws EtalonError `block/pruned`, `api/unauthorized`, the codes of `feed/`, and with `once` also `read/behind`
    */
   async run(once: boolean): Promise<void> {

@@ -9,7 +9,10 @@ import { STATIONS } from './groups/stations.js'
 export type { ColumnType } from './cells.js'
 export type { Column, Table } from './columns.js'
 
-/** Lists all tables of the ledger, oldest first. docs/reference/tables.md is generated from them. */
+/**
+ * Lists all tables that the ledger is exported to, in the order in which they were added. docs/reference/tables.md is
+ * generated from them.
+ */
 
 /** Increase this whenever the rows that a block produces change. Tables and columns are only ever added. */
 export const SCHEMA_VERSION: number = 7

@@ -46,7 +46,8 @@ export function restoreGateway(folder: string, data: string): Omit<GatewayManife
   createPrivateFolder(data)
   rmSync(unfinished, { recursive: true, force: true })
   copyFolder(join(folder, STORE_FOLDER), unfinished)
-  // A crash between these two steps is safe, because a gateway rejects a folder with only the marker or the store.
+  // A crash between these two steps is safe, because a gateway rejects a folder that has the marker without the store,
+  // or the store without the marker.
   copySecret(join(folder, MARKER_FILE), join(data, MARKER_FILE))
   renameSync(unfinished, join(data, STORE_FOLDER))
   return head

@@ -32,7 +32,7 @@ export type StatementOptions = {
   readonly part?: readonly string[] | undefined
   /** Files or parts to treat as telematics exports instead of bills, even if they have volumes and locations. */
   readonly telematics?: readonly string[] | undefined
-  /** Whether to join the files even if they disagree on most refuels. */
+  /** Whether to join the files even if they disagree about the refuels. */
   readonly forceJoin?: boolean | undefined
 }
 

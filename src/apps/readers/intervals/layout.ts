@@ -112,8 +112,8 @@ function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; 
     ''
   const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
   const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
-  // A line above the header may look like data, for example if it has a date and a power value. It is not treated as
-  // the first data row if it has no time of day and the header follows it.
+  // A line above the header may look like data, for example if it has a date and a power value. Such a line is not
+  // treated as the first data row if it has no time of day and the next line looks like the header.
   const isPreamble = ([row, next]: readonly Row[]): boolean =>
     next !== undefined &&
     isText(next) &&

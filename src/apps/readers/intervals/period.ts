@@ -73,7 +73,7 @@ export function refusePartialInterval(startMs: number, steps: number, minutes: n
 export function refuseMixedRows(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))
   const repeated = rows.filter((row) => firsts.get(row.time.text) !== row)
-  // Repeats within at most two hours of the day can be explained by clocks being set back.
+  // If the repeated times fall in no more than two distinct hours of the day, clocks being set back can explain them.
   if (new Set(repeated.map(({ time }) => Math.floor(time.local / 3_600_000) % 24)).size <= 2) return
   for (const [i, title] of header.entries()) {
     const apart = repeated.filter(({ time, cells }) => firsts.get(time.text)?.cells[i] !== cells[i])

@@ -44,7 +44,7 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
 
 /**
  * Returns whether the values are certainly register readings: they start high, never decrease, and rise only in small
- * steps, at least twenty times. Consumption per interval never looks like that.
+ * steps, at least twenty times. Real consumption per interval is very unlikely to look like that.
  */
 export function isSurelyRegister(values: readonly Value[], unit: Unit): boolean {
   const levels = inKiloUnits(values, unit)
@@ -68,10 +68,10 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
 }
 
 /**
- * Thresholds for outliers. A value is a jump if it is more than `times` times the next lower value. A jump gets a note
- * if its mean power exceeds `notedKw`. Unless `--values intervals` is given, it is rejected if its mean power exceeds
- * `refusedKw`, or exceeds `codeKw` and the value looks like an error code. `refusedKw` is high because truck chargers
- * draw up to 3.75 MW.
+ * Thresholds for outliers. One of the highest values is a jump if it exceeds the next highest by a factor of more than
+ * `times`. A jump gets a note if its mean power exceeds `notedKw`. Unless `--values intervals` is given, it is rejected
+ * if its mean power exceeds `refusedKw`, or exceeds `codeKw` and the value looks like an error code. `refusedKw` is
+ * high because truck chargers draw up to 3.75 MW.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
 /** Error codes that loggers write for a missing reading: all nines, or the largest 16-bit and 32-bit integers. */

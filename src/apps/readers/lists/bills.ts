@@ -190,8 +190,8 @@ async function finestPlaces(
     const amount = energyOf(list, row, mark)
     if (isProblem(amount) || amount.kWh === undefined) continue
     // In a household's bill, 1.048 kWh may be German notation for 1048 kWh. Treat such an ambiguous mark as decimal
-    // only if it is the usual one for this file's column separator. In a list of charging sessions in kWh it is always
-    // decimal, because no session is that large.
+    // only if it is the file's usual decimal mark: a comma if columns are separated by semicolons, and otherwise a
+    // point. In a list of charging sessions in kWh it is always decimal, because no session is that large.
     const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
     places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
   }

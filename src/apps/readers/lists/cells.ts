@@ -25,8 +25,8 @@ export class BadRow {
 /** The fields in which `-` or `N/A` means that there is no value. In other fields, it could be a real name or text. */
 const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
 /**
- * The fields that introduce new names. They are checked for spreadsheet damage here, because the network has nothing to
- * compare them with and would accept a damaged value.
+ * The fields whose values may be new to the network. They are checked for spreadsheet damage here, because the network
+ * has nothing to compare them with and would accept a damaged value.
  */
 const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
 

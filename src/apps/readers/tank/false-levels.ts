@@ -30,8 +30,8 @@ export function withoutFalseLevels<T extends Pick<Log, 'samples' | 'dropped'>>(
 ): T {
   const withoutParked = withoutValues(samples, parkedLevels(samples, context), context.full)
   const varying = withoutValues(withoutParked, recurringLevel(excursionsIn(withoutParked, context)), context.full)
-  // Run two passes. A short trip between two false peaks looks like a dip, and only after it is removed do the peaks
-  // appear as one excursion.
+  // Run two passes. A short trip between two false peaks looks like a dip, so the first pass removes it. The second
+  // pass then sees the two peaks as one excursion.
   const once = without(varying, excursionsIn(varying, context))
   const kept = new Set(without(once, excursionsIn(once, context)))
   if (kept.size === samples.length) return log

@@ -15,8 +15,8 @@ import {
 /** Finds the refuels in a log of fuel levels. */
 
 /**
- * To count as a refuel, the levels before and after a rise must each persist for this many samples or for `LASTING_MS`,
- * or until the log begins or ends.
+ * Maximum size of the window on each side of a rise, in samples. `LASTING_MS` also limits its duration. The levels in
+ * these windows show whether the rise lasts, or is only a wave, a dip or a peak.
  */
 const LASTING_SAMPLES = 300
 const LASTING_MS = 1_800_000
@@ -89,7 +89,7 @@ function curveOf(samples: readonly Sample[], { full, timeline, motion }: LogCont
 
 /** Follows a rise forwards (1) or backwards (-1), and returns the index at which the level has settled. */
 function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -1, bound: number): number {
-  // Stop where the vehicle is moving, because a tank is not filled while driving.
+  // Stop at the boundary between standing and moving, because a tank is not filled while driving.
   const isEnd = (i: number): boolean => i === bound || (isStationary[i] === true && isStationary[i + step] === false)
   let at = from
   for (; !isEnd(at); at += step) {
@@ -118,7 +118,7 @@ function edgeOfRise(levels: readonly number[], settled: number, jump: number): n
   return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE) ? jump : settled
 }
 
-/** The samples on one side of a rise over which the level must persist. */
+/** The samples on one side of a rise that are used to check whether the rise lasts. */
 interface Window {
   readonly indexes: readonly number[]
   /** Whether there are enough samples that a single wave cannot shift their median. */

@@ -135,8 +135,8 @@ function timeReader(
 }
 
 /**
- * Returns whether the newest time comes first, and the index of the first time that is out of order. Times without a
- * date restart with each trip or day, so they never count as out of order.
+ * Returns whether the newest time comes first, and the index of the first time that is out of order by more than
+ * `STEP_BACK_MS_MAX`. Times without a date restart with each trip or day, so they never count as out of order.
  */
 function directionOf(
   times: readonly (number | undefined)[],

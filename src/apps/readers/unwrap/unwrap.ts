@@ -14,7 +14,10 @@ import type { SheetOptions } from './sheet.js'
  */
 const WRAPPER_DEPTH_MAX = 3
 
-/** A ZIP archive, workbook or PDF document from which one part was read. The verdict covers only that part. */
+/**
+ * A ZIP archive, workbook or PDF document from which one part was read. Anything that a command verifies applies only
+ * to that part.
+ */
 export interface Wrapper {
   readonly format: 'zip' | 'xlsx' | 'pdf'
   /** Name of the file or sheet that was read. */

@@ -18,7 +18,8 @@ const VALUE = /<(?:\w{1,32}:)?(?:v|is|f)[\s>]/
 
 /**
  * Returns the non-empty sheets, including hidden ones. Each is read as CSV.
- * @param wanted the name of a sheet. If it exists, no sheet is unpacked in advance, and empty sheets are listed too.
+ * @param wanted the name of the sheet that the caller will read. If that sheet exists, the check for empty sheets is
+ * skipped, because it would unpack every sheet. The result then includes empty sheets too.
  */
 export async function sheetParts(
   files: readonly Part[],

@@ -9,9 +9,9 @@ import { type Alignment, type Entry, reachMsOf } from './pairs.js'
  */
 
 /**
- * Maximum estimated fraction of a vehicle's seemingly clean intervals that may in fact contain an unbilled refuel. Up
- * to this fraction, the survey can reject those intervals as outliers. Above it, none of the vehicle's intervals is
- * used.
+ * An interval between two bills may contain an unbilled refuel that the measurements missed. This is the maximum
+ * estimated fraction of such intervals, among a vehicle's intervals with no detected gap. Up to this fraction, the
+ * survey can reject them as outliers. Above it, none of the vehicle's intervals is used.
  */
 const HIDDEN_SHARE_MAX = 0.2
 

@@ -21,14 +21,15 @@ import {
 /**
  * Finds rows in different files that describe the same refuel, and merges them. The order of the files does not matter.
  *
- * Files that cover the same vehicle must agree on its refuels. If they disagree on a few, the affected intervals are
- * not used. If they disagree on most, the join fails unless it is forced. Reader versions before 3 (see `READING`) do
- * not apply this rule.
+ * Files that cover the same vehicle must agree on its refuels. If a measured refuel has no bill, the affected interval
+ * between two bills is not used. The join fails, unless it is forced, if most bills have no matching measurement or if
+ * statements give conflicting volumes (see agreement.ts). Reader versions before 3 (see `READING`) do not apply these
+ * rules.
  */
 
 export interface JoinOptions {
   readonly reading: Reading
-  /** Whether to join the files even if they disagree on most refuels. */
+  /** Whether to join the files even if they disagree about the refuels. */
   readonly isForced: boolean
   /** How the files spell each vehicle, for messages. */
   readonly spellings?: ReadonlyMap<string, string>
