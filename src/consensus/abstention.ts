@@ -21,9 +21,9 @@ const ANSWERS_MS = 2_000
 const DISK_LOSS_REASONS: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
- * Returns whether this view has a finality certificate, and `reached` is more than two windows above `height`.
- * `reached` defaults to the highest final height that has been executed. A height that is certified but not executed
- * yet does not count, because statuses report only executed heights.
+ * Returns whether `reached` is more than two windows above `height`. Always false until a block of this view is
+ * certified. `reached` defaults to the highest final height that has been executed. A height that is certified but not
+ * executed yet does not count, because statuses report only executed heights.
  */
 function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
   return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
@@ -71,7 +71,8 @@ export function needsRegency(state: CoreState): boolean {
   if (bounds === undefined || abstentionOf(state) !== 'lost' || bounds.view !== state.options.view.id) return false
   // Only the leader proposes the empty blocks that end an abstention, and a leader that abstains cannot propose.
   if (leads(state)) return true
-  // It has caught up, and abstains only because the regency is below G, the highest one that its peers reported.
+  // This replica has caught up, and abstains only because the current regency is below the highest one that its peers
+  // reported (G in the specification).
   return state.regency.number < bounds.regency && isBeyond(state, bounds.height)
 }
 
@@ -144,8 +145,8 @@ export function concludeAnswers(state: CoreState, out: Effect[]): void {
   const { answers, answersSinceMs } = abstaining
   if (!abstaining.lacksBounds() || answers.size < quorum.votes || answersSinceMs === undefined) return
   if (answers.size < quorum.n - 1 && nowMs - answersSinceMs < ANSWERS_MS) return
-  // Any quorum of responses is enough, so discard the extra responses, choosing those that claim the highest regencies.
-  // Otherwise a single false claim could keep this replica from voting forever.
+  // Any quorum of responses is enough, so count only the quorum that claims the lowest regencies. Otherwise a single
+  // false claim could keep this replica from voting forever.
   const counted = [...answers.values()].sort((a, b) => a.requested - b.requested).slice(0, quorum.votes)
   const bounds: LostBounds = {
     view: options.view.id,

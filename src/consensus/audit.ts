@@ -38,8 +38,8 @@ function auditInstance(state: CoreState, instance: Instance): void {
   assert(executed !== undefined || height > heights.executedFinal || !hasVoted(instance), 'final blocks stay executed')
   if (ownWrite?.regency === regency.number) {
     assert(regency.isLogged || regency.mark !== undefined, 'the log names the regency of every WRITE')
-    // Skip the regency restored at startup: after a graceful restart, a Byzantine leader can send a different SYNC for
-    // it.
+    // Do not check WRITEs against the SYNC in the regency that was restored at startup. After a graceful restart, a
+    // Byzantine leader can send a different SYNC for that regency.
     const bound = regency.number > state.abstaining.begun.regency ? regency.binding.digests.get(height) : undefined
     assert(bound === undefined || bound === ownWrite.digest, 'a WRITE respects the SYNC')
   }

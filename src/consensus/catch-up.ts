@@ -15,8 +15,8 @@ const STUCK_PERIODS = 4
 /** Time to wait for the next batch of a known proposal, before its block is downloaded instead, in ms. */
 const BATCH_WAIT_MS = 2_000
 /**
- * Maximum total wait for all batches of a proposal, in ms. Without it, an author could send them one at a time to stall
- * this replica.
+ * Maximum total wait for all batches of a proposal, in ms. Without this limit, an author could stall this replica by
+ * sending the batches one at a time.
  */
 const BATCHES_WAIT_MS_MAX = 10_000
 
@@ -119,7 +119,7 @@ function peersWith(state: CoreState, height: Height): readonly ReplicaId[] {
   // guarantee: they may all belong to one organization.
   const members = offering.filter((id) => state.members.has(id))
   if (members.length <= state.quorum.f) return offering
-  // Include the voters of later views. A network that has grown tolerates more faults, so all of these members could be
-  // faulty (rule V5).
+  // Also include the voters of later views. If the network has grown since this view, it tolerates more than this
+  // view's f faults, so even f + 1 of this view's members could all be faulty (rule V5).
   return offering.filter((id) => state.members.has(id) || state.peers.laterVoters.has(id))
 }

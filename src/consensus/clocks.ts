@@ -41,9 +41,9 @@ function syncTimeoutMs(state: CoreState): number {
 }
 
 /**
- * Returns whether the new leader appears to be offline: it has been silent for several status periods, and did not
- * request this regency. If more than f members are silent, this replica may be the one that is cut off, so it returns
- * false.
+ * Returns whether the new leader appears to be offline. That is the case if it has been silent for several status
+ * periods, has sent no status since the end of the last regency that finalized a block, and did not request this
+ * regency. Returns false if more than f members are silent, because this replica may then be the one that is cut off.
  */
 export function isLeaderOffline(state: CoreState): boolean {
   const { links, quorum, regency, requests, watch } = state
@@ -124,7 +124,7 @@ function expiredClock(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' | '
   return unconfirmedMs(state) >= toldMs ? 'hand-over' : undefined
 }
 
-/** Returns whether replicas disagree about the header of the next height, so that it cannot become final. */
+/** Returns whether the header of the next height is disputed (see `isDisputed`). */
 export const doHeadersDiffer = (state: CoreState): boolean =>
   state.instances.get(state.heights.final + 1) !== undefined && isDisputed(state, state.heights.final + 1)
 

@@ -27,7 +27,7 @@ export interface CoreStatus {
   readonly pendingBatches: number
   /** Number of consensus instances in memory, including final ones whose blocks are not in the ledger yet. */
   readonly openInstances: number
-  /** Replicas computed different headers for the next height, so it cannot become final. */
+  /** Whether replicas computed different headers for the next height, which can keep it from becoming final. */
   readonly headersDiffer: boolean
   /** The conflicting headers with the replicas that accepted them (rule N8). */
   readonly headerConflict?: HeaderConflict

@@ -10,7 +10,10 @@ export interface AcceptedHeader {
   readonly replicas: readonly ReplicaId[]
 }
 
-/** Replicas computed different headers from the same value, so no quorum of matching ACCEPTs can form (rule N8). */
+/**
+ * The different headers that replicas computed from the same value. Such a conflict can prevent a quorum of matching
+ * ACCEPTs (rule N8).
+ */
 export interface HeaderConflict {
   readonly height: Height
   /** The header that this replica computed. Absent if it has not executed the value. */
@@ -56,7 +59,11 @@ export function headersDiffer(state: CoreState, height: Height): boolean {
   )
 }
 
-/** Returns whether a header mismatch keeps a height from becoming final. The leader is not to blame for that. */
+/**
+ * Returns whether a height's header is disputed: either replicas computed different headers, or this replica's result
+ * differs from the one that it accepted earlier. Both can keep the height from becoming final, and neither is the
+ * leader's fault.
+ */
 export function isDisputed(state: CoreState, height: Height): boolean {
   return headersDiffer(state, height) || changedExecution(state)?.height === height
 }

@@ -183,7 +183,8 @@ export type Effect =
   | { readonly kind: 'drop-batches'; readonly digests: readonly Digest[] }
   /**
    * Reports a new regency. `cause` is this replica's own reason for requesting the change. If it had none, or only
-   * joined other requests, a `barred` or `resign` reason in the installing STOPs takes precedence.
+   * joined other requests, `cause` is instead the `barred` or `resign` reason in the STOPs that installed the regency,
+   * if there is one.
    */
   | {
       readonly kind: 'regency-installed'

@@ -6,7 +6,10 @@ import type { CoreState } from './state/index.js'
 /** Returns a lane's head as of the newest final block that this replica has executed. */
 export const headOf = (state: CoreState, lane: ReplicaId): LanePlace => state.heights.heads.get(lane) ?? NO_PLACE
 
-/** Advances the heads in the same way as execution. Skips missing batches. Returns how many batches take effect. */
+/**
+ * Advances `heads` over a value's batches, as executing the value would, but skips batches that are missing from the
+ * pool. Returns how many batches advanced a lane.
+ */
 export const takeBatches = (state: CoreState, heads: Map<ReplicaId, LanePlace>, value: Value): number =>
   takeInOrder(
     value.batches.flatMap((digest) => state.pool.get(digest) ?? []),

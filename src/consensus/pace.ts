@@ -44,7 +44,10 @@ function shareOfFull(state: CoreState, height: Height): number {
   return transactions / state.options.bounds.transactionsMax
 }
 
-/** Returns whether the pace limits apply. Until a leader has finalized a height, only the timeouts do. */
+/**
+ * Returns whether the pace limits apply. A new leader is subject only to the timeouts until it has finalized a height,
+ * and a leader never judges its own pace.
+ */
 const hasPace = (state: CoreState): boolean =>
   state.regency.phase === 'normal' && state.watch.hasServed && !leads(state)
 

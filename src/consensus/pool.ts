@@ -116,9 +116,9 @@ export class BatchPool {
   }
 
   /**
-   * Tries to make room in a full lane by evicting a batch that is stuck behind a gap. This is done only for a batch
-   * that extends the gapless run, or that has a newer incarnation. The gapless run itself is never evicted, because
-   * voters expect a leader to propose every batch that it has reported (rule L3).
+   * Tries to make room in a full lane by evicting a batch that is stuck behind a gap. The new batch must either extend
+   * the lane's gapless run, or have a newer incarnation than the evicted one. The gapless run itself is never evicted,
+   * because voters expect a leader to propose every batch that it has reported (rule L3).
    */
   #makeRoom(lane: Lane, batch: Batch, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
     const held = this.gapless(batch.lane, head)

@@ -150,9 +150,9 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
  * Returns how long to wait for a fuller proposal, in ms.
  *
  * Under load, the leader first waits up to `GATHER_MS_MAX` for the previous proposal to become final, because the
- * clients whose transactions it contains will then submit more. After that, it waits for a fraction of the current
- * latency. On congested links, votes compete with batches for bandwidth, so the wait grows to the one-way queueing
- * delay.
+ * clients whose transactions it contains will then submit more. After that, it waits for a quarter of the current
+ * latency, kept between `GATHER_MS_MIN` and `proposeAfterMs`. On congested links, votes compete with batches for
+ * bandwidth, so while a proposal is open, the wait is at least the one-way queueing delay.
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings

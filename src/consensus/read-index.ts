@@ -3,8 +3,9 @@ import { abstentionOf } from './abstention.js'
 import type { CoreState } from './state/index.js'
 
 /**
- * Returns the read index: the highest height that is final locally, or that this replica has accepted and may therefore
- * be final elsewhere (rule F1). Returns `undefined` if this member may have cast votes that it has forgotten.
+ * Returns the read index: the highest height that this replica has either executed as final, or accepted. An accepted
+ * height counts because it may already be final elsewhere (rule F1). Returns `undefined` if this member may have cast
+ * votes that it has forgotten.
  */
 export function readIndexOf(state: CoreState): Height | undefined {
   const { abstaining, heights, instances, members, options, regency } = state

@@ -16,8 +16,8 @@ import { logRegency } from './write.js'
 const STOP_RESENDS = 4
 const FRESH_PERIODS = 3
 /**
- * A replica that lost its disk may need a new regency before it can vote, so its peers join its request even though it
- * is the only one (rule T2). Such a "grant" lasts for `GRANTED_MS`, and each replica gets at most one per
+ * A replica that lost its disk may need a new regency before it can vote, so its peers join its request even if nobody
+ * else wants a leader change (rule T2). Such a "grant" lasts for `GRANTED_MS`, and each replica gets at most one per
  * `GRANT_AGAIN_MS`.
  */
 const GRANTED_MS = 5_000
@@ -87,8 +87,8 @@ function freshStops(state: CoreState): readonly Signed<Stop>[] {
 
 /**
  * Returns the regency whose request this replica should join, or 0. That is the highest one that f + 1 members request.
- * It is at least the next one if the current regency cannot continue (rule D4), or if a single replica's request has
- * been granted (see `grant`).
+ * It joins a request for the next regency with fewer supporters if the current regency cannot continue, for example
+ * because its leader is leaving (rule D4), or if a single replica's request has been granted (see `grant`).
  */
 function joinable(state: CoreState): Regency {
   const { quorum } = state

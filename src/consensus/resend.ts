@@ -18,8 +18,8 @@ export function resend(state: CoreState, instance: Instance, out: Effect[]): voi
   if (state.time.nowMs - Math.max(instance.newsMs, instance.resentMs) < pauseMs) return
   instance.noteResent(state.time.nowMs)
   if (eligibleDigest(state, instance) !== undefined) scheduleFetch(state, out)
-  // After a graceful restart, restored WRITEs can be above the window if the blocks that advanced it never reached the
-  // ledger. They must not be resent yet (rule N2).
+  // After a graceful restart, the window can be lower than before, because some final blocks never reached the ledger.
+  // Restored WRITEs above the window must not be resent yet (rule N2).
   if (!mayVote(state) || instance.height > windowTop(state)) return
   if (leads(state)) resendProposal(state, instance, out)
   for (const message of ownVotes(state, instance)) out.push({ kind: 'send', to: 'view', message })

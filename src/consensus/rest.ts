@@ -8,7 +8,8 @@ const REST_TICK_MS = 200
 const REST_STATUS_MS = 2_000
 
 /**
- * Returns whether this replica has been idle for a while: no open instance, no waiting batch, and nothing to request.
+ * Returns whether this replica has been idle for a while: it votes normally, and has no open instance, no waiting batch
+ * and no request for a leader change.
  */
 function isResting(state: CoreState): boolean {
   if (state.time.nowMs - state.heights.advancedMs < REST_AFTER_MS || state.regency.phase !== 'normal') return false

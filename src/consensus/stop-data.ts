@@ -47,8 +47,8 @@ function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
 }
 
 /**
- * Returns the newest lock from an earlier regency whose value and batches this replica holds. The data of a lock that
- * it accepted is always available, because it was logged.
+ * Returns an instance's newest lock from an earlier regency, considering only locks whose value and batches this
+ * replica holds. It always holds them for the lock behind its own ACCEPT, because they were logged.
  */
 function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): PreparedCertificate | undefined {
   return [lock, ownAccept?.lock].find(

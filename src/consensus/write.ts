@@ -8,8 +8,9 @@ import { type CoreState, type Instance, leads } from './state/index.js'
 import { type Choice, certificateOf } from './votes.js'
 
 /**
- * Sends WRITE for an instance if all conditions of rule N2a hold. The WRITE itself is not logged, so it waits for the
- * disk only if the current regency has not been logged yet.
+ * Sends WRITE for an instance if all conditions of rule N2a hold. The WRITE itself is not logged, so it normally does
+ * not wait for the disk. It waits only if an earlier record other than an ACCEPT, such as the current regency, is not
+ * durable yet.
  */
 export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): void {
   const { number: regency, phase } = state.regency

@@ -44,8 +44,8 @@ export class Abstaining {
   /** After a crash: the regency in which this replica may have sent votes that it did not log. */
   readonly barredIn: Regency | undefined
   /**
-   * The highest final height of this replica and a quorum of its peers (H in the specification). The replica may vote
-   * again once the chain is more than two windows past it.
+   * The highest of this replica's durable height and the final heights that a quorum of its peers reported (H in the
+   * specification). The replica may vote again once the chain is more than two windows past it.
    */
   barHeight: Height | undefined
   /** The regency in which this replica accepted a header that its execution no longer produces (rule D3). */

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.js'
 import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
-/** Maximum backoff multiplier for the timeouts and the pace limits. */
+/** Upper bound on each of the two backoff multipliers, `timeoutScale` and `paceScale`. */
 const SCALE_MAX = 64
 /** A leader must be on time for this many ms to make up for 1 ms of lateness, so it may be late a sixth of the time. */
 const PUNCTUAL_PER_LATE = 5
@@ -43,7 +43,10 @@ export class LeaderWatch {
    * `RELAXED_MS` without lateness.
    */
   paceScale = 1
-  /** Multiplier for the timeouts. It doubles with each failed regency, and halves with every final height. */
+  /**
+   * Multiplier for the timeouts and, on top of `paceScale`, for the pace limits. It doubles after each regency that
+   * finalized nothing, unless the leader was offline, and halves with every final height.
+   */
   timeoutScale = 1
   /** Whether a height became final in the current regency. This is assumed for the regency in which the core starts. */
   hasServed = true
