@@ -26,7 +26,7 @@ interface ExtentParts {
    * Blocks that were backfilled below the tip. Their transactions are indexed by fill-index.ts, not by the main index.
    */
   readonly filled: HeightRanges
-  /** The height below which the operator pruned the blocks, so that they are not backfilled. */
+  /** The height below which the operator pruned the blocks manually. Backfill does not fetch those blocks again. */
   readonly floor: Height
   /** The height from which this replica has executed every block itself, if known. */
   readonly executedFrom: Height | undefined
@@ -135,8 +135,8 @@ export class Extent implements ExtentParts {
 }
 
 /**
- * The contents of the `history` row: the ranges below the newest gap, and the backfilled ones. Releases up to 0.6.0 do
- * not support these.
+ * The contents of the `history` row: the ranges below the newest gap, and the backfilled ones. Releases up to 0.6.0
+ * support neither.
  */
 type Older = Pick<ExtentParts, 'blocks' | 'headers' | 'filled'>
 

@@ -80,8 +80,8 @@ export class DamageMarks {
   }
 
   /**
-   * Runs an index read. On damage it marks all of `blocks`, because the row's own block is unknown. Re-verifying those
-   * blocks rebuilds the row.
+   * Runs an index read. If the index row is damaged, it marks all of `blocks`, because there is no way to tell which
+   * block the row belongs to. Re-verifying those blocks rebuilds the row.
    */
   readingIndex<T>(blocks: HeightRanges, read: () => T): T {
     try {

@@ -2,7 +2,7 @@ import type { ScrubTimes } from '../../protocol/ports.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { type Notes, SCRUB_NOTE } from './notes.js'
 
-/** Interval at which the position is saved, and thus the most work that a crash loses, in ms. */
+/** Minimum interval between saves of the position during a scrub, in ms. A crash loses about this much progress. */
 const SAVE_MS = 30_000
 
 /**

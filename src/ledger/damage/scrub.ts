@@ -73,7 +73,10 @@ export class Scrubber {
     return { rows: tally.rows, wrapped: next === undefined, damage: tally.damage, repaired, failedSaves }
   }
 
-  /** Verifies the first marked blocks of a range again. Returns the height at which to continue. */
+  /**
+   * Re-verifies the blocks in a range that are marked as damaged, lowest first, until one step's limits are reached.
+   * Returns the height at which to continue.
+   */
   async recheck({ from, to }: HeightRange): Promise<Height> {
     const { marks } = this.#databases
     this.dropNeedlessMarks()

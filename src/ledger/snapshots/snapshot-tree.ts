@@ -9,8 +9,9 @@ import { STATE_KEY_BYTES_MAX, StateTree } from '../state/state-tree.js'
 type Sha256 = CryptoSuite['sha256']
 
 /**
- * Number of tree pages allowed above a manifest's chunks, per chunk. Only chains of single-child pages can need more.
- * Such chains arise only from crafted keys, and long ones only from a forged manifest.
+ * For each chunk in a manifest, the number of pages allowed in the part of the tree above the chunks. A tree needs more
+ * only if it has chains of single-child pages. Such chains arise only from crafted keys, and long ones only from a
+ * forged manifest.
  */
 const PAGES_PER_CHUNK_FACTOR = 2
 /** Extra pages allowed per manifest for chains of single-child pages. */

@@ -47,7 +47,10 @@ function bitCount(bits: number): number {
   return (count + (count >> 8)) & 0x1f
 }
 
-/** Returns the bitmap of the inner nodes, by heap index, whose hashes depend on these slots. */
+/**
+ * Returns the inner nodes whose hashes depend on the slots in the bitmap `slots`. The result is a bitmap too: bit i
+ * stands for the node with heap index i.
+ */
 function nodesAbove(slots: number): number {
   let nodes = 0
   for (let rest = slots; rest !== 0; rest &= rest - 1) {
@@ -264,8 +267,8 @@ export class StatePage {
   }
 
   /**
-   * Hashes pages of one depth together, and writes each hash into the page's slot in its parent. The parents must come
-   * straight from `with`, with a placeholder in that slot, and must not be shared yet.
+   * Hashes pages of one depth together, and writes each hash into the page's slot in its parent. Each parent must be a
+   * fresh copy made by `with`, have a placeholder in that slot, and not be shared yet.
    */
   static link(sha256: Sha256, links: readonly PageLink[]): void {
     for (let from = 0; from < links.length; from += BATCH_PAGES) {

@@ -14,7 +14,7 @@ import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } fr
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
 
 /**
- * Amount of each database's newest tables that is verified against its checksums at every startup.
+ * Bytes of table files per database whose checksums are verified at every startup, newest first.
  * @limit bytes: Older tables get only a size check, unless they are marked as damaged.
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB

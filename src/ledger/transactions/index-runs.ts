@@ -46,8 +46,8 @@ export interface DueMerge {
 
 /**
  * Returns the merge to continue or start, if any. The smallest runs have priority, because they accumulate fastest.
- * @param runs in ascending height order, which is descending size. A run being merged comes before the runs added since
- * its merge began
+ * @param runs in ascending height order, so the largest runs come first. A run being merged comes before the runs added
+ * since its merge began
  * @param mergeBits 2^`mergeBits` runs are merged at once
  */
 export function dueMerge(runs: readonly IndexRun[], mergeBits: number): DueMerge | undefined {

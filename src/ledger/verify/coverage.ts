@@ -11,8 +11,8 @@ export interface CoverageStep {
 /**
  * Finds the heights that no certificate covers, during an ascending scan of the chain.
  *
- * Invariant: `#waiting` holds the heights since the last certificate that a later one could still cover, at most
- * `LIMITS.windowMax`.
+ * Invariant: `#waiting` holds the uncovered heights that a later certificate could still cover. There are at most
+ * `LIMITS.windowMax` of them.
  */
 export class Coverage {
   #waiting: Height[] = []
