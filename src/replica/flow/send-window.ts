@@ -103,7 +103,8 @@ export class SendWindow {
 
   /**
    * Returns whether the base delays should be measured again. If a queue persists while the window shrinks, other
-   * traffic is causing it. That delay must be counted in the base, or the lane would give up all its bandwidth.
+   * traffic is causing it. That queue must then count as part of the base delay, or the lane would give up all its
+   * bandwidth.
    */
   isProbeDue(nowMs: number): boolean {
     if (nowMs - this.#probedMs >= PROBE_INTERVAL_MS) return true

@@ -14,14 +14,14 @@ import { UplinkWatch } from './uplink-watch.js'
 /** How long a peer's measured queueing delay remains valid for later batches, in ms. */
 const DELAY_VALID_MS = 1_000
 /**
- * Volume of accepted transactions, as the time that the uplink needs to send them to all voters. Three round trips are
- * allowed on top.
+ * Time that the uplink may need to send all accepted transactions to all voters, not counting an allowance of three
+ * round trips.
  * @limit ms: Further transactions are queued.
  */
 const SENDING_MS_MAX = 2_000
 /**
- * Volume of accepted transactions, as the time that the uplink needs to send them, for callers that cannot be queued
- * (`replica.submit` and `wait=accepted`). It applies only while the uplink is the bottleneck.
+ * Time that the uplink may need to send the transactions accepted from callers that cannot be queued (`replica.submit`
+ * and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
  * @limit ms: `replica/busy`
  */
 const UNQUEUED_SENDING_MS_MAX = 6_000
@@ -68,7 +68,7 @@ export class Uplink {
 
   /**
    * Returns the size limit for the lane's next batch, or 0 if the lane must wait. A batch may always hold one
-   * transaction, even a larger one.
+   * transaction, even if that exceeds the limit.
    * @param waitingBytes total size of the waiting transactions
    * @param isBackedUp whether many batches are awaiting finality. Their number is capped, so they must get larger to
    * keep the link busy
@@ -78,8 +78,8 @@ export class Uplink {
     const nowMs = this.#modules.clock.monotonicMs()
     const copies = this.#copies()
     const isProbeDue = this.#window.isProbeDue(nowMs)
-    // Splitting lets the window slide smoothly, but each batch costs a signature and an acknowledgement per peer. So
-    // do not split a burst that the window admits whole.
+    // Small batches let the window slide smoothly, but each batch costs a signature, and an acknowledgement per peer.
+    // So if all waiting transactions fit in the window, do not split them into smaller batches.
     if (!isProbeDue && this.#flightBytes + copies * waitingBytes <= this.#window.bytes) return waitingBytes
     const batchBytes = (isBackedUp ? this.#window.bytes / 2 : this.#window.batchBytes) / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes

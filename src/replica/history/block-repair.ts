@@ -178,7 +178,10 @@ export class BlockRepair {
     sendFrame(this.#modules, [source.peer], 'transfer', { kind: 'snapshot-request', request })
   }
 
-  /** Returns the least recently used available peer, or `undefined` while a reply is still expected on time. */
+  /**
+   * Returns the peer that has been available the longest. Returns `undefined` if none is available, or while a request
+   * is pending and not late yet.
+   */
   #nextSource(): Source | undefined {
     const { clock, roles, speeds, transport } = this.#modules
     const sources = transport

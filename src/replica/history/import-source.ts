@@ -42,8 +42,8 @@ export const sourceBlock = ({ ledger, source }: ImportModules, height: Height): 
   )
 
 /**
- * Returns the heights in the source that no known recovery has abandoned. They can extend beyond the source's tip if it
- * has lost its newest headers.
+ * Returns the heights in the source that no known recovery has abandoned. If the source has lost its newest headers,
+ * these heights can extend beyond its tip.
  */
 export function offeredBlocks(modules: ImportModules): HeightRanges {
   const held = modules.source.held()

@@ -11,8 +11,8 @@ export const WAITING_MAX = 32_768
  */
 const WAITING_MIN = 1_024
 /**
- * Volume of accepted transactions, as the time that a replica needs to order them, at its own throughput or the
- * voters' average, whichever is higher.
+ * Time that a replica may need to order the transactions that it has accepted. The estimate uses its own throughput or
+ * the voters' average, whichever is higher.
  * @limit ms: Further transactions are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
@@ -98,7 +98,7 @@ export class Admission {
   /**
    * Decides whether to admit a transaction.
    * @param waiting the number of transactions already pending
-   * @param uplinkShare their size, as a fraction of what the uplink can send in time
+   * @param uplinkShare the size of the pending transactions, as a fraction of the uplink's limit for them
    * @returns the retry delay in ms, or `undefined` if the transaction is admitted
    */
   refusal(id: Digest, waiting: number, uplinkShare = 0): number | undefined {

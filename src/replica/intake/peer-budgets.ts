@@ -6,7 +6,7 @@ import type { ReplicaModules } from '../context.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
 
 /**
- * Returns default budgets that a correct peer never exceeds. They are sized for these loads:
+ * Returns the default budgets. They are sized so that a correct peer stays within them under these loads:
  * - With n = 4, a peer at full speed sends 3 votes of 250 bytes to 2 KiB for each of about 150 blocks per second.
  * - A single author may send about 10,000 transactions of 300 bytes per second.
  * - A SYNC, the largest message, holds n statements and W + 1 certificates of at most n signatures each.

@@ -218,8 +218,8 @@ export class Submissions {
   }
 
   /**
-   * The current time for expiry checks: the network's time, but never less than the last block's, even if all clocks go
-   * back.
+   * The current time for expiry checks: the network's time, or the time of the last written block if that is later, for
+   * example because all clocks were set back.
    */
   get timeMs(): TimeMs {
     const { clocks, ledger } = this.#modules

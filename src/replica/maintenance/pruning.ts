@@ -76,8 +76,9 @@ export class Pruning {
   }
 
   /**
-   * Prunes old blocks, except those needed for `retainBlocks`, the deduplication window, a served snapshot or a full
-   * replica. Nothing is pruned while there is no snapshot, because a new replica would have no way to catch up.
+   * Prunes old blocks, except those needed for `retainBlocks`, the deduplication window or a served snapshot. Blocks
+   * that a full replica lacks are kept too, but only for as long as `PruneWait` allows. Nothing is pruned while there
+   * is no snapshot, because a new replica would have no way to catch up.
    */
   async #prune(): Promise<void> {
     const { counters, ledger, pruneWait, snapshots } = this.#modules

@@ -105,8 +105,9 @@ export class Readiness {
   }
 
   /**
-   * Returns whether this replica is caught up: it is in the newest known view, is a member or has a status from one,
-   * and at most f members (who may be lying) claim to be in a later view or more than a window ahead.
+   * Returns whether this replica is caught up. Its ledger must have reached the newest known view, and it must either
+   * be a member of that view or have a status from a member. Also, at most f members may claim to be in a later view or
+   * more than a window ahead, since that many could be lying.
    */
   #isCaughtUp(): boolean {
     const { chain, peers } = this.#modules

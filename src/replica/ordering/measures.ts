@@ -3,7 +3,10 @@ import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 
-/** Age at which a round-trip sample is no longer published, and is dropped when its peer next answers, in ms. */
+/**
+ * Age at which a round-trip sample expires, in ms. An expired sample is no longer published, but it is dropped only
+ * when the peer next answers.
+ */
 const SAMPLES_MS = 30_000
 /** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16

@@ -53,7 +53,7 @@ export class PeerStatuses {
     return heard !== undefined && nowMs - heard.atMs <= STATUS_MS_MAX
   }
 
-  /** Highest final height that a peer reported. */
+  /** Highest final height in any peer's latest status. */
   highest(): Height {
     return Math.max(0, ...[...this.#heard.values()].map(({ status }) => status.final))
   }

@@ -10,8 +10,8 @@ import type { BatchStore } from '../intake/batch-store.js'
 const RECORD_OVERHEAD_BYTES = 1_024
 
 /**
- * A reply takes no further block bodies once the blocks read for it exceed this many bytes. That includes batches that
- * are left out because the peer already has them.
+ * A reply takes no further block bodies once the blocks read for it exceed this many bytes. The count includes batches
+ * that are left out of the reply because the peer already has them.
  */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 

@@ -40,9 +40,9 @@ const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
 const DURING_SNAPSHOT_MS = 5_000
 /**
- * Where the gap and `LIMITS.fetchBlocksMax` allow, a request covers at least this many times the number of extra blocks
- * that the peer usually sends (`Source.overlap`). The extra blocks overlap the next request, so this limits duplicate
- * downloads.
+ * Limits duplicate downloads. A peer may send extra blocks to end its reply on a certificate, and those overlap the
+ * next request. So a request asks for at least this many times the peer's usual number of extra blocks
+ * (`Source.overlap`), as far as the gap and `LIMITS.fetchBlocksMax` allow.
  */
 const OVERLAP_FACTOR = 8
 
@@ -124,8 +124,8 @@ export class BlockDownload {
       const { request, pausedUntilMs } = source
       const isFree = request === undefined || (request.isLate && speeds.isLost(request.pull))
       if (!isFree || nowMs < pausedUntilMs) continue
-      // Count only the requests to the chosen peers that are not late. A peer that advertises blocks and withholds them
-      // must not delay a request to another peer (rule O2).
+      // Count only requests that went to the chosen peers and are not late. A peer that advertises blocks and withholds
+      // them must not delay a request to another peer (rule O2).
       const awaited = choices.flatMap((other) => (other.request?.isLate === false ? [other.request] : []))
       if (awaited.length >= PULLS_MAX) return
       const gap = this.#firstGap(awaited)

@@ -141,8 +141,10 @@ export class PeerSpeeds {
   }
 
   /**
-   * Returns whether no reply is in flight, so that the same peer may be asked again. Statuses use the same ordered
-   * stream as replies, so receiving a later status shows that the peer had not sent the reply before that status.
+   * Returns whether a request is presumed lost, so that the same peer may be asked again. That requires a period of
+   * silence, and then either a later status from the peer or a total silence of `LOST_MS`. Statuses use the same
+   * ordered stream as replies, so receiving a later status shows that the peer had not sent the reply before that
+   * status.
    * @param afterMs how long the peer may take to start its reply
    */
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {

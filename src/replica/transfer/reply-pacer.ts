@@ -157,9 +157,9 @@ export class ReplyPacer {
   }
 
   /**
-   * Returns the pause before a peer's next reply, chosen so that all downloading peers together use as much of the
-   * uplink as one would. If the last reply overran its target time, as a single large block can, the overrun is added
-   * to the pause. The pause is at most `REST_MS_MAX`, and 0 while consensus is idle.
+   * Returns the pause before the next reply to a peer, chosen so that all downloading peers together use only as much
+   * of the uplink as one would. If the last reply overran its target time, as a single large block can, the overrun is
+   * added to the pause. The pause is at most `REST_MS_MAX`, and 0 while consensus is idle.
    */
   #restMs({ peer, size }: Requester, elapsedMs: number): number {
     if (this.#modules.clock.monotonicMs() - this.#advanced.atMs > ORDERING_MS) return 0
@@ -169,8 +169,8 @@ export class ReplyPacer {
   }
 
   /**
-   * Returns the size of a peer's next reply. It is reduced while other peers are downloading, but stays large enough
-   * for the size estimate to grow.
+   * Returns the target size of the next reply to a peer. It is reduced while other peers are downloading, but stays
+   * large enough for the size estimate to grow.
    */
   #bytesFor({ peer, size }: Requester): number {
     return Math.max(REPLY_BYTES_MIN, size.bytes / Math.min(1 + this.#competitors(peer), GROWTH - 1))
