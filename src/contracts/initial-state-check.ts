@@ -9,8 +9,8 @@ import { runDirectly } from './engine/registry.js'
 import type { Deployment } from './governance/v2-4/records.js'
 
 /**
- * Predicts the outcome of a built contract's `genesis` on the replicas. If it fails there, they start the contract with
- * an empty state and never run it again, so the failure has to be caught before the vote.
+ * Predicts the outcome of a built contract's `genesis` on the replicas. If `genesis` fails there, the contract starts
+ * with an empty state and `genesis` never runs again, so the failure has to be caught before the vote.
  */
 
 /** A built contract, with its SHA-256 and its declaration. */

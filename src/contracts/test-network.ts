@@ -51,8 +51,9 @@ export interface TestNetworkOptions extends DebugOptions {
    */
   readonly versions?: Readonly<Record<string, string | null>>
   /**
-   * Runs each call several times, and fails it with `runtime/contract-fault` if its outcome depends on a clock, random
-   * numbers or state outside the ledger. Default: `true`.
+   * Runs each call to a trusted module several times, and fails it with `runtime/contract-fault` if its outcome depends
+   * on a clock, random numbers or state outside the ledger. Built-in and deployed contracts are not checked. Default:
+   * `true`.
    */
   readonly checkContracts?: boolean
   /** Called for likely mistakes in a contract. By default, they are logged to the console. */

@@ -165,7 +165,10 @@ function complete(
   return undefined
 }
 
-/** Adds a file to an organization's unapproved files, and releases the oldest one if that exceeds the limit. */
+/**
+ * Adds a file to an organization's unapproved files, and drops the oldest one from that list if it exceeds the limit. A
+ * dropped file is deleted, unless another organization is also waiting for its approval.
+ */
 function hold(state: MutableStateView, organization: string, code: Digest): void {
   const record = codeFiles.expect(state, code)
   if (record.isApproved) return

@@ -79,7 +79,10 @@ export class BlockState {
     for (const [key, text] of changes) this.#changed.set(key, text)
   }
 
-  /** Returns the net changes in ascending order of the UTF-8 bytes of their keys. */
+  /**
+   * Returns the last change to each key, sorted by the keys' UTF-8 bytes. Deletions of keys that the ledger does not
+   * have are omitted.
+   */
   changes(): StateChange[] {
     const changes: StateChange[] = []
     for (const [key, text] of this.#changed) {

@@ -50,8 +50,8 @@ export class DeterminismCheck {
     this.repeatEarlier()
     const isRepeatable = !differs()
     for (const source of read) {
-      // If the outcome varies even between identical runs, skip sources that return the same value each time, because
-      // they cannot be the cause.
+      // If the outcome varies even between identical runs, the cause must be a source that changes on its own, such as
+      // the clock. Skip constant sources, such as the time zone.
       if (!isRepeatable && !source.isUnsteady) continue
       if (runShifted(source, 1, differs) || runShifted(source, -1, differs)) return source.text
     }

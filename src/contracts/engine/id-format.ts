@@ -20,8 +20,8 @@ export function tryFormat(format: Format, id: unknown): string | undefined {
 }
 
 /**
- * Returns the key prefix, ending in a slash, that all ids whose leading parts are `group` have once they are formatted.
- * Returns `undefined` if there is no such prefix, for example because the format reorders the parts.
+ * Returns the key prefix, ending in a slash, shared by all formatted ids that start with the parts in `group`. Returns
+ * `undefined` if there is no such prefix, for example because the format reorders the parts.
  */
 export function formatGroup(format: Format, group: Parts): string | undefined {
   const last = group.at(-1)

@@ -49,7 +49,7 @@ export interface Fault {
   readonly transaction?: Digest
 }
 
-/** A likely mistake in a custom contract's method or query. */
+/** A likely mistake in a trusted module's method or query. */
 export interface Warning {
   readonly contract: string
   readonly method: string
@@ -67,18 +67,19 @@ export interface RuntimeOptions {
   /** Receives warnings about likely mistakes, at most once for each method or query. Must not throw. */
   readonly onWarning?: (warning: Warning) => void
   /**
-   * Runs each call to a custom contract several times to check that it is deterministic. A call whose outcome depends
-   * on a clock, random numbers or state outside the ledger fails with `runtime/contract-fault`.
+   * Runs each call to a trusted module several times to check that it is deterministic. A call whose outcome depends on
+   * a clock, random numbers or state outside the ledger fails with `runtime/contract-fault`. Built-in and deployed
+   * contracts are not checked.
    */
   readonly checkContracts?: boolean
-  /** Called when a custom contract's query starts, with a promise that settles when it ends. @internal */
+  /** Called when a trusted module's query starts, with a promise that settles when it ends. @internal */
   readonly onQuery?: (contract: string, query: string, ended: Promise<unknown>) => void
   /** Called with the fuel that a call has used in the sandbox. @internal */
   readonly onFuel?: ((fuel: number) => void) | undefined
   /** Schedules queries to deployed code, and may refuse them. @internal */
   readonly queryTurns?: { run(query: () => Promise<Answer>, contract: string): Promise<Answer> }
   /**
-   * Called for each call to a custom contract. The returned callback is notified whenever the contract's code starts or
+   * Called for each call to a trusted module. The returned callback is notified whenever the contract's code starts or
    * stops running. @internal
    */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
@@ -137,8 +138,8 @@ export interface Runtime {
    */
   ahead(transactions: readonly Transaction[], state: StateReader, height: Height): readonly TransactionAhead[]
   /**
-   * Returns a transaction's cost under the initial contract versions, whether or not it succeeds. Proposals are bounded
-   * by this cost, because it is the same on all replicas at all times.
+   * Returns a transaction's cost under the initial contract versions, whether or not it succeeds. The limit on block
+   * proposals uses this cost, because it is the same on all replicas at all times.
    */
   costOf(transaction: Transaction): number
   /** Returns a transaction's highest cost under any version that this runtime has. */
@@ -149,8 +150,8 @@ export interface Runtime {
    */
   codeCostOf?(transaction: Transaction, state: StateReader): number
   /**
-   * Returns the refusal that execution would produce without calling the handler, or `undefined`. The answer is
-   * advisory, because the state may change before execution.
+   * Runs the checks that execution performs before it calls the handler. Returns the refusal, or `undefined` if they
+   * pass. The answer is advisory, because the state may change before execution.
    * @param height height of the block that may contain the transaction
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
@@ -159,8 +160,8 @@ export interface Runtime {
   /** Returns the settings of a contract, or `undefined` if its version at that height has none. @internal */
   settingsOf?(contract: string, state: StateReader, height: Height): Json | undefined
   /**
-   * Answers a query from the state at a single height, provided that the reader can pin it. Rejects only if the reader
-   * fails or this release lacks the contract.
+   * Answers a query. If the reader supports `pin`, all reads see the state at a single height. The promise rejects only
+   * if the state cannot be read, this machine cannot run the sandbox, or this release lacks the contract.
    * @param args parsed JSON
    * @param height height of the state that the reader returns
    * @param isCancelled checked before each page. Once it is true, the query ends with `client/cancelled`

@@ -64,7 +64,8 @@ export async function listRange(
  * if the format expects an array of parts and misreads `after` as one.
  */
 function formatsAlone(format: Format, group: Parts, after: Id): boolean {
-  // Only a string can be a part that the caller has already formatted.
+  // Only a string can already be in its stored form. Any other `after` is the rest of an id that starts with `group`,
+  // so it is formatted together with those parts.
   if (typeof after !== 'string' && group.length > 0) return false
   const alone = tryFormat(format, after)
   // A format that expects an array sees a string as code units if it indexes it, and as code points if it destructures

@@ -9,8 +9,8 @@ export class StateGrowth {
    */
   readonly #bytes: (number | undefined)[]
   /**
-   * Keys that were written without being read, so their old size is unknown. Most are new, so the ledger lookup is
-   * deferred to `settle`, which skips it for those.
+   * Keys that were written without being read, so their old size is unknown. `settle` looks up that size in the ledger
+   * later, when it can skip the keys that are known to be new. Most of them are.
    */
   readonly #unread: { readonly key: string; readonly position: number }[] = []
 

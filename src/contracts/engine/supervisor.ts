@@ -10,7 +10,7 @@ import type { Outcome } from './run-call.js'
 import type { QueryOutcome } from './run-query.js'
 import type { PreparedCall } from './task.js'
 
-/** Protects the runtime from mistakes in custom contracts, and reports those mistakes to their authors. */
+/** Protects the runtime from mistakes in trusted modules, and reports those mistakes to their authors. */
 export class Supervisor {
   readonly #options: RuntimeOptions
   readonly #foreign: ReadonlySet<Contract>
@@ -46,7 +46,7 @@ export class Supervisor {
     return (code) => runForeign(code, this.#options.watch?.(contract.name, name))
   }
 
-  /** Runs a call. With `checkContracts`, it also checks that a custom contract's call is deterministic. */
+  /** Runs a call. With `checkContracts`, it also checks that a trusted module's call is deterministic. */
   call(prepared: PreparedCall, run: (prepared: PreparedCall) => Outcome): Outcome {
     const { contract, name } = prepared.entry
     if (this.#check === undefined || !this.#foreign.has(contract)) return run(prepared)
@@ -55,7 +55,7 @@ export class Supervisor {
   }
 
   /**
-   * Runs a query. With `checkContracts`, it also checks that a custom contract's query is deterministic. Replicas need
+   * Runs a query. With `checkContracts`, it also checks that a trusted module's query is deterministic. Replicas need
    * not agree on query answers, so a difference only causes a warning.
    */
   async query(entry: Entry<Query>, run: () => Promise<QueryOutcome>): Promise<QueryOutcome> {

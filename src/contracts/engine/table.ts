@@ -7,8 +7,8 @@ import { listRange, partsOf, prefixOf } from './list-range.js'
 
 /**
  * A record id. Unless the table has its own `format`, the parts of an array are joined with slashes, so `['a/b', 'c']`
- * and `['a', 'b/c']` are the same id. In that case only the last part should contain slashes, and replicas warn if any
- * other part does.
+ * and `['a', 'b/c']` are the same id. In that case only the last part should contain slashes. In a trusted module, a
+ * slash in any other part causes a warning.
  */
 export type RecordId = string | number | readonly (string | number)[]
 

@@ -74,7 +74,7 @@ export type DispenserRecord = {
   readonly region: string
   readonly owner: string
   readonly number: number
-  /** The id in `pki` of the dispenser's pulser, whose key signs volume declarations. */
+  /** The id in `pki` of the dispenser's pulser (its volume sensor), whose key signs volume declarations. */
   readonly instrument: string | null
   readonly status: DispenserStatus
   readonly registered: Moment
@@ -171,7 +171,10 @@ export type DispenserFinding = {
    * that shortage minus its standard deviation.
    */
   readonly withoutOnePpm: number | null
-  /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
+  /**
+   * Lower bound on the log of the e-value against the hypothesis "within the maximum permissible error", in
+   * thousandths.
+   */
   readonly eValueMilli: number
   /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
   readonly conformingPpm: number
@@ -219,7 +222,7 @@ export const stations = table<StationRecord>('stations')
 export const dispensers = table<DispenserRecord>('dispensers')
 /** Each dispenser's newest readings and counters. */
 export const heads = table<HeadRecord>('heads')
-/** Older readings, keyed by dispenser and page number. A new page overwrites the oldest one. */
+/** Older readings, keyed by dispenser and page number. Beyond `PAGES_MAX`, a new page overwrites the oldest. */
 export const pages = table<ReadingList, [dispenser: string, page: number]>(
   'pages',
   ([dispenser, page]) => `${dispenser}/${page % PAGES_MAX}`,

@@ -23,8 +23,8 @@ export const settingProperties = {
   /** Length of a voting window. In each window, at most one of a vehicle's readings counts per dispenser. */
   windowMs: duration(YEAR),
   /**
-   * How many of a vehicle's readings at one dispenser get full weight. If there are more, they are scaled down so that
-   * their total weight stays the same.
+   * How many of a vehicle's readings at one dispenser get full weight. If there are more, all of them are scaled down,
+   * so that their total weight equals `votesPerVehicle` full readings.
    */
   votesPerVehicle: Type.Integer({ minimum: 1, maximum: 100 }),
   /**
@@ -73,7 +73,7 @@ export const settingProperties = {
   /** Thresholds for the CUSUM and for the evidence that a dispenser conforms, as natural logarithms in thousandths. */
   cusumMilli: Type.Integer({ minimum: 1_000, maximum: 100_000 }),
   soundMilli: Type.Integer({ minimum: 500, maximum: 100_000 }),
-  /** The verdict `conforming` rules out a shortage of this size or larger. */
+  /** The verdict `conforming` requires evidence against a shortage of this size or larger. */
   soundShortagePpm: ppm(100_000, 1_000),
 }
 

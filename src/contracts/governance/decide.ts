@@ -42,7 +42,7 @@ export function setCandidates(ctx: Context, { open }: RegisterRecord, changes: r
   if (candidates.length + known.length > 0) candidateList.set(ctx.state, candidates)
 }
 
-/** Returns the replica with the key that it must prove, if a change puts a new key into the view. */
+/** If a change adds a replica or replaces its key, returns the replica with the new key that it must prove it holds. */
 function provingReplica(change: Change, replicas: readonly ReplicaRecord[]): ReplicaRecord | undefined {
   if (change.kind === 'add') return change.replica
   if (change.kind !== 'rotate') return undefined

@@ -62,7 +62,10 @@ export type Change =
   | { readonly kind: 'retire'; readonly contract: string }
   /** Cancels a contract's approved version switches that are more than a consensus window ahead. */
   | { readonly kind: 'cancel-switch'; readonly contract: string }
-  /** Freezes an organization's keys. After the delay, they are all retired and the new admin takes over. */
+  /**
+   * Stops an organization from enrolling or rotating keys. After the delay, all its keys are retired and the new admin
+   * takes over.
+   */
   | {
       readonly kind: 'replace-admin'
       readonly organization: string
@@ -121,9 +124,9 @@ export type ApprovedVersion = {
 }
 
 /**
- * A replica that an open proposal would add, or whose key it would replace. Members already let it fetch blocks. Even
- * with enough approvals, the proposal takes effect only once the replica has caught up and signed a statement with the
- * new key.
+ * A replica that an open proposal would add, or whose key it would replace. The voters already let it fetch blocks.
+ * Even with enough approvals, the proposal takes effect only once the replica has caught up and signed a statement with
+ * the new key.
  */
 export type CandidateRecord = {
   readonly proposal: number

@@ -25,7 +25,7 @@ export type SoftwareRecord = {
   readonly organization: string
   /** First height at which the version may be used. */
   readonly allowedFrom: Height
-  /** The version that this one supersedes once it is approved and allowed. */
+  /** The version that this one supersedes. That takes effect once this version is approved and may be used. */
   readonly supersedes: string | null
   readonly proposed: Moment
   readonly approvals: readonly Approval[]

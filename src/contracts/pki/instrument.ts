@@ -29,7 +29,7 @@ import { examineKey } from './tasks.js'
 /**
  * Number of events in an instrument's history.
  *
- * Each takes up to about 400 characters, and all must fit in one state value.
+ * Each takes up to about 460 characters, and all must fit in one state value.
  * @limit events: `pki/history-full`
  */
 export const HISTORY_MAX = 120

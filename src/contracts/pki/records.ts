@@ -13,9 +13,12 @@ import { table } from '../engine/table.js'
 /** The last record that was anchored for one of a key's counters. */
 export type LastRecord = Moment & {
   readonly counter: number
-  /** Signed time of the last record whose clock was set, or `null` if there is none. */
+  /**
+   * Signed time of the last record whose clock was set and whose time was not in the future, or `null` if there is
+   * none.
+   */
   readonly recordTimeMs: TimeMs | null
-  /** Latest trusted time across all records, or `null` if there is none. */
+  /** Latest time from a trusted clock among this counter's records, or `null` if there is none. See `LastKnown`. */
   readonly trustedTimeMs: TimeMs | null
   /** Latest values of the cumulative registers. */
   readonly registers: readonly RegisterValue[]

@@ -5,7 +5,7 @@ import { work } from './records.js'
 const schema = object({
   /** The smallest `minimum` number of contributions that a new cohort may require. Existing cohorts keep their own. */
   cohortSizeMin: Type.Integer({ minimum: 2, maximum: 100_000 }),
-  /** Maximum number of expensive checks (keys and openings, up to 0.15 s each) in one block. */
+  /** Maximum number of expensive checks (key registrations and sum openings, up to 0.15 s each) in one block. */
   checksPerBlockMax: Type.Integer({ minimum: 1, maximum: 16 }),
 })
 

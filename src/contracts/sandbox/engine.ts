@@ -5,8 +5,8 @@ import { SandboxFailed } from './faults.js'
 
 /**
  * The sandbox engine's number. The engine is QuickJS compiled to WebAssembly and instrumented by
- * scripts/meter-wasm.mjs. Results and fuel depend on it and on every file in this folder outside `guest/`. Their
- * behaviour must never change between releases: a new engine gets the next number.
+ * scripts/meter-wasm.mjs. Results and fuel depend on the engine and on every file in this folder outside `guest/`, so
+ * none of these may behave differently in a later release. A changed engine gets the next number.
  */
 export const ENGINE = 1
 

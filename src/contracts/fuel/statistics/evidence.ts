@@ -2,8 +2,8 @@ import { lnRatioPpm, mulDiv } from './integers.js'
 import type { Estimate } from './level.js'
 
 /**
- * Evidence against the hypothesis that a dispenser is within its maximum permissible error (MPE). All logarithms are
- * natural logarithms in thousandths. Shortages are positive: a shortage of 30,000 ppm is an error of -30,000 ppm.
+ * Evidence against the hypothesis that a dispenser is within its maximum permissible error (MPE). Evidence is measured
+ * as a natural logarithm, in thousandths. Shortages are positive: a shortage of 30,000 ppm is an error of -30,000 ppm.
  */
 
 /** The shortages that the tests look for, as log ratios in ppm. They range from 1.2 % to 20 % of the volume. */
@@ -50,8 +50,8 @@ export function logRatioMilli({ score, information }: Score, beyondPpm: number):
 /**
  * Returns a lower bound on the log of an e-process against the hypothesis "error within the MPE". The e-process is an
  * equally weighted mixture of the likelihood ratios for `SHORTAGES_PPM` (Robbins 1970), and the bound keeps only its
- * largest term. Under the hypothesis, its expectation is at most 1 at any time, so it is safe to evaluate after every
- * refuel (Ville 1939).
+ * largest term. Under the hypothesis, the e-process has an expectation of at most 1 at any time, so it is safe to
+ * evaluate after every refuel (Ville 1939).
  */
 export function eValueMilli(score: Score, shortMpePpm: number): number {
   const terms = SHORTAGES_PPM.map((shortage) => logRatioMilli(score, shortage - shortMpePpm))

@@ -4,10 +4,10 @@ import { at, type ByVehicle, byVehicle, type Readings } from './readings.js'
 import { type Noise, readingWeights, type WeightRules } from './weights.js'
 
 /**
- * A fit of the model y = dispenser + vehicle + noise. Dispensers are fixed effects, and vehicles are random effects
- * around a common level. The fit eliminates the vehicles from Henderson's mixed model equations (1975), and solves them
- * repeatedly with Huber's weights (1964). The fit yields only differences between dispensers. Inspected dispensers
- * (anchors) then determine their absolute errors (level.ts).
+ * A fit of the model reading = dispenser effect + vehicle effect + noise. Dispensers are fixed effects, and vehicles
+ * are random effects around a common level. The fit eliminates the vehicles from Henderson's mixed model equations
+ * (1975), and solves them repeatedly with Huber's weights (1964). The fit yields only differences between dispensers.
+ * Inspected dispensers (anchors) then determine their absolute errors (level.ts).
  */
 export interface Fit {
   /** Effect of each dispenser, ppm, relative to the common level. */
@@ -32,7 +32,7 @@ const PRIOR_READINGS = 100
 const NOISE_PPM_MIN = 3_000
 /** Upper bound on an estimated standard deviation, in ppm. */
 const NOISE_PPM_MAX = 200_000
-/** Fixed-point scale of the variance ratio. */
+/** Fixed-point scale of the reading variance divided by the vehicle variance. */
 const RATIO_ONE = 1_024
 
 export function fitEffects(readings: Readings, rules: FitRules): Fit {

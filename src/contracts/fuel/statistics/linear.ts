@@ -2,13 +2,13 @@ import { mulDiv } from './integers.js'
 
 /**
  * Solves symmetric linear systems in fixed point. The matrices are diagonally dominant, and their off-diagonal
- * elements, which come from vehicles that visit several dispensers, are never positive. So the factors lie in [-1, 0],
- * the pivots only decrease, and no value grows during factorization.
+ * elements, which come from vehicles that visit several dispensers, are never positive. So the entries below the
+ * diagonal of L (see `Factors`) lie in [-1, 0], the pivots only decrease, and no value grows during factorization.
  */
 
 /** The weight of one full reading. */
 export const UNIT = 65_536
-/** Fixed-point scale of the factors. */
+/** Fixed-point scale of the entries of L. */
 const ONE = 16_777_216
 /** `variance` divides values by this before squaring them, so that the squares stay safe integers. */
 const COARSE = 16

@@ -22,7 +22,10 @@ export interface WeightRules {
 
 /** Huber's constant for readings, in thousandths of their standard deviation. */
 const READING_CUT_MILLI = 2_000
-/** Huber's constant for the mean residual of one organization's vehicles at a dispenser, in the same unit. */
+/**
+ * Huber's constant for the mean residual of one organization's vehicles at a dispenser, in thousandths of that mean's
+ * standard deviation.
+ */
 const ORGANIZATION_CUT_MILLI = 2_000
 
 interface Estimate {
@@ -78,7 +81,7 @@ function cutReadings(readings: Readings, weights: number[], { readingPpm }: Nois
 
 /**
  * Down-weights an organization whose vehicles agree with each other but not with the rest, and caps every
- * organization's share. This keeps one organization from clearing or incriminating a dispenser with fake vehicles.
+ * organization's share. This limits how far one organization can shift a dispenser's estimate with fake vehicles.
  */
 function weighOrganizations(
   readings: Readings,

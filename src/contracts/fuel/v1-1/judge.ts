@@ -30,7 +30,8 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 /**
  * Returns one result's evidence as the logarithm of the odds 0.1 + 0.9 L, in thousandths. L is the mean likelihood
  * ratio of the tested shortages against a shortage at the margin. At an honest station, the odds have an expectation of
- * at most 1. They are never below 0.1, so no single organization can clear a station.
+ * at most 1. They are never below 0.1, so one organization's result can lower the combined odds by at most a factor of
+ * ten.
  */
 export function evidenceOf(result: Pick<ReportedResult, 'deviationPpm' | 'uncertaintyPpm'>, marginPpm: number): number {
   const uncertaintyPpm = Math.max(result.uncertaintyPpm, divide(marginPpm, 2))

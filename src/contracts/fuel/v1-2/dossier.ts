@@ -49,8 +49,8 @@ const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
 
 /**
  * Adds results that no longer count to a list of past results, keeping one per organization and product. If two end in
- * the same month, the new one wins unless it starts later or is much less precise. Otherwise the stronger evidence
- * wins.
+ * the same month, the new one wins unless it starts later or is much less precise. If they end in different months, the
+ * one with the stronger evidence wins.
  */
 function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
   let all = past
@@ -115,7 +115,10 @@ export class Dossier {
     return standing === 'counts' && marked.at(-1)?.copyMilli !== undefined ? 'copy' : standing
   }
 
-  /** Removes all of an organization's results, and the accusations based on them. Returns whether it had any. */
+  /**
+   * Removes an organization's current and past results. `save` then recomputes the accusations without them. Returns
+   * whether the organization had any results.
+   */
   withdraw(organization: string): boolean {
     const { results, earlier, former } = this.#evidence
     const all = [...results, ...this.#past.earlier, ...this.#past.former]

@@ -38,7 +38,7 @@ export type Takeover = {
   readonly admin: NewAdmin
   /** Number of the approved proposal. */
   readonly proposal: number
-  /** Block time from which the old keys are retired. */
+  /** Block time at which the delay ends, and replicas start to retire the old keys. */
   readonly dueMs: TimeMs
   /** Organizations whose replicas have confirmed that no old keys remain. */
   readonly confirmations: readonly string[]

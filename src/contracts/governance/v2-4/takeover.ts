@@ -61,7 +61,8 @@ export function applyTakeover(ctx: MethodContext, proposal: number, change: Take
 }
 
 /**
- * Stores or removes a takeover, along with the organization's `frozen` field, which makes the runtime freeze its keys.
+ * Stores or removes a takeover, along with the organization's `frozen` field. While that field is set, the runtime
+ * refuses the organization's calls to enroll or rotate keys.
  */
 export function setTakeover(ctx: MethodContext, organization: string, takeover: Takeover | undefined): void {
   const all = takeovers.get(ctx.state)

@@ -18,8 +18,9 @@ export function hasOperated(pki: StateView, system: SystemRecord, organization: 
 
 /**
  * Returns why a system may no longer record results, or `undefined` if it may. Transferring an instrument blocks the
- * systems that its former operator operates, and those that the former operator registered for others. The instrument's
- * current operator can authorize any of their operators again by registering a new system.
+ * systems that its former operator operates, and those that the former operator registered for others. To let the
+ * operator of a blocked system record results again, the instrument's current operator can register a new system for
+ * that organization.
  */
 export function formerOperatorProblem(pki: StateView, system: SystemRecord): string | undefined {
   const instrument = instrumentOf(pki, system)

@@ -86,7 +86,7 @@ export const rotate = defineMethod({
 
 /**
  * Returns whether a key was ever activated. An emergency replacement is active without endorsements of its own, so the
- * key that it replaces must have been fully endorsed.
+ * key that it replaces must have been active at some point.
  */
 const wasActive = ({ history }: InstrumentRecord, number: number): boolean =>
   history.some(({ event, key }) => event === 'activated' && key === number)

@@ -41,9 +41,9 @@ export const verifyWith = (more: MoreFindings = (findings) => findings, read: Re
       const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
       const isOld = !isNew(signed, last)
       const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
-      // If the record's counter is not new, do not compare it with the last anchored record, because its older values
-      // and times would cause false findings. Also drop `begin-missing`, because the start of its metering transaction
-      // may already be anchored.
+      // If the record's counter is not new, do not compare the record with the last anchored one, because being older
+      // than that one would cause false findings on its values and times. Also drop `begin-missing`, because the start
+      // of its metering transaction may already be anchored.
       const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
       const findings = isOld
         ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))
