@@ -14,8 +14,8 @@ export const RAW_DATA_BYTES_MAX = 8 * 1024 * 1024
 export const SALT_BYTES = 32
 
 /**
- * Returns the hash under which a program's raw data appears on the ledger. Without the salt, nobody can test guesses
- * against it.
+ * Returns the hash under which a program's raw data appears on the ledger. The hash is salted, so only someone who has
+ * the salt can check a guess of the raw data against it.
  * @param salt 32 random bytes. Keep them with the raw data, or the result cannot be recomputed
  * @throws RangeError if the salt is not 32 bytes long
  * @example

@@ -26,7 +26,7 @@ export interface Content extends ContainedRecord {
 /** The items found, in order. The search stops at the first problem, or at the record limit. */
 export type Found = Iterable<Content | Problem>
 
-/** The minimum number of characters that can hold a signature. */
+/** Minimum length of a text that may be a record. A shorter one cannot hold a signature. */
 export const CONTENT_LENGTH_MIN = 64
 
 export const unnamed = (text: string, publicKey?: string): Content => ({ format: '', text, publicKey })
@@ -43,7 +43,10 @@ export function* guess(text: string, publicKey?: string): Found {
 
 /** Matches the start of a SubjectPublicKeyInfo in hexadecimal or base64. */
 const KEY = /^(?:30(?:8[\da-f]{3,5}|[\da-f]{2})30|M[A-Z]\w[wB])/
-/** Minimum length of an encoded record. PEM and MIME lines, hashes and most bare public key points are shorter. */
+/**
+ * Minimum length at which encoded text is a `likely` record rather than a `guess`. PEM and MIME lines, hashes and most
+ * bare public key points are shorter.
+ */
 const ENCODED_LENGTH_MIN = 200
 
 /** Yields base64 or hexadecimal text that stands on its own lines, as a `likely` record unless it is short or a key. */

@@ -7,7 +7,8 @@ export interface JsonSpan {
 }
 
 /**
- * Matches everything except strings and brackets. Numbers are not validated, because some meters write leading zeros.
+ * Matches white space and all JSON tokens except strings and brackets. Numbers are not validated, because some meters
+ * write leading zeros.
  */
 const FILLER = /[\s\d,:.eE+-]+|true|false|null/y
 

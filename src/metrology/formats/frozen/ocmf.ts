@@ -13,8 +13,8 @@ import { derSeal, RECORD_LENGTH_MAX } from './records/record.js'
  * the curve and hash named in `SA`, with either low or high S. The format requires strict DER, but some manufacturers
  * write r || s, or integers with missing or extra leading zeros. Those are accepted and flagged.
  *
- * Parsing fails only if the signature cannot be verified at all. Anything else that cannot be interpreted becomes a
- * note.
+ * Parsing fails only if the record is too long, or if no signature with a supported algorithm can be extracted from it.
+ * Anything else that cannot be interpreted becomes a note.
  */
 
 export interface Ocmf {
@@ -22,7 +22,10 @@ export interface Ocmf {
   /** The payload exactly as signed. */
   readonly payload: string
   readonly signature: Uint8Array
-  /** Whether the signature is strict DER. */
+  /**
+   * False if the signature was accepted in an encoding other than strict DER. It is true for a signature in no known
+   * encoding, which fails verification instead.
+   */
   readonly isDer: boolean
   /**
    * `T` for transaction records, `F` for others. Each has its own counter. Defaults to `T` if the pagination field is

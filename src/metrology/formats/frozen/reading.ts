@@ -25,7 +25,7 @@ export interface Reading {
   readonly obis: string | undefined
   /** Whether the register is cumulative. */
   readonly accumulating: boolean
-  /** The unit in D-SI notation, such as `\kilo\watt\hour`. Absent if the format does not define the unit. */
+  /** The unit in D-SI notation, such as `\kilo\watt\hour`. It is `undefined` if the unit is missing or unknown. */
   readonly unit: string | undefined
   /**
    * The meter's status, where `G` means good (OCMF, table 10). It is `unread` if the meaning of the format's status

@@ -23,8 +23,8 @@ export const UNIT_FACTORS_MAX = 16
 /** Exponents are stored in twelfths, so that they stay integers. This covers square, cube, fourth and sixth roots. */
 export const EXPONENT_PARTS = 12
 /**
- * Magnitude of an exponent in a D-SI unit, whether positive or negative.
- * @limit as an exponent: The unit is invalid.
+ * Exponent in a D-SI unit.
+ * @limit (absolute value): A unit with a larger exponent is invalid.
  */
 export const EXPONENT_MAX = 12
 

@@ -60,8 +60,8 @@ export type HistoryEntry = {
   readonly serial?: string
   readonly previousSerial?: string | null
   /**
-   * For `corrected` with a key, when the endorsement by the organization `by` took effect before the correction.
-   * `sinceMs` is the corrected time.
+   * For `corrected` with a key, the previous start time of the endorsement by the organization `by`. `sinceMs` is its
+   * corrected start time.
    */
   readonly previousSinceMs?: TimeMs
   /** For `corrected` with an active key, the time from which it was active before the correction. */
@@ -159,7 +159,8 @@ function judge(
   knownAtHeight: Height,
   validUntilMs: TimeMs | null,
 ): KeyStatus {
-  // A correction can rewrite the activation time in the history. For an earlier height, use the time that it replaced.
+  // A correction can rewrite the activation time in the history. If the correction was recorded after `knownAtHeight`,
+  // use the activation time from before it.
   const later = history.find((it) => it.height > knownAtHeight && it.key === number && 'previousActiveMs' in it)
   const sinceOf = ({ event, sinceMs }: HistoryEntry) =>
     event === 'activated' ? (later?.previousActiveMs ?? sinceMs) : sinceMs

@@ -2,8 +2,9 @@ import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import { defaultKey, type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.js'
 
 /**
- * Queries over the lifecycle events that pki 2.2.0 adds to an instrument's history. None of those events changes a
- * key's status.
+ * Queries over the lifecycle events that pki 2.2.0 adds to an instrument's history. A key's status does not follow from
+ * those events. An exchange affects it through separate `retired` entries, and a corrected endorsement through the
+ * key's `activated` entries.
  */
 
 /**
@@ -17,7 +18,10 @@ export const verifiedUntilMs = ({ history }: Pick<InstrumentRecord, 'history'>, 
 export const isVerificationOver = (record: Pick<InstrumentRecord, 'history'>, timeMs: TimeMs): boolean =>
   timeMs >= (verifiedUntilMs(record, timeMs) ?? Number.POSITIVE_INFINITY)
 
-/** Returns whether this is the most recently set verification period. Without `sinceMs`, only the end is compared. */
+/**
+ * Returns whether the most recently set verification period has the given start and end. Without `sinceMs`, only the
+ * end is compared.
+ */
 export function hasPeriod({ history }: InstrumentRecord, sinceMs: TimeMs | undefined, untilMs: TimeMs): boolean {
   const last = history.findLast(({ event }) => event === 'verified')
   return last?.untilMs === untilMs && last.sinceMs === (sinceMs ?? last.sinceMs)

@@ -104,8 +104,8 @@ export function findingsOf(record: SignedRecord, context: QualityContext): reado
 }
 
 /**
- * Returns whether a record's time is earlier than that of previous records. A trusted time is never compared with an
- * earlier untrusted one, so a wrong clock cannot cast doubt on later records.
+ * Returns whether a record's time is earlier than that of previous records. A trusted time is never compared with a
+ * previous record's untrusted time, so a wrong clock cannot cast doubt on later records.
  */
 function isBeforeLast({ timeMs, clock }: SignedRecord, last: LastKnown | undefined): boolean {
   if (timeMs === undefined || clock === 'unknown' || last === undefined) return false

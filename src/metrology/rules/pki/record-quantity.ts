@@ -15,7 +15,7 @@ export interface StatedQuantity extends QuantityText {
 
 const NUMBERS = ['uncertainty', 'coverageFactor', 'coverageProbability'] as const
 
-/** Returns the quantity in a message, or `undefined` if there is none. */
+/** Returns the quantity in a message, a problem if it is invalid, or `undefined` if there is none. */
 export function quantityOf(message: string): StatedQuantity | Problem | undefined {
   if (!message.startsWith('{')) return undefined
   const read = parseJsonText(message)

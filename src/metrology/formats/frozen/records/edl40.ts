@@ -11,8 +11,9 @@ import { countsUp, type Seal } from './record.js'
  * transparency software (github.com/SAFE-eV/transparenzsoftware, format/sml), and agree with Chargy
  * (github.com/OpenChargingCloud/ChargyCore.TS, documentation/EDL40).
  *
- * Readings are decoded from these bytes, so that everything shown is covered by the signature. Only the UTC offset of
- * the signed local time comes from elsewhere in the record.
+ * Readings are decoded from these bytes, so that the signature covers what is shown. Only two things come from
+ * elsewhere in the record: the UTC offset of the signed local time and, in Mennekes records, whether a reading is the
+ * start or the end.
  */
 export const EDL40_LENGTH = 320
 

@@ -81,9 +81,9 @@ function isBelow({ value, unit }: Reading, last: KnownRegister | undefined): boo
 const isZero = ({ value = '' }: Reading): boolean => parseDecimal(value)?.unscaled === 0n
 
 /**
- * Returns whether a lower value is explained by a register that resets for each transaction. Stations use arbitrary
- * codes for such registers, so they are recognized by starting at zero. A register that last started above zero is a
- * running total.
+ * Returns whether a lower value is explained by a register that resets for each transaction. OCMF defines OBIS codes
+ * for such registers, but stations do not always use them. A register with any other code counts as resetting if it
+ * starts at zero, and as a running total if its last transaction started above zero.
  * @param isBeginUnseen whether a transaction may have started between the two readings
  */
 function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUnseen: boolean): boolean {

@@ -26,7 +26,7 @@ export function beginFirst(readings: readonly Reading[]): readonly Reading[] {
   return [...readings.filter(isLate), ...readings.filter((it) => !isLate(it))]
 }
 
-/** Returns whether the readings end a transaction that started in an earlier record. */
+/** Returns whether the readings end a transaction whose start is not in this record. */
 export function endsEarlier(readings: readonly Reading[]): boolean {
   const first = readings.find((it) => isBegin(it) || isEnd(it))
   return first !== undefined && isEnd(first)
