@@ -102,8 +102,8 @@ const VOTES_LOST =
   'the data folder lacks the last votes of this key: it is new, or a copy. The replica abstains until they no longer matter'
 
 /**
- * Implements `createNode`. This is the only place that creates a replica's adapters. If startup fails, those already
- * opened are closed.
+ * Implements `createNode`. This is the only place that assembles a replica from the real adapters. If startup fails,
+ * the adapters that are already open are closed.
  * @throws EtalonError, AssertionFailed
  */
 export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise<NodeParts> {
@@ -309,8 +309,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
 }
 
 /**
- * Creates the data folder, or restricts an existing one, so that only its owner has access. File modes cannot be relied
- * on, because they depend on the umask, which an embedding application controls.
+ * Creates the data folder, or restricts an existing one, so that only its owner has access. The modes of the files in
+ * it are not enough, because they depend on the umask, which an embedding application controls.
  */
 function createDataFolder(path: string): void {
   createPrivateFolder(path)

@@ -107,8 +107,8 @@ export interface NodeOptions {
   readonly logger?: Logger
   /**
    * The contracts that the replica executes, which must include `identity` and `governance`. Defaults to the built-in
-   * contracts plus those from the config's modules. All replicas in a network need the same contracts, and one that
-   * differs halts with `replica/other-contracts`.
+   * contracts plus those from the config's modules. All replicas in a network need the same contracts. A replica whose
+   * initial contracts differ from the network's halts with `replica/other-contracts`.
    */
   readonly contracts?: readonly Contract[]
   /** Called once if the replica halts on its own. */

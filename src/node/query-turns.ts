@@ -30,8 +30,8 @@ interface Queue {
 }
 
 /**
- * Schedules the queries of deployed code. Anyone may send them, and each one may burn all its fuel, so they run one at
- * a time, with pauses for everything else. The contract that has used the least time goes next (start-time fair
+ * Schedules the queries of deployed code. Any reader may send them, and each one may burn all its fuel, so they run one
+ * at a time, with pauses for everything else. The contract that has used the least time goes next (start-time fair
  * queuing).
  */
 export class QueryTurns {

@@ -18,8 +18,8 @@ import { reportedProblem } from './api/problems.js'
  */
 export const FORWARDED_REQUESTS_MAX = 64
 /**
- * Request timeout, in ms. It is longer than `fetch`'s 10 s connection timeout, which should fire first because it
- * proves that nothing was sent.
+ * Request timeout, in ms. It is longer than `fetch`'s 10 s connection timeout, which should fire first, because a
+ * connection timeout proves that nothing was sent.
  */
 const REQUEST_TIMEOUT_MS = 15_000
 /** Delay before redialling a failed channel, in ms. */

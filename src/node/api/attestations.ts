@@ -50,7 +50,7 @@ export function attestationRoutes(app: FastifyInstance, modules: RouteModules): 
     {
       bodyLimit: BODY_BYTES_MAX,
       schema,
-      // Reject unauthenticated callers, and members with too many pending requests, before reading the body.
+      // Reject unauthenticated callers, and organizations with too many pending requests, before reading the body.
       async preParsing(request, reply) {
         const organization = await requireReader(modules, request)
         const bytes = Math.min(Number(request.headers['content-length'] ?? BODY_BYTES_MAX), BODY_BYTES_MAX)

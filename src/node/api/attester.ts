@@ -2,7 +2,7 @@ import type { Digest } from '../../protocol/types/index.js'
 import type { AttestationAnswer, NodeStatus } from './responses.js'
 
 export interface AttestationRequest {
-  /** The authenticated sender. */
+  /** The organization of the authenticated sender. */
   readonly organization: string
   readonly system: string
   readonly version: string

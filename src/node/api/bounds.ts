@@ -65,7 +65,9 @@ export function boundForwarded(app: FastifyInstance, connectionsMax: number): vo
   })
 }
 
-/** Limits the memory used by request bodies. A request that would exceed it is refused before its body is read. */
+/**
+ * Limits the memory used by request bodies. A request that would exceed the limit is refused before its body is read.
+ */
 export function boundBodies(app: FastifyInstance): void {
   const quota = new AddressQuota(BODIES_BYTES_MAX)
   app.addHook('onRequest', async (request, reply) => {

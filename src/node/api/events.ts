@@ -26,7 +26,7 @@ export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
  * @limit bytes: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
-/** Maximum number of encoded blocks that are kept for other listeners. */
+/** Maximum number of encoded messages that are cached, so that listeners can share them. */
 const RECENT_MESSAGES_MAX = 16
 export const HEARTBEAT_MS = 15_000
 /** Number of heartbeats for which a new stream is protected from eviction when all slots are taken. */

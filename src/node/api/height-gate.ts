@@ -23,8 +23,8 @@ const RECHECK_MS = 5
 interface Waiting {
   readonly height: Height
   /**
-   * Whether to also release the read if the read index drops to the ledger's height, which can happen in a leader
-   * change.
+   * If true, the read is also released before `height` is reached, as soon as the ledger has caught up with the current
+   * read index. A leader change can lower that index.
    */
   readonly speculative: boolean
   readonly release: () => void

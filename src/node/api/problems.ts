@@ -4,7 +4,7 @@ import type { Problem } from './responses.js'
 
 const CATALOGUE: Readonly<Record<string, ErrorEntry | undefined>> = ERRORS
 
-/** Fallback entry for error codes from a contract that this release does not know. */
+/** Fallback entry for an error code that neither the catalogue nor a contract describes. */
 const UNKNOWN: ErrorEntry = {
   title: 'The contract refused the transaction',
   remedy: 'See the documentation of the contract.',

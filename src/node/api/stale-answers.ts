@@ -23,7 +23,10 @@ const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
   'transaction/unknown',
 ])
 
-/** Adds the stale header to every response that newer blocks could change, while the replica is behind or cut off. */
+/**
+ * Adds the stale header to the responses of the `AT_TIP` routes and to the latest block, while the replica is behind or
+ * cut off.
+ */
 export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): void {
   app.addHook('onSend', (request, reply, payload, done) => {
     const isLatest = (request.params as { readonly height?: string } | undefined)?.height === 'latest'

@@ -15,7 +15,10 @@ interface Loaded extends SecureContextOptions {
   readonly key: string
 }
 
-/** The API's TLS certificate. It is replaced only when its files contain a different, valid one. */
+/**
+ * The API's TLS certificate. It is replaced only when its files contain a different certificate with a matching key.
+ * The expiry date is not checked.
+ */
 export class TlsCertificate {
   readonly #files: TlsFiles
   readonly #onProblem: (why: string) => void

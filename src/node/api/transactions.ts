@@ -214,7 +214,8 @@ function transactionIn({ context, ledger }: RouteModules, height: Height, id: Di
  * transaction never existed.
  *
  * Clients, including released ones, pass `minHeight` to establish that an expired transaction never executed. They take
- * `transaction/not-held` to mean that no block from the oldest one on contains it, so damage needs a different code.
+ * `transaction/not-held` as proof that the transaction is in none of the blocks that remain after pruning. A damaged
+ * block might contain it, so these requests get `ledger/corrupt` instead.
  */
 function unknownTransaction({ ledger }: RouteModules, id: string, { minHeight }: MinHeightQuery = {}): ProblemError {
   const oldest = ledger.oldest()

@@ -58,8 +58,8 @@ export type ProgramRun = ProgramOutcome & {
 }
 
 /**
- * Returns a program's cache key. It includes the profile, because two versions may run the same file under different
- * ones.
+ * Returns a program's cache key. It includes the profile, because two software versions may run the same file under
+ * different profiles.
  */
 const keyOf = ({ hash, profile }: Program): string => `${hash} ${profile}`
 
@@ -101,7 +101,7 @@ export class ProgramProcess {
     }
   }
 
-  /** Kills the child, and with it every copy of the raw data. A run in progress fails. */
+  /** Kills the child, which discards any raw data in its memory. A run in progress fails. */
   stop(): void {
     this.#child?.kill('it was interrupted')
     this.#child = undefined

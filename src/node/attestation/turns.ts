@@ -15,7 +15,7 @@ const OPEN_BYTES_MAX = 9 * MIB
 /**
  * Maximum total size of the raw data in all pending attestation requests.
  *
- * It is below the API's limit for request bodies, which leaves room for transactions.
+ * It is below the API's limit for all request bodies together, which leaves room for transactions.
  * @limit bytes: `replica/busy`
  */
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX

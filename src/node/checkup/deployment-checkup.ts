@@ -35,8 +35,8 @@ function mountedKey({ stateDir, firstStartBefore }: NodeConfig): readonly Findin
 }
 
 /**
- * Warns if the replica does not listen where its peers dial. It can still dial out, but two such replicas would never
- * connect to each other.
+ * Warns if `listen` is empty, or lacks an IP version at which peers dial this replica. The replica can still dial out,
+ * but two such replicas would never connect to each other.
  */
 function listening({ genesisDocument, replica, listen, observer, peers }: NodeConfig): readonly Finding[] {
   const addresses = peers?.[replica] ?? genesisDocument.replicas.find(({ id }) => id === replica)?.addresses ?? []

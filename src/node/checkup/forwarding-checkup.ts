@@ -1,7 +1,7 @@
 import type { ForwardingTarget } from '../../replica/index.js'
 import type { Finding } from './finding.js'
 
-/** Reports the voters that an observer cannot reach. It can forward as long as one is left. */
+/** Reports the voters that an observer cannot reach. Forwarding works while at least one is reachable. */
 export function forwardingFindings(targets: readonly ForwardingTarget[] = []): readonly Finding[] {
   if (targets.length === 0) return []
   const what = 'forwarding'

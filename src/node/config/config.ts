@@ -57,14 +57,15 @@ export interface NodeConfigFile {
   readonly firstStartBefore?: string
   /** Path of the folder for the ledger and the write-ahead log. */
   readonly data: string
-  /** Paths of JavaScript modules that export the network's custom contracts. None by default. */
+  /** Paths of JavaScript modules that export the network's custom contracts (trusted modules). None by default. */
   readonly contracts?: readonly string[]
   /**
-   * Runs each call to a custom contract several times, and fails it if its outcome depends on a clock, random numbers
-   * or state outside the ledger. For development only, and must be the same on all replicas. Default: `false`.
+   * Runs each call to a trusted module several times, and fails it if its outcome depends on a clock, random numbers or
+   * state outside the ledger. Built-in and deployed contracts are not checked. For development only, and must be the
+   * same on all replicas. Default: `false`.
    */
   readonly checkContracts?: boolean
-  /** Observer options. They have no effect while the replica is a voter. */
+  /** Observer options. A voter forwards no transactions, but still uses `forwardTo` to find the other voters. */
   readonly observer?: {
     /** API URLs of the voters to forward signed transactions to. Without any, the observer only serves reads. */
     readonly forwardTo?: readonly string[]
@@ -112,8 +113,8 @@ export interface NodeConfigFile {
     /** Time limit for compiling and running one program, in ms. Default: 10 s. */
     readonly timeMsMax?: number
     /**
-     * Resident memory limit per process, in bytes. Default: 512 MiB, or less if the processes together would exceed
-     * half of the memory.
+     * Resident memory limit per process, in bytes. Default: 512 MiB, or less (down to 128 MiB) if the processes
+     * together would exceed half of the available memory.
      */
     readonly memoryBytesMax?: number
   }
@@ -131,7 +132,7 @@ export interface NodeConfigFile {
    * kept.
    */
   readonly snapshotEveryBlocks?: number
-  /** Minimum free space on the data folder's disk, in bytes. Below it, clients are refused. */
+  /** Minimum free space on the data folder's disk, in bytes. Below it, new transactions are refused. */
   readonly diskFreeBytesMin?: number
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent'
   /** Writes OpenTelemetry spans for a fraction (0 to 1) of all transactions. Off by default. */

@@ -78,7 +78,8 @@ const POLL_MS = 20
  * Starts a network in this process, for tests and experiments. It runs real replicas, with libp2p over loopback and
  * LevelDB storage. Resolves once they are connected and all code files are deployed.
  *
- * Like `etalon up`, it checks that calls are deterministic, unless `config.checkContracts` is `false`.
+ * Like `etalon up`, it checks that calls to trusted modules are deterministic, unless `config.checkContracts` is
+ * `false`.
  * @throws EtalonError in the same cases as `createNode`, or `cluster/other-size` if the folder holds a network with a
  *   different number of replicas. For a code file, `code/invalid` or a `governance` refusal code.
  * @example

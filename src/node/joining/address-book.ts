@@ -52,8 +52,8 @@ export class AddressBook {
     this.#path = join(data, 'addresses')
     this.#configured = peers
     this.#found = readHints(this.#path, FOUND_MAX, clock.nowMs()).filter((hint) => !this.#isExpired(hint))
-    // Hints written by release 0.7.0 have no timestamp. Save them with one, so that restarts do not keep them from
-    // expiring.
+    // Hints written by release 0.7.0 have no timestamp. Save the one that `readHints` assigned, or every restart would
+    // renew them and they would never expire.
     if (this.#found.length > 0) writeHints(this.#path, this.#found)
     this.transport = {
       start: (handler) => inner.start(handler),

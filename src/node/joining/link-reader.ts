@@ -12,8 +12,8 @@ import { readViewsPage } from './views-page.js'
  */
 export const ANSWER_MS_MAX = 10_000
 /**
- * Estimated CPU cost of receiving a response and garbage-collecting it, in ms. It is charged separately because it
- * falls outside the measured time.
+ * Estimated CPU cost of receiving a response and garbage-collecting it, in ms per chunk and per MiB. It is charged
+ * separately because it falls outside the measured time.
  */
 export const ANSWER_PRICES_MS = { chunk: 0.02, mebibyte: 25 } as const
 

@@ -12,7 +12,7 @@ import {
 
 /**
  * Maximum burst of hinted addresses that a replica dials for one configured source. After that, it dials one every two
- * seconds. Hints from a peer get 1/f of this budget.
+ * seconds. A voter's hints get 1/f of this budget, and so do those of all non-voting peers together.
  * @limit addresses: The rest are tried in later searches.
  *
  * The limit is needed because all hints could lead to the same correct voter, which bans a replica that connects too

@@ -5,7 +5,7 @@ const UNCHECKED_MS_MAX = 1
 
 const busy = { ms: 0, atMs: 0, cpuMs: 0 }
 
-/** Returns a monotonic time that excludes periods in which this process was not running on a CPU. */
+/** Returns a monotonic time that approximately excludes periods in which this process was not running on a CPU. */
 function busyMs(): number {
   let passedMs = performance.now() - busy.atMs
   busy.atMs += passedMs

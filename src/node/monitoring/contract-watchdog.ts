@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import type { Watcher } from '../../base/foreign-code.js'
 
 /**
- * Time after which a custom contract's method or query is reported as stuck.
+ * Time after which a trusted module's method or query is reported as stuck.
  * @limit ms: The replica logs the call, but cannot stop it.
  */
 export const RETURN_MS_MAX = 5_000
@@ -39,8 +39,8 @@ setInterval(() => {
 `
 
 /**
- * Reports a contract that is stuck in a loop. The blocked thread cannot log, so a watchdog thread writes directly to
- * standard error. It starts on the first call, because most replicas only run built-in contracts.
+ * Reports a trusted module that is stuck in a loop. The blocked thread cannot log, so a watchdog thread writes directly
+ * to standard error. That thread starts on the first watched call, because most replicas run no trusted modules.
  */
 export class ContractWatchdog {
   readonly #replica: number | undefined

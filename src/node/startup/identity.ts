@@ -10,7 +10,7 @@ export function loadViews(views: ViewSchedule, ledger: Ledger): void {
 
 /**
  * Checks that the config names the same replica that the views associate with this transport key. The transport key is
- * used because, unlike consensus keys, it does not rotate.
+ * used because, unlike consensus keys, it is not replaced from view to view.
  * @param peerId the transport key's peer id
  * @throws EtalonError `config/wrong-key`
  */

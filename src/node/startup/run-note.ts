@@ -96,7 +96,10 @@ function write(data: string, note: RunNote): void {
   ignoringErrors(() => writeFileSync(pathOf(data), `${JSON.stringify(note)}\n`, { mode: 0o600 }))
 }
 
-/** Ignores errors such as a full disk. The note is only used for diagnosis, so the replica can run without it. */
+/**
+ * Ignores errors such as a full disk. The note only serves `etalon doctor` and the table check after a crash, so the
+ * replica can run without it.
+ */
 function ignoringErrors(change: () => void): void {
   try {
     change()

@@ -9,7 +9,7 @@ import { DIVERGENCE_FILE, type DivergenceStore } from '../../replica/index.js'
 
 /**
  * Opens the store for an observer's evidence of divergence, in its data folder. The evidence is never overwritten,
- * because a replica that finds the file halts.
+ * because a replica halts if the file exists at startup.
  */
 export async function openDivergenceStore(
   data: string,

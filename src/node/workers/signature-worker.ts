@@ -18,7 +18,7 @@ const tasks = tasksOf(contracts)
 const builtIn = tasksOf([])
 const watchdog = new ContractWatchdog()
 
-/** Maps each custom contract's task to a method that uses it, for the watchdog's reports. */
+/** Maps each task of a trusted module to a method that uses it, for the watchdog's reports. */
 const owners = new Map<unknown, readonly [contract: string, method: string]>()
 for (const { name, methods } of contracts) {
   for (const [method, { ahead }] of Object.entries(methods)) {
@@ -26,7 +26,7 @@ for (const { name, methods } of contracts) {
   }
 }
 
-/** Runs a job. Tasks of custom contracts get the same guards as on the main thread. */
+/** Runs a job. Tasks of trusted modules get the same guards as on the main thread. */
 function run(job: TaskJob): string | undefined {
   const owner = owners.get(job.task)
   if (owner === undefined) return runJob(job, nativeSuite)

@@ -6,8 +6,8 @@ import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.js'
 import { settleExpired } from './settlement.js'
 
 /**
- * How long a `wait=accepted` call with an idempotency key waits for a restarted replica to find earlier attempts of it,
- * in ms.
+ * How long a `wait=accepted` call with an idempotency key may take before it is reported as accepted, in ms. After a
+ * restart, the replica must first search the ledger for earlier attempts.
  */
 const ACCEPT_WAIT_MS = 3_000
 

@@ -12,7 +12,8 @@ import { fingerprintOf, vouchedCalls } from './call-search.js'
 import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './settlement.js'
 
 /**
- * Maximum memory for remembering unexpired HTTP calls that have an `Idempotency-Key`. A final call takes 256 bytes.
+ * Maximum memory for remembering unexpired HTTP calls that have an `Idempotency-Key`. Each call counts as 256 bytes,
+ * plus its encoded size until it is in the ledger.
  * @limit bytes: `replica/busy`
  */
 export const KEYED_CALL_BYTES_MAX = 256 * 1024 * 1024
