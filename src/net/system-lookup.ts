@@ -21,9 +21,9 @@ let running: Set<ChildProcess> | undefined
  * killed. It does not report why it found nothing, so callers keep a name's last addresses after any failure.
  *
  * The alternatives do not work. A library cannot raise `UV_THREADPOOL_SIZE`, and even with more threads a hanging
- * lookup would delay the exit. `dns.resolve` needs no thread, but ignores `/etc/hosts` and `nsswitch.conf`. The library
- * passes this lookup to each socket, and changes nothing global. Only the CLI replaces `dns.lookup`, which covers its
- * PostgreSQL and MQTT sockets.
+ * lookup would delay the exit. `dns.resolve` needs no thread, but ignores `/etc/hosts` and `nsswitch.conf`. etalon
+ * passes this lookup to each socket, and as a library it changes nothing global. Only the CLI replaces `dns.lookup`,
+ * which covers its PostgreSQL and MQTT sockets.
  */
 export async function systemLookup(name: string): Promise<readonly string[]> {
   // No host name starts with a hyphen. `getent` would treat it as an option, and Alpine's does not support `--`.

@@ -36,7 +36,7 @@ export interface HostOptions extends Callers {
   readonly listen: readonly string[]
   readonly security: Security
   readonly limits: TransportLimits
-  /** Returns why the owner of a transport key is refused, if it is. */
+  /** Returns the reason to refuse a connection with this peer id, or `undefined` to accept it. */
   readonly refusal: (peerId: string) => 'unknownPeer' | 'barred' | undefined
   readonly gate: PendingGate
   readonly counters: TransportCounters

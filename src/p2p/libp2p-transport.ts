@@ -73,7 +73,7 @@ export interface Libp2pTransport extends Transport {
    * outbound connection, `dialled` is the address that was dialled.
    */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
-  /** Returns the peers at whose address some host responds, but fails to authenticate with the peer's key. */
+  /** Returns the peers for which the last attempt to open a link reached a host that did not prove the peer's key. */
   mistaken(): readonly ReplicaId[]
 }
 

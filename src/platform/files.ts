@@ -5,7 +5,7 @@ import { IS_WINDOWS } from './system.js'
 
 /**
  * Syncs a file's folder, so that a new name survives a power loss. Syncing the file covers only its contents. Does
- * nothing on Windows, which does not support it.
+ * nothing on Windows, where a folder cannot be synced.
  */
 export function syncFolderOf(path: string): void {
   if (IS_WINDOWS) return

@@ -25,7 +25,10 @@ export function writeNewSynced(path: string, content: string | Uint8Array, mode 
   }
 }
 
-/** Creates a folder that only its owner can access, including its parents. An existing folder keeps its permissions. */
+/**
+ * Creates a folder that only its owner can access, along with any missing parent folders. An existing folder keeps its
+ * permissions.
+ */
 export function createPrivateFolder(path: string): void {
   const first = mkdirSync(path, { recursive: true, mode: 0o700 })
   if (IS_WINDOWS && first !== undefined) restrictOnWindows(path)

@@ -61,8 +61,9 @@ function listOf(path: string): string | undefined {
 }
 
 /**
- * Returns whether other users can access a file. If its access control list cannot be read, the file counts as private
- * only inside the user's profile, which Windows protects.
+ * Returns whether a broad group of users, such as Everyone, can access a file. Grants to individual users are not
+ * detected. If the file's access control list cannot be read, the file counts as private only inside the user's
+ * profile, which Windows protects.
  */
 export function isSharedOnWindows(path: string): boolean {
   const list = listOf(path)

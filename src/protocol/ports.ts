@@ -1,6 +1,6 @@
 /**
  * The interfaces ("ports") through which a replica reaches the outside world. The core and the contracts are pure and
- * need none of them. ledger/ and p2p/ contain the real adapters, and sim/ has simulated ones.
+ * need none of them. ledger/, p2p/ and node/ contain the real adapters, and sim/ has simulated ones.
  */
 import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.js'
 import type {
@@ -19,8 +19,8 @@ import type {
 } from './types/index.js'
 
 /**
- * Time and timers. `nowMs` is the wall clock, used only for timestamps; it may jump, and peers check proposed
- * timestamps within the drift bound. `monotonicMs` never goes back and measures durations.
+ * Time and timers. `nowMs` is the wall clock, for timestamps and for ages that must survive a restart. It may jump, and
+ * peers accept a proposed timestamp only within the drift bound. `monotonicMs` never goes back and measures durations.
  */
 export interface Clock {
   nowMs(): TimeMs
@@ -191,7 +191,7 @@ export interface StateEntry {
 }
 
 /**
- * A consistent view of the state at one height. Reads throw `read/overtaken` if the ledger could no longer retain that
+ * A consistent view of the state at one height. Reads throw `read/overtaken` once the ledger has had to discard that
  * state.
  */
 export interface PinnedState extends StateReader {
@@ -328,7 +328,7 @@ export interface Ledger extends StateReader {
   prefetch(keys: readonly string[]): Promise<void>
   /**
    * Computes the state root after the changes, without writing.
-   * @param on the staged state below, or the written state if absent
+   * @param on the staged state to apply the changes to. Defaults to the written state
    */
   stage(changes: readonly StateChange[], on?: StagedState): StagedState
   /**
@@ -417,7 +417,7 @@ export interface Ledger extends StateReader {
   recheck(range: HeightRange): Promise<Height>
   /** Replaces a damaged block. The caller has verified it; it must have this height. */
   repair(height: Height, block: WholeBlock): Promise<void>
-  /** Returns the hash that the header of a height must have according to the intact rows around it. */
+  /** Returns the hash that the header at a height must have, derived from intact neighbouring rows of the ledger. */
   expectedHash(height: Height): Digest | undefined
   close(): Promise<void>
 }

@@ -13,8 +13,8 @@ import { ReadBudget } from './read-budget.js'
  * `data` header is followed by that many bytes.
  *
  * Yamux needs three writes for a small frame (header, data and the receiver's window update), and emits an event per
- * chunk at every layer. Here, all messages from one event-loop turn share a write, and chunks go straight from the
- * socket to the stream's reader.
+ * chunk at every layer. Here, on a TLS connection, all messages from one event-loop turn share a write, and chunks go
+ * straight from the socket to the stream's reader.
  */
 const KINDS = ['open', 'data', 'credit', 'end', 'reset'] as const
 type Kind = (typeof KINDS)[number]
@@ -34,7 +34,7 @@ export interface MuxerOptions {
   readonly windowBytes: number
   /** Maximum number of streams that the peer may have open. */
   readonly inboundStreamsMax: number
-  /** Called when a connection is paused, because it has overdrawn its budget. */
+  /** Called when a connection is paused for exceeding its read budget (see read-budget.ts). */
   readonly onPause?: () => void
 }
 

@@ -16,7 +16,8 @@ export const TICKET_HEADER = 'etalon-ticket'
  */
 export class Tickets {
   /**
-   * Returns the ticket to present to a peer and the one to expect from it. Both are absent if its id has no valid key.
+   * Returns the ticket to present to a peer and the one to expect from it. Both are absent if the peer id does not
+   * contain a valid public key.
    */
   readonly #sharedWith: (peerId: string) => { readonly shown?: string; readonly expected?: string }
 

@@ -18,8 +18,8 @@ export type VoteVerifier = (certificate: Certificate, replica: ReplicaId, signat
 
 /**
  * Returns why a certificate is malformed, or `undefined` if it is well-formed. It must have the expected kind and view,
- * and list a quorum of distinct members in ascending order, which makes its encoding unique. Signatures are not
- * verified.
+ * and list at least a quorum of distinct members. They must be in ascending order, so that a set of signers has only
+ * one encoding. Signatures are not verified.
  */
 export function certificateProblem(certificate: Certificate, kind: VoteKind, view: View): string | undefined {
   if (certificate.kind !== kind) return `a certificate of kind ${certificate.kind}, not ${kind}`

@@ -8,7 +8,8 @@ import type { Digest, Height, MessageKind, Regency, ViewId } from '../types/inde
 
 /**
  * The exact bytes that are signed and hashed. Each kind of input starts with its own tag, so no signature or digest is
- * valid in another context. Every signature also covers the network id, either directly or through a transaction id.
+ * valid in another context. Every statement in this file also covers the network id, either directly or through a
+ * transaction id.
  */
 export type Sha256 = CryptoSuite['sha256']
 

@@ -284,8 +284,8 @@ export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly Vie
 
 /**
  * Decodes links from a replica's own ledger. Their views need not be consecutive. Links that `readViewLink` cannot
- * decode are skipped, because an early release may have stored some that a peer sent. Returns `undefined` if the JSON
- * is invalid or has the wrong shape.
+ * decode are skipped, because an early release may have stored malformed links from a peer. Returns `undefined` if the
+ * JSON is invalid or has the wrong shape.
  */
 export function decodeStoredLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
   try {

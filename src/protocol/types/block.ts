@@ -9,7 +9,7 @@ export interface BlockHeader {
   readonly previous: Digest
   /** Digest of the decided value. */
   readonly value: Digest
-  /** Merkle root of the block's transactions. */
+  /** Merkle root of the block's executed transactions. */
   readonly transactionRoot: Digest
   /** Merkle root of the block's receipts. */
   readonly receiptRoot: Digest

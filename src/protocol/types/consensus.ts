@@ -103,8 +103,8 @@ export interface Stop {
 export interface Base {
   readonly height: Height
   /**
-   * The regency, digest and header from the tip's certificate. All are zero if the tip is just before the view, which
-   * needs no proof.
+   * The regency, digest and header from the tip's certificate. All are zero if the tip is the last block before the
+   * view starts, because that base needs no proof.
    */
   readonly regency: Regency
   readonly digest: Digest
