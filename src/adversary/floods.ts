@@ -69,9 +69,9 @@ export class Flooder {
   }
 
   /**
-   * Tries to tie up the peers' memory. It fills its own lane with large batches, and sends proposals for two windows of
-   * heights, each listing further batches. Every proposal also lists one batch that does not exist, so it can never be
-   * completed.
+   * Tries to tie up the peers' memory. It fills this replica's lane with large batches, and sends proposals for two
+   * windows of heights that list `perValue` further batches each. Every proposal also lists one batch that does not
+   * exist, so the peers can never collect all of its batches.
    */
   pin(perValue: number): void {
     const { genesis, sha256 } = this.#context

@@ -53,8 +53,8 @@ const silent: Logger = {
 }
 
 /**
- * Settings for histories with full disks, in bytes. `RESERVE_BYTES` is the space that the log reserves, and
- * `SIM_FREE_BYTES_MIN` is the free space below which clients are refused.
+ * Settings for histories with full disks, in bytes. `RESERVE_BYTES` is the space that the log reserves. A replica
+ * refuses its clients when less than `SIM_FREE_BYTES_MIN` is free.
  */
 const RESERVE_BYTES = 64 * 1024
 export const SIM_FREE_BYTES_MIN = 32 * 1024

@@ -48,8 +48,8 @@ const LOOK_MS = 4_000
  */
 const LAST_REST_MS = 75_000
 /**
- * Number of windows after which a replica with lost votes must be voting again. Rule T2 requires two, and the rest
- * gives the replica time to catch up.
+ * Number of windows of heights after which a replica with lost votes must be voting again. Rule T2 makes it wait for
+ * two, and the rest gives it time to catch up.
  */
 const ABSTAINING_WINDOWS_MAX = 5
 /** Number of transactions sent in a burst to open many instances, and the time between them, in ms. */
@@ -288,8 +288,9 @@ export class History {
 
   /**
    * Checks that no correct replica has leftover work. A Byzantine replica can keep sending batches that follow a gap in
-   * its lane and so stay pending. It is therefore paused until those batches expire, and the check is repeated. If a
-   * block appears in the meantime, the leftovers were real work that had been left undone, and are reported.
+   * its lane and so stay pending. If there are leftovers, the Byzantine replicas are therefore paused until such
+   * batches have expired, and the check is repeated. If a block becomes final in the meantime, the leftovers were real
+   * work that had been left undone, and are reported.
    */
   async #checkLeftovers(): Promise<void> {
     const { machines, scheduler } = this.world

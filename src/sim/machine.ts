@@ -148,8 +148,8 @@ export function mayHalt(machine: Machine, code: string): boolean {
 
 /**
  * A disk that was replaced with a copy made since the last start. Nothing on the disk reveals this, so only the other
- * replicas can (rule T1). They may be unable to, because they have restarted or never received the lost votes. The
- * replica therefore counts as Byzantine until a peer reveals those votes.
+ * replicas can, by showing the replica its lost votes (rule T1). They may no longer have those votes after a restart,
+ * or may never have received them. The replica therefore counts as Byzantine until a peer reveals the votes.
  */
 export interface OldDisk {
   /** Whether the replica has voted since the disk was restored. */

@@ -255,8 +255,8 @@ export class World {
   }
 
   /**
-   * Records a replica's counter. Reports a violation if the counter indicates misbehaviour although no machine is
-   * Byzantine, or lost blocks or votes although this machine is correct.
+   * Records a replica's counter, and reports two kinds of violation: the counter indicates misbehaviour although no
+   * machine is Byzantine, or it indicates lost blocks or votes although this machine is correct.
    */
   #onCount(machine: Machine, name: string, amount: number): void {
     this.count(name, amount)

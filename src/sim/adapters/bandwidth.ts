@@ -90,7 +90,7 @@ export class Bandwidth {
   }
 
   /**
-   * Whether any line has been created, normally by giving it a speed. Until then, the network can deliver frames
+   * Whether any machine's link has been set up here, normally by `limit`. Until then, the network can deliver frames
    * without using this class.
    */
   get isInUse(): boolean {

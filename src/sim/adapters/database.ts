@@ -37,14 +37,15 @@ interface Written {
 export type DatabaseCopy = ReadonlyMap<string, Buffer>
 
 /**
- * Probability that a write fills the log file and starts the next one. With real sizes this takes thousands of writes.
+ * Probability that a write fills the log file and starts the next one. In a real LevelDB, that happens only once in
+ * thousands of writes.
  */
 const FULL_CHANCE = 0.1
 /** Probability, per write, that the previous log file has been flushed to a table. */
 const TABLE_CHANCE = 0.2
 /**
- * Probability that a power failure leaves a damaged block in the middle of a log file, which is skipped while later
- * data survive.
+ * Probability that a power failure damages blocks in the middle of a log file. LevelDB skips such blocks, so later
+ * writes survive while earlier ones are lost.
  */
 const SKIP_CHANCE = 0.3
 /** Interval at which a stalled write checks whether it may continue, ms. */

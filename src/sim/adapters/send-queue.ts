@@ -5,7 +5,7 @@ export type BytesByClass = Record<TrafficClass, number>
 
 interface Queued {
   readonly traffic: TrafficClass
-  /** Number of the connection's bulk bytes that must have been sent before this frame can start. */
+  /** A consensus frame can start only after the connection has sent this many bytes of bulk data in total. */
   readonly afterBytes: number
   readonly onSent: () => void
   readonly bytes: number

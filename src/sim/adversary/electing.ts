@@ -182,8 +182,8 @@ const withLockProofs = (sync: Sync, change: (proof: PreparedCertificate) => Prep
     : undefined
 
 /**
- * Adds a false lock to the leader's own STOPDATA. It is derived from a real lock, and the SYNC still carries only the
- * real proofs.
+ * Adds a false lock, derived from a real one, to the leader's own STOPDATA in a SYNC. The SYNC still carries only the
+ * proofs of the real locks.
  */
 function withOwnLock(sync: Sync, tools: Tools, change: (real: PreparedCertificate) => Partial<Lock>): Sync | undefined {
   const real = sync.proofs.find((it) => it.kind === 'write')

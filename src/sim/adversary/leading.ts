@@ -5,8 +5,8 @@ import { proposingTwo } from '../../adversary/strategies.js'
 import { type Digest, LIMITS, type Propose } from '../../protocol/types/index.js'
 
 /**
- * Probability that an oversized proposal is allowed one batch more than the message format permits, which makes it
- * malformed.
+ * Probability that an oversized proposal may list one batch more than the message format permits. A proposal that does
+ * so is malformed.
  */
 const MALFORMED_CHANCE = 0.1
 

@@ -240,8 +240,8 @@ export interface Bounds {
 export function boundsOf(n: number, window: number, laneBatchesMax: number, waitingMax: number): Bounds {
   // A batch that exceeds its lane's limit is kept only while an open instance refers to it.
   const named = 3 * window * VALUE_BATCHES_MAX
-  // Instances stay open for blocks that were executed but not yet written, including the most recently fetched ones.
-  // They may also be open for up to two windows above the highest block that is both final and executed.
+  // An instance stays open until its block is written, and unwritten blocks include those of the latest fetch.
+  // Instances may also be open for up to two windows above the highest block that is both final and executed.
   const openInstances = 3 * window + UNWRITTEN_MAX + LIMITS.fetchBlocksMax
   const pendingBatches = n * laneBatchesMax + named
   return { openInstances, pendingBatches, heldBatches: pendingBatches, waiting: waitingMax }

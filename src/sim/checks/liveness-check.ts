@@ -43,8 +43,8 @@ export interface ServiceTerms {
 }
 
 /**
- * Returns K: once a lane has waited for more than K free proposals, replicas may send a STOP (rule L3). A proposal is
- * free if no SYNC binds its value.
+ * Returns the number K from rule L3: once a lane has waited for more than K free proposals, replicas may send a STOP. A
+ * proposal is free if no SYNC binds its value.
  */
 export const dutyProposals = ({ n, window }: Pick<ServiceTerms, 'n' | 'window'>): number => n + window
 
@@ -155,7 +155,7 @@ export class LivenessCheck {
     return { n, faulty, window, dedupWindowMs, roundTripMs: this.#roundTripMs, proposalMs }
   }
 
-  /** Returns whether a replica has a valid reason to request another leader. */
+  /** Returns whether a leader change may be justified, because some voter is faulty, stopped or abstaining. */
   #mayChange(): boolean {
     const unable = ({ faulty, running }: Machine): boolean =>
       faulty || running === undefined || running.replica.status().silent !== undefined

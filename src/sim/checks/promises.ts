@@ -38,7 +38,8 @@ interface Said {
  * - It sends at most one PROPOSE, WRITE and ACCEPT (including the header) per height and regency, and one SYNC per
  *   regency.
  * - After a STOPDATA, it sends nothing new for a lower regency. A STOP makes no such promise.
- * - Its STOPDATA has a lock for every height above its base that its ACCEPTs cover, from the same or a higher regency.
+ * - If it sent an ACCEPT for height h in regency r, then its STOPDATA for any later regency has a lock from regency r
+ *   or higher for each height above the STOPDATA's base, up to h.
  *
  * Unlike conformance/, this check needs only the messages, so it also runs on real processes. It also remembers votes
  * that the replica has lost, which the specification forgets, and checks that the replica never contradicts them.
@@ -97,8 +98,8 @@ export function viewProblem({ view, message }: Signed, orders: (height: Height) 
 }
 
 /**
- * Checks that a slot gets only one distinct message, and that no new message is for a regency below the replica's
- * latest STOPDATA.
+ * Checks that a replica sends only one distinct message per slot (see `Said.words`), and no new message for a regency
+ * below that of its latest STOPDATA.
  */
 function wordProblem(said: Said, place: string, word: string, regency: Regency): Problem {
   const before = said.words.get(place)

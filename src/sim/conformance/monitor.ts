@@ -10,7 +10,10 @@ import { SpecNode } from './node.js'
 import type { Sent } from './sent.js'
 import { Steps } from './steps.js'
 
-/** A peer's status does not count towards the quorum of answers if it reports one of these abstentions (rule T2). */
+/**
+ * A peer that abstains for one of these reasons cannot help another replica to vote again: its status does not count
+ * towards the quorum of answers in rule T2.
+ */
 const NO_ANSWER: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 export interface MonitorModules {
@@ -45,7 +48,7 @@ export class Monitor {
    * messages that peers send back.
    */
   readonly #own = new WeakSet<Message>()
-  /** The WRITEs that the last clean-shutdown record had to contain. */
+  /** The WRITEs that the specification required the last clean-shutdown record to contain. */
   #markWrites: SpecNode['writes'] | undefined
 
   constructor(modules: MonitorModules) {

@@ -34,8 +34,8 @@ export class Steps {
   readonly node: SpecNode
   readonly #modules: StepModules
   /**
-   * For each ACCEPT that the core has decided to send, its floor: the replica's final height at that time (but below
-   * the ACCEPT's own height), and the header hash at that height.
+   * The floor of each ACCEPT that the core has decided to send. A floor is a height and the header hash at that height.
+   * The height is the lower of the replica's final height at that time and the ACCEPT's height minus one.
    */
   readonly #floors = new Map<string, readonly [Height, Digest | undefined]>()
   readonly #queued = new Set<string>()

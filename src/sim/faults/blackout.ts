@@ -12,13 +12,13 @@ const HARMLESS: readonly MessageKind[] = ['propose', 'write']
 const PROOFS: readonly Frame['kind'][] = ['certificate', 'status', 'reply', 'snapshot-reply', 'installation']
 
 /**
- * A fault that delivers ACCEPTs to only one machine, and waits until the others have executed and accepted several
- * heights without finalizing them. The others then lose power and keep only their synced data. With the `lone`
- * parameter, the isolated machine, which holds the certificates, is also disconnected. After the restart, the others
- * must reach the same decisions as it did.
+ * A fault that delivers ACCEPTs to only one machine, the isolated one, and waits until the others have executed and
+ * accepted several heights without finalizing them. The others then lose power and keep only their synced data. With
+ * the `lone` parameter, the isolated machine, which holds the certificates, is also disconnected. After the restart,
+ * the others must reach the same decisions as the isolated machine.
  *
- * A blackout with `thaw` first lets the ACCEPTs through again, and cuts the power at the first ACCEPT for a new height.
- * That vote may rely on a certificate that is not yet durable.
+ * With the `thaw` parameter, the fault first lets the ACCEPTs through again, and cuts the power at the first ACCEPT for
+ * a new height. That vote may rely on a certificate that is not yet durable.
  */
 export class Blackout {
   readonly #world: World

@@ -166,8 +166,8 @@ export class Faults {
         world.loseDisk(machine)
         return
       case 'old-disk':
-        // Unless `running` is set, restart the machine so that the copy predates its last start. The start counter then
-        // reveals the old disk.
+        // The disk has just been copied. Unless `running` is set, restart the machine so that the copy predates its
+        // last start. When the copy is restored, its outdated start counter then gives it away.
         if (parameters.running === 1) return
         world.kill(machine)
         world.start(machine)

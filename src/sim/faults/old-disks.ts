@@ -20,7 +20,7 @@ export function oldDiskOf(machine: Machine, { height }: Backup, machines: readon
 }
 
 /**
- * Returns whether a message counts as a vote. A replica may send votes only after it has asked its peers for its own
- * earlier votes (rule T1).
+ * Returns whether a message counts as a vote, which every kind except STOP does. A replica may send votes only after it
+ * has asked its peers for its own earlier votes (rule T1).
  */
 export const isVote = ({ message }: Signed): boolean => message.kind !== 'stop'

@@ -56,9 +56,9 @@ export interface BatchResult {
  */
 const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
- * Number of seeds per generation. In each generation, a share of the seeds (`MUTATED_SHARE`) mutate a plan that reached
- * a new state. They draw only on earlier generations, so the same options produce the same plans regardless of the
- * order in which the workers finish.
+ * Number of seeds per generation. In each generation, a share of the seeds (`MUTATED_SHARE`) run a variation of a plan
+ * that reached a new state. Only plans from earlier generations are varied, so the same options produce the same plans
+ * regardless of the order in which the workers finish.
  */
 const GENERATION_SEEDS = 32
 const MUTATED_SHARE = 0.25

@@ -128,9 +128,10 @@ export const SCENARIOS = [
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /**
- * Maps seeds, modulo `SCENARIO_PERIOD`, to their scenarios. Dense histories look for safety bugs, so more of them are
- * steered towards the situations that the specification's guards protect against. Seeds that are not listed get no
- * scenario. Planted bugs rely on particular dense seeds, so a change to this table can hide one of them.
+ * Maps seeds, modulo `SCENARIO_PERIOD`, to their scenarios. Seeds that are not listed get no scenario. Dense histories,
+ * which have almost no quiet time, look for safety bugs. Their table therefore favours the situations that the
+ * specification's guards protect against. Planted bugs rely on particular dense seeds, so a change to that table can
+ * hide one of those bugs.
  */
 export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
   plain: {

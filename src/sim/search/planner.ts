@@ -33,7 +33,10 @@ const RESTART_MS_SPREAD = 3_000
 const AMNESIA_MS = 5_000
 const WALL_JUMP_MS_MAX = 10_000
 
-/** Share of quiet periods in which service is checked closely, and the possible numbers of transactions per replica. */
+/**
+ * Share of quiet periods in which the liveness check runs (liveness-check.ts), and the possible numbers of transactions
+ * that it sends to each replica.
+ */
 const SERVED_CHANCE = 0.4
 const SERVED = [3, 3, 3, 20] as const
 
@@ -116,7 +119,8 @@ export class Planner {
 
   /**
    * Draws a fault that makes a replica lose its votes, and a second fault that strikes while the replica abstains or
-   * just afterwards. The second is a restart, a power cut or an ambush (rules D3, D4 and T2).
+   * just afterwards. The second is a restart, a power cut or an ambush (rules D3, D4 and T2). The round also begins
+   * with a stall of that replica's ledger.
    * @param faultyDisk the only replica that may lose its disk
    */
   amnesia(faultyDisk: Address): readonly Fault[] {

@@ -113,8 +113,8 @@ function alike(rounds: number): readonly Renaming[] {
 }
 
 /**
- * Returns the replicas to twin, one from each group of interchangeable replicas. For each, `images` holds the partition
- * maps (see `imagesOf`) of the renamings that keep it as the twinned replica.
+ * Returns the replicas to twin, one from each group of interchangeable replicas. Each comes with `images`: the result
+ * of `imagesOf` for the renamings under which that replica remains the twinned one.
  */
 function twinned(
   rounds: number,

@@ -7,8 +7,8 @@ import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './setting
 export interface Service {
   readonly tps: number
   /**
-   * Share of the calls sent during the measurement that were final by its end. Draining an earlier backlog cannot raise
-   * it.
+   * Share of the calls sent during the measurement that were final by its end. Calls from the warm-up do not count, so
+   * draining their backlog cannot raise this share.
    */
   readonly servedShare: number | undefined
   /**
@@ -37,7 +37,7 @@ export interface Figures extends Service {
    * transaction from a correct client.
    */
   readonly dataPerNeeded: number | undefined
-  /** Average consensus traffic sent per live replica. */
+  /** Average rate at which a live replica sent consensus traffic, in Mbit/s. */
   readonly voteMbit: number
   /**
    * Share of the bulk uploaders' uplink capacity that did useful work, counting one copy of each final transaction per
