@@ -3,8 +3,8 @@ import { NodeBuffer } from './node-buffer.js'
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 /**
- * A reusable buffer for small inputs. V8 keeps arrays of up to 64 bytes on its heap, and passing one to native code
- * moves it off the heap, which costs more than copying it here.
+ * A reusable buffer for small inputs. V8 keeps arrays of up to 64 bytes on its heap, and must move such an array off
+ * the heap to pass it to native code. Copying the bytes into this buffer is cheaper.
  */
 const smallCopy = new Uint8Array(64)
 

@@ -4,7 +4,10 @@
  */
 const HERE: string = import.meta.url ?? 'file:///'
 
-/** Returns the URL of a path in dist/. This module is two folders below it, and so is the bundle that contains it. */
+/**
+ * Returns the URL of a path in dist/. This module is two folders below dist/, both as a compiled file and as part of
+ * the bundle.
+ */
 export const compiledFile = (path: string): URL => new URL(`../../${path}`, HERE)
 
 /** The URL of the bundled CLI's entry point. */

@@ -1006,8 +1006,8 @@ export const ERROR_GROUPS = {
         remedy:
           'Clients: use another replica. Operators: free space. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
-      // The prefix and status are chosen so that 0.5.0 clients stop immediately. They would retry a 429, and then
-      // report an unknown outcome.
+      // The `identity/` prefix and status 403 make clients of release 0.5.0 give up immediately. With status 429, they
+      // would retry and then report an unknown outcome.
       'identity/over-budget': {
         status: 403,
         title: 'The organization has used up its daily budget',

@@ -3,8 +3,8 @@ import { type ErrorOptions, EtalonError } from './errors.js'
 import { withoutMark } from './file-text.js'
 
 /**
- * The newest format of every kind of file that this release reads. A file names its format as `etalon-KIND-NUMBER`, and
- * an incompatible change raises the number.
+ * For each kind of file, the newest format number that this release can read. A file names its format as
+ * `etalon-KIND-NUMBER`, and an incompatible change raises the number.
  */
 export const FILE_FORMATS: Readonly<Record<string, number>> = {
   'archived-block': 1,

@@ -13,7 +13,7 @@ export interface Shape<T> {
   readonly type?: T
 }
 
-/** A text of at most `max` characters that matches the pattern. */
+/** A string of at most `max` characters that matches the pattern. */
 export function text(pattern: string, max: number): Shape<string> {
   const expression = new RegExp(pattern, 'u')
   const form = pattern === '' ? '' : ` that matches ${pattern}`

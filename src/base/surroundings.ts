@@ -78,7 +78,8 @@ const random: Source = {
   isUnsteady: true,
   change(shift, onRead) {
     const draw = Math.random
-    // Only the first number is extreme, because code may keep drawing until it gets a different one.
+    // Force only the first random number to an extreme value, because code may keep drawing until it gets a different
+    // one.
     const first = shift === 0 ? [] : [shift < 0 ? 0 : 1 - Number.EPSILON]
     const changed = (): number => {
       onRead()

@@ -25,8 +25,8 @@ export function parseTime(text: string): number | undefined {
 }
 
 /**
- * Matches timestamps in contracts' refusal messages. The context keeps it from matching other numbers, such as
- * instrument ids.
+ * Matches timestamps in contracts' refusal messages. It requires a preceding word such as "at" or "after", so that it
+ * does not match other numbers, such as instrument ids.
  */
 const STATED_TIME = /(?<= (?:at|after|time is|block time|block \d+ of) )\d{13}(?=$|[,;. ])/g
 

@@ -1,4 +1,6 @@
-/** A budget that refills at a fixed rate, up to its burst, and may be overdrawn. Times are monotonic, in ms. */
+/**
+ * A budget that refills at a fixed rate, up to a maximum (the burst), and may be overdrawn. Times are monotonic, in ms.
+ */
 export class TokenBucket {
   readonly #perSecond: number
   readonly #burst: number

@@ -23,7 +23,10 @@ function isCanonical(encoded: Uint8Array): boolean {
   return (encoded[0] as number) < 0xed
 }
 
-/** Returns true when an encoded point is canonical and not of small order. Runs before every OpenSSL verification. */
+/**
+ * Returns whether an encoded point is canonical and not of small order. It is checked before an Ed25519 signature is
+ * verified with OpenSSL or noble.
+ */
 export function passesGate(encoded: Uint8Array): boolean {
   return isCanonical(encoded) && !SMALL_ORDER_Y.has(yKey(encoded))
 }

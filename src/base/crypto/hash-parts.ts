@@ -62,10 +62,10 @@ export function joinedText(prefix: Uint8Array, text: string): Uint8Array {
 /** Returns the hash of the concatenation of the parts. */
 export const hashParts = (sha256: Sha256, ...parts: readonly Uint8Array[]): Uint8Array => sha256(joined(...parts))
 
-/** Returns a hash in hexadecimal. */
+/** Hashes the data, and returns the hash in hexadecimal. */
 export const hashHex = (sha256: Sha256, data: Uint8Array): string => sha256.asText?.(data, 'hex') ?? toHex(sha256(data))
 
-/** Writes a hash at a position of the target. */
+/** Hashes the data, and writes the hash into `target` at offset `at`. */
 export function hashInto(sha256: Sha256, data: Uint8Array, target: Uint8Array, at: number): void {
   const text = sha256.asText?.(data, 'binary')
   if (text === undefined) target.set(sha256(data), at)

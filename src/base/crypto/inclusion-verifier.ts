@@ -21,8 +21,9 @@ interface Climber {
 }
 
 /**
- * Returns whether `verifyInclusion` accepts every claim, but is several times as fast. It hashes a whole level at once.
- * Where the paths of neighbouring claims meet, it compares the rest of them and continues with only one.
+ * Returns whether every claim is valid. It is equivalent to calling `verifyInclusion` for each, but several times as
+ * fast, because it hashes a whole level of the tree at once. Where the audit paths of neighbouring claims meet, it
+ * checks that their remaining hashes are equal, and continues with only one of the paths.
  * @param size number of leaves of the tree
  */
 export function verifyInclusions(

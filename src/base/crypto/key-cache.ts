@@ -15,7 +15,10 @@ interface Kept<K> {
 export class KeyCache<K> {
   readonly #byName = new Map<string, Kept<K>>()
   readonly #ring: Kept<K>[] = []
-  /** Fingerprints of keys that were missed lately. A collision only admits a key early. */
+  /**
+   * Fingerprints of the keys that recently missed the cache. A collision is harmless: at worst, a key is admitted
+   * earlier or later than it should be.
+   */
   readonly #missed: Int32Array
   #misses = 0
   #hand = 0
@@ -62,7 +65,7 @@ export class KeyCache<K> {
   }
 }
 
-/** Computes FNV-1a over the end of a cache name, which consists of key material. */
+/** Computes FNV-1a over the last eight characters of a cache entry's name, which are bytes of the key. */
 function fingerprintOf(name: string, seed: number): number {
   let hash = 0x811c9dc5 ^ Math.imul(seed, 0x9e3779b1)
   for (let i = Math.max(0, name.length - 8); i < name.length; i++)

@@ -74,7 +74,7 @@ function primesBelow(limit: number): readonly bigint[] {
   return primes
 }
 
-/** Describes what is wrong with the form of N: its size, or that it is even. */
+/** Describes what is wrong with N if it has the wrong size or is even. Otherwise returns `undefined`. */
 export function modulusProblem(n: bigint): string | undefined {
   const bits = n.toString(2).length
   if (bits !== PAILLIER_BITS) return `N must have ${PAILLIER_BITS} bits, got ${bits}`

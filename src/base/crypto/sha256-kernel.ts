@@ -47,7 +47,8 @@ export class Sha256Kernel implements BatchHasher {
     for (let done = 0; done < items.length; ) {
       const count = this.#load(prefix, items, done)
       const to = done * HASH_LENGTH
-      // The kernel always computes four SIMD lanes, so a single message is cheaper to hash without it.
+      // The kernel always computes four SIMD lanes, so it is cheaper to hash a lone message with `#single`. That also
+      // handles a message that is too long for the kernel.
       if (count <= 1) hashInto(this.#single, joined(prefix, items[done] as Uint8Array), target, to)
       else {
         this.#kernel.hashMessages(count)
@@ -57,7 +58,10 @@ export class Sha256Kernel implements BatchHasher {
     }
   }
 
-  /** Copies items into the kernel until it is full or one is too long. Returns how many it copied. */
+  /**
+   * Copies items into the kernel's memory until it is full or the next item is too long. Returns the number of items
+   * copied.
+   */
   #load(prefix: Uint8Array, items: readonly Uint8Array[], from: number): number {
     const messages = this.#messages
     const countMax = Math.min(CALL_MESSAGES, items.length - from)
