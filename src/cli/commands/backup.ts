@@ -8,8 +8,8 @@ import { printResult, say } from '../output.js'
 import { card } from '../table.js'
 
 /**
- * Backs up a replica. It copies only what is safe to restore: the key file, its marker and the ledger, but never the
- * write-ahead log.
+ * Backs up a replica. It copies only what is safe to restore: the key file with its `.used` marker, and the ledger. It
+ * never copies the write-ahead log.
  */
 export const backup = command('backup')
   .requiredOption('--config <file>', "the replica's config file")

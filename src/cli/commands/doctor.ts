@@ -16,8 +16,8 @@ async function checkRunning(
   status: NodeStatus | 'busy',
 ): Promise<readonly Finding[]> {
   const machine = await checkMachine(config, freeBytesMin)
-  // Prefer the sandbox test that the running replica reports, because its process may be bundled or have different
-  // limits than this command's.
+  // If the running replica reports its own sandbox test, show that instead of this command's, because the replica's
+  // process may be bundled or have different resource limits.
   const hasOwnTest = status !== 'busy' && status.withoutSandbox !== undefined
   // Check the replica's own address too, because that tests its reverse proxy.
   const links = await checkLinks(config, await ownVoters(config))

@@ -2,10 +2,10 @@ import type { BlockRange } from '../../apps/operations/block-reader.js'
 import { say } from '../output.js'
 
 /**
- * Reports that a finished export may be missing the network's newest blocks.
+ * Warns or throws if a finished export may be missing the network's newest blocks.
  * @param hasEnd whether the user specified the last block
- * @throws EtalonError `read/behind`, unless `hasEnd` is set or the blocks came from a voter that is merely running
- * alone
+ * @throws EtalonError `read/behind`. It only warns if `hasEnd` is set, or if one of the replicas is a voter whose only
+ * problem is too few peers, such as one restored for an audit
  */
 export function reportStaleExport({ stale, isAlone }: BlockRange, hasEnd: boolean): void {
   if (stale === undefined) return

@@ -148,8 +148,8 @@ function sayClock(aheadMs: number): void {
 }
 
 /**
- * Orders the URLs with the submitter's own replica first. A client with a token gets only that replica, if it is known,
- * because no other can vouch for it.
+ * Orders the URLs with the submitter's own replica first. If the submitter uses a token and its own replica is known,
+ * the others are left out, because they cannot vouch for it.
  */
 function urlsFor({ identity, token }: Submitter, endpoints: readonly Endpoint[]): readonly string[] {
   const own = endpoints.filter(({ organization }) => organization === identity.organization)

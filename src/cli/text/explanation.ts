@@ -93,8 +93,8 @@ const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>
   quorum === 'forming' && SHORTAGE.test(advice) ? [] : [advice.replace(SHORTAGE, '')]
 
 /**
- * Returns whether a replica cannot judge the network. One that has just started or is only following receives too few
- * messages, and its view may be outdated.
+ * Returns whether a replica cannot tell if blocks are being finalized. One that has just started or is only following
+ * the network receives too few messages, and its view may be outdated.
  */
 const cannotTell = ({ noQuorumSinceMs, quorum }: ReplicaState): boolean =>
   quorum === 'forming' && noQuorumSinceMs === undefined
@@ -122,8 +122,8 @@ const explainsItself = ({ replica, why }: AbstainingMember, states: readonly Rep
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
 /**
- * Returns whether a member that seems offline is reachable by other voters. It is running, so do not advise starting
- * it.
+ * Returns whether a member that seems offline is still reachable by other voters. Such a member is running, so the
+ * explanation must not advise starting it.
  */
 const isOnlyUnlinked = ({ replica, why }: AbstainingMember, { missingLinks = [] }: ReplicaState): boolean =>
   why === 'away' && missingLinks.some(({ unheard }) => unheard.some((peer) => peer.replica === replica))

@@ -76,8 +76,8 @@ const TOO_OLD =
   'NOT DECIDED: its status is only known up to a height before the record was anchored; pass a newer proof with --proof'
 
 /**
- * Descriptions of the findings for a record whose signature is not known to be good. Unlike `RECORD_FINDINGS`, none of
- * them implies that it is.
+ * Descriptions of the findings for a record whose signature is not known to be good. Unlike those in `RECORD_FINDINGS`,
+ * none of them implies that the signature is valid.
  */
 const UNPROVEN_FINDINGS = {
   ...RECORD_FINDINGS,

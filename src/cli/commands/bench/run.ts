@@ -206,7 +206,7 @@ function sweepOf(options: Options, generators: number): Sweep {
   ]
   const forMs = durationOf('--for', options.for, 500, DURATION_MS_MAX)
   const closed = rate === undefined ? list('--clients', clients, 1, 50_000) : []
-  // Use enough meters that no meter ever has two readings in flight at once.
+  // Require at least two meters per client, so that a meter's reading is normally final before it sends the next one.
   const metersMin = 2 * Math.max(...closed, USUAL_CLIENTS * generators)
   return {
     replicas: list('--replicas', options.replicas, 1, LIMITS.replicasMax),

@@ -58,7 +58,8 @@ async function printDispenser(client: EtalonClient, dispenser: string, json: boo
 const powerText = (milli: number): string => `e^${(milli / 1_000).toFixed(2)}`
 
 /**
- * Returns a proof file for a dispenser's finding. Findings are stored in groups, so it marks this dispenser's position.
+ * Returns a proof file for a dispenser's finding. Findings are stored in groups, so the file proves the whole group and
+ * marks this dispenser's position in it.
  */
 async function findingsFile(client: EtalonClient, dispenser: string): Promise<string> {
   const { value } = await client.state(`fuel/dispensers/${dispenser}`)

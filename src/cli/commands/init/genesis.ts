@@ -56,11 +56,11 @@ export const genesis = declared.action(async (paths, options) => {
 const FOUNDERS_MIN = 4
 
 /**
- * Warns about too few founders. Every proof starts from the genesis, so their keys matter however large the network
- * grows.
+ * Warns if too few founders run a replica. Every proof starts from the genesis, so the founders' keys matter no matter
+ * how large the network grows.
  */
 function warnOfFewFounders({ replicas }: Genesis): void {
-  // Counting replicas also counts the founders that run one, because a genesis has at most one replica per
+  // The number of replicas equals the number of founders that run one, because a genesis has at most one replica per
   // organization.
   const size = replicas.length
   if (size >= FOUNDERS_MIN) return

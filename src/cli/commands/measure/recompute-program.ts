@@ -82,8 +82,8 @@ export async function recomputeProgram(
     parametersPath === undefined
       ? (await version()).parameters
       : parseArguments(readTextFile(parametersPath), parametersPath)
-  // The parameters file may omit the device values. If it has them, they override the receipt's, so that the hash check
-  // catches a mismatch. This matters because other runtimes use the file as it is.
+  // The parameters file may omit the device values. If it has them, they override those in the receipt, so that the
+  // hash check catches a mismatch. Wrong values must not go unnoticed, because other runtimes use the file as it is.
   const merged = { ...calibration?.values, ...stated }
   const parameters = parametersArgument(merged)
   demandHash('parameters', parametersHash(nativeSuite, merged as Json), finding.parametersHash)
@@ -127,8 +127,8 @@ function possibleProfiles(
 }
 
 /**
- * Returns the first run if all runs agree, and throws otherwise. This prevents anyone from choosing the profile, and
- * thereby the verdict, by withholding the proof of approval.
+ * Returns the first run if the runs under all possible profiles agree, and throws otherwise. This prevents anyone from
+ * choosing the profile, and thereby the verdict, by withholding the proof of approval.
  */
 function agreedRun(runs: readonly ProgramRun[]): ProgramRun {
   const outcomes = runs.map((run) => ('result' in run ? encodeCanonical(run.result) : 'rejected' in run))

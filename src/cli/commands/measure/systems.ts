@@ -82,7 +82,9 @@ export const run = withTableOptions(submitting('run'))
     )
   })
 
-/** Reads a key. If it is absent, reads it again at the network's height, because the first replica may be behind. */
+/**
+ * Reads a state key. If it is absent, reads it again at the network's height, because the first replica may be behind.
+ */
 async function currentState(client: EtalonClient, key: string): Promise<VerifiedState> {
   const state = await client.state(key)
   return state.value === undefined ? client.state(key, { minHeight: await client.height() }) : state

@@ -12,8 +12,8 @@ import { printResult, say, usage } from '../../output.js'
 /** Lets `etalon meter import` accept an OCPP backend's log instead of a list. */
 
 /**
- * Leading part of a file that `etalon meter import` searches for an OCPP message.
- * @limit bytes: The file is read as a table, unless `--prepare` is given.
+ * Length of the leading part of a file that `etalon meter import` searches for an OCPP message.
+ * @limit bytes: If that part has no such message, the file is read as a table, unless `--prepare` is given.
  */
 const LOG_HEAD_BYTES_MAX = 1_048_576
 
@@ -21,7 +21,8 @@ async function isLog(path: string): Promise<boolean> {
   // Inspect only regular files. A pipe can be read only once, so inspecting it would consume its data.
   if (!(await stat(path)).isFile()) return false
   const text = fileText(await buffer(createReadStream(path, { end: LOG_HEAD_BYTES_MAX - 1 })))
-  // A list's record column may contain whole OCPP messages, so treat a file with a public key header as a list.
+  // A list's record column may contain whole OCPP messages. Treat the file as a list if its first line looks like a
+  // header with a public key column.
   return isOcppLog(text) && !/^[^[{\n]*(?:public.?key|schl.ssel|chave)/i.test(text)
 }
 

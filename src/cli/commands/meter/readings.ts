@@ -86,7 +86,8 @@ const TITLES = {
 const isBatch = ({ data }: JudgedRecord): boolean => data.count !== undefined
 
 /**
- * Returns up to `limit` records that may have been measured in a period, and how many were skipped for lack of a time.
+ * Returns up to `limit` records that may have been measured in a period, and the number of records that were skipped
+ * because they have no date. Batches are always included.
  */
 async function select(all: AsyncIterable<JudgedRecord>, period: ReturnType<typeof readPeriod>, limit: number) {
   const hasPeriod = Object.keys(period).length > 0
@@ -147,8 +148,8 @@ function rowOf(record: JudgedRecord): readonly string[] {
 }
 
 /**
- * Formats a key verdict. A batch's records are judged individually, so its verdict is `null`, unless the key was
- * already revoked when the batch was anchored.
+ * Formats a key verdict. For a batch, the verdict is `null`, because its records are judged individually. The exception
+ * is a batch that was anchored after its key had been revoked.
  */
 function keyText(legal: LegalVerdict | null): string {
   if (legal === null) return 'see check-record'

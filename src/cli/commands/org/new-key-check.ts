@@ -15,7 +15,8 @@ interface RotateOptions extends SubmitOptions {
 }
 
 /**
- * Guards against giving the only admin a key that nobody holds, after which only a vote could appoint a new admin.
+ * Guards against replacing the only admin's key with one whose private key nobody holds. After that mistake, only a
+ * vote could appoint a new admin.
  * @throws EtalonError `org/bad-public` if `--new-key` is a different key; CheckFailed if the user declines
  */
 export async function checkNewKey(name: string, publicKey: string, options: RotateOptions): Promise<void> {
@@ -36,7 +37,8 @@ export async function checkNewKey(name: string, publicKey: string, options: Rota
 }
 
 /**
- * Returns whether a key file holds this key. The path is only a guess, so it must cause neither an error nor a prompt.
+ * Returns whether an unencrypted key file holds this key. The path is only a guess, so a missing or invalid file is not
+ * an error, and an encrypted one causes no passphrase prompt.
  */
 async function holdsKey(path: string, publicKey: string): Promise<boolean> {
   try {
