@@ -74,13 +74,16 @@ export interface LoadOrder {
 export type Demand = { readonly clients: number } | Readonly<Record<'rate' | 'turn' | 'turns', number>>
 
 export interface Usage {
-  /** Total CPU time of one machine's correct replicas, and the CPU time of one Ed25519 verification there, in µs. */
+  /**
+   * CPU time in µs that the machine's correct voters used during the measurement. `verifyMicros` is the CPU time of one
+   * Ed25519 verification on that machine.
+   */
   readonly cpuMicros: number
   readonly verifyMicros: number
   /** Total CPU time of the machine's faulty replicas in µs, and how often they misbehaved. */
   readonly faultyMicros: number
   readonly faultActions: number
-  /** The highest peak memory use of any correct replica, in MiB. */
+  /** The highest peak memory use of any correct voter, in MiB. */
   readonly rssMiB: number
   /** Whether any correct voter's ledger was on an in-memory file system, where a sync costs nothing. */
   readonly inMemory: boolean

@@ -1,7 +1,7 @@
 import { CHARACTER_WIDTH, COLOURS, NOTE_ROW, NOTE_ROWS, svgOf, text } from './plot.js'
 
 export interface Bar {
-  /** The bar's length, from 0 to 1, where 1 fills the column. */
+  /** The bar's length as a fraction of the column's width, from 0 to 1. */
   readonly share: number
   readonly caption: string
 }

@@ -109,8 +109,8 @@ export class FaultRunner {
   }
 
   /**
-   * Samples a replica until it has caught up: it votes in the others' regency, and has every block that they had one
-   * sample earlier.
+   * Samples a replica until it has caught up. That is when it is voting, and has reached the regency and the final
+   * height that the other replicas had one sample earlier.
    */
   async #follow({ id, host, url }: RunningReplica, sinceMs: number): Promise<CatchUp> {
     const rates: [number, number][] = []

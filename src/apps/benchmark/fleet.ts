@@ -42,9 +42,9 @@ type AnchorArguments = Readonly<Record<string, unknown> & { instrument: string; 
 const STRIDE = 61_803_419
 
 /**
- * Simulated meters that send their readings in turn. They all sign with the same ECDSA nonce. That reveals their keys,
- * but makes signing twenty times cheaper for the clients, which share the cores with the replicas. The cost of
- * verification is unchanged.
+ * Simulated meters that send their readings in turn. They share their ECDSA nonces: `nextReading` always uses the same
+ * one, and `householdReading` uses one per counter value. That reveals their keys, but makes signing twenty times
+ * cheaper for the clients, which share the cores with the replicas. The cost of verification is unchanged.
  */
 export class Fleet {
   readonly size: number

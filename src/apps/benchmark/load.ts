@@ -34,8 +34,8 @@ export interface Workload<Sent = Next> {
   readonly preparation?: readonly Step[]
   next(client: number): Sent | Promise<Sent>
   /**
-   * Called when a transaction is refused permanently, fails during execution, or loses its connection. Only in the last
-   * case is it resent.
+   * Called when a transaction is refused permanently, fails during execution, or is pending on a connection that
+   * closes. The generator resends the transaction only in the last case.
    */
   failed?(client: number, submitted: Submitted): void
   /** Called when the load has ended. */

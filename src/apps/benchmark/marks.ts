@@ -7,7 +7,7 @@ interface Mark {
   applies(figures: Figures): boolean | undefined
 }
 
-/** Share of refused and unanswered transactions above which a run is marked. */
+/** A run gets a warning mark if more than this share of its transactions were refused or unanswered. */
 const FAILED_SHARE_MAX = 0.01
 
 const MARKS: readonly Mark[] = [

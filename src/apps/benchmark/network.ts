@@ -166,8 +166,8 @@ async function found(
 }
 
 /**
- * Returns the network parameters for a run. The limit on transactions per block cannot be lower than one full lane
- * batch, so `batch` is enforced through the cost limit instead.
+ * Returns the network parameters for a run. The `batch` setting limits the transactions per block. It is enforced
+ * through `proposalCostMax`, because `proposalTransactionsMax` cannot be lower than one full batch of a lane.
  */
 function parametersOf({ window, batch, workload }: Settings): Partial<NetworkParameters> {
   if (batch === null) return { window, endorsements: 0 }

@@ -154,8 +154,8 @@ const COST_FALL_MAX = 0.1
 /** Time that a network gets to react to an attack. `tpsAfter10s` covers only the rest of the measurement. */
 const REACTION_MS = 10_000
 /**
- * A backlog counts as `level` (stable) if it changed by no more than `count` transactions or `share` of all
- * transactions, whichever is larger.
+ * An open loop's backlog counts as `level` (stable) if it changed by no more than `count` transactions, or by no more
+ * than `share` of the transactions offered during the measurement.
  */
 const LEVEL = { count: 10, share: 0.03 }
 

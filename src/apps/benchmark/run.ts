@@ -26,7 +26,7 @@ const SETTLE_MS = 2_000
 const LONG_SETTLE_MS = 10_000
 /** Shortest warm-up after which the cost can count as steady, ms. */
 const STEADY_MS_MIN = 20_000
-/** The cost per transaction counts as steady once it falls by less than this fraction. */
+/** The cost per transaction counts as steady once its decline, as computed by `costFall`, is below this fraction. */
 const STEADY_FALL_MAX = 0.03
 
 /**

@@ -16,7 +16,7 @@ export class VerifyProbe {
   readonly #publicKey = ed25519PublicKey(SEED)
   readonly #signature = createSigner(SEED).sign(this.#message)
   #rounds = 0
-  /** CPU time spent so far. */
+  /** CPU time that the probe's verifications have used so far, in µs. */
   cpuMicros = 0
 
   constructor() {

@@ -4,10 +4,16 @@ import type { Say } from '../progress.js'
 import type { Certificate } from '../verify/dcc/certificate.js'
 import type { SignatureReport } from '../verify/x509/report.js'
 
-/** Maximum total length of a transaction's items as JSON, in characters. This leaves room for the other arguments. */
+/**
+ * Maximum total length of the certificate items in one transaction, in characters of JSON. This leaves room for the
+ * other arguments.
+ */
 const ITEMS_LENGTH_MAX = 40_000
 
-/** Returns as many leading items as fit in a transaction. The certificate's hash still covers all items. */
+/**
+ * Returns the first items of a certificate, as many as fit in a transaction. The certificate's hash still covers all
+ * items.
+ */
 export function fitting(items: Certificate['items'], say: Say): Certificate['items'] {
   let length = 0
   const kept = items.slice(0, DCC_ITEMS_MAX).filter((item) => {

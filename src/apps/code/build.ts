@@ -82,7 +82,8 @@ function inSandbox<T>(source: string, script: string, use: (program: Program) =>
 
 /**
  * Bundles a source file with one of the sandbox's guest modules, and prepends the built-in replacements they need.
- * @param exported given the call to the guest module's function, returns the expression to export as `etalon`
+ * @param exported returns the source text of the expression to export as `etalon`. Its argument is the source text of a
+ * call to the guest module's function
  */
 async function scriptOf(
   source: string,

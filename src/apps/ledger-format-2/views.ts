@@ -64,7 +64,7 @@ function readRecord(key: string, value: Uint8Array): View & { readonly from: Hei
     const { id, from, replicas } = JSON.parse(fromUtf8(value) ?? '') as View & { readonly from: Height }
     if (Number.isSafeInteger(from) && from >= 1) return { id, from, replicas: replicas.map((it) => ({ ...it })) }
   } catch {
-    // The error is thrown below.
+    // Fall through to the error below.
   }
   throw corrupt(`the state row "${key}" is not a view.`)
 }

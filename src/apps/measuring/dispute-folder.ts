@@ -51,9 +51,9 @@ export class DisputeFolder {
   }
 
   /**
-   * Returns the salt that an interrupted run saved for the same raw data, because its transaction may have been
-   * executed. Returns `undefined` if the folder does not exist.
-   * @throws EtalonError `cli/exists` if the folder holds anything else
+   * Returns the salt that an interrupted run saved for the same raw data, or `undefined` if the folder does not exist.
+   * That salt must be reused, because the interrupted run's transaction may have been executed.
+   * @throws EtalonError `cli/exists` if the folder exists, but does not hold this raw data and a salt
    */
   earlierSalt(rawData: Uint8Array): Uint8Array | undefined {
     if (!existsSync(this.path)) return undefined
@@ -64,8 +64,8 @@ export class DisputeFolder {
   }
 
   /**
-   * Writes and syncs the files. The raw data and salt from an earlier run are kept. Its program is replaced, because
-   * that run may have used another version.
+   * Writes and syncs the files. If an earlier run saved the raw data and salt, they are kept. The program, parameters
+   * and proof of approval are replaced, because that run may have used another version.
    */
   write({ rawData, salt, program }: DisputeFiles): void {
     createPrivateFolder(this.path)

@@ -5,9 +5,10 @@ import { type ProgramFile, parametersArgument, runProgram } from './programs.js'
 import type { Vector } from './vectors.js'
 
 /**
- * Tries both ends of each device parameter's range on the test vectors, until one vector shows an effect. Returns
- * warnings for parameters that have no effect or give no result. A program that ignores a parameter would still have
- * its results attested next to the device values, as if they had been applied.
+ * Runs the program with each device parameter at both ends of its range, on one test vector after another, until the
+ * parameter changes the result. Returns warnings for parameters that never change it, and for values that give no
+ * result. The check matters because the results of a program that ignores a parameter would still be attested next to
+ * the device values, as if those had been applied.
  */
 export async function rangeWarnings(
   program: ProgramFile,

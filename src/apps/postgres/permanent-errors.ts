@@ -6,8 +6,8 @@ import pg from 'pg'
  */
 const PASSING = /^(08|25|40|53|55|57|58)/
 /**
- * Matches PgBouncer's permanent refusals. They are recognized by their message, because it uses SQLSTATE 08P01 for all
- * its errors.
+ * Matches PgBouncer's permanent refusals. They are recognized by their message, because PgBouncer uses SQLSTATE 08P01
+ * for all its errors.
  */
 const POOLER_REFUSES =
   /authentication failed|does not exist|permission denied|not permitted|pg_hba|^(no such (database|user)|login rejected|SSL required|unsupported startup parameter)/i

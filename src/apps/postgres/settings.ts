@@ -143,8 +143,8 @@ function sslModeOf(given: Parameters, all: Parameters): string {
 
 function usualSslMode(given: Parameters, all: Parameters): string {
   if (all.sslrootcert === 'system') return 'verify-full'
-  // Require TLS with a client certificate or direct negotiation, because release 0.2.0 never connected without TLS for
-  // such a URL.
+  // Default to `require` if there is a client certificate or `sslnegotiation` is `direct`, because release 0.2.0 never
+  // connected without TLS in those cases.
   return given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
 }
 

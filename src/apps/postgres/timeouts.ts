@@ -1,8 +1,8 @@
 import type pg from 'pg'
 
 /**
- * Overrides the timeouts configured for the role or database, because work that they abort would be no faster on a
- * retry. The pool's deadlines limit the work instead.
+ * Overrides the timeouts configured for the role or database, because a statement that exceeds them once would exceed
+ * them again on every retry. The pool's deadlines limit the work instead.
  */
 
 export interface Waits {

@@ -161,7 +161,10 @@ function chainIn({ signer, certificates, timeMs }: Token, anchors: readonly X509
   return chain
 }
 
-/** Returns whether a list is well-formed. Embedding one that the verifier rejects would make the token unusable. */
+/**
+ * Returns whether a revocation list is well-formed. Embedding one that the verifier rejects would make the token
+ * unusable.
+ */
 function isIntact({ der }: RevocationList): boolean {
   try {
     return isWellFormed(parse(der))
@@ -170,7 +173,7 @@ function isIntact({ der }: RevocationList): boolean {
   }
 }
 
-/** Returns the newest complete list and the newest delta list of each scope. */
+/** Returns the newest complete revocation list and the newest delta list of each scope. */
 function newest(lists: readonly RevocationList[]): Iterable<RevocationList> {
   const ascending = lists.toSorted((a, b) => a.issuedMs - b.issuedMs)
   return new Map(ascending.map((it) => [`${it.baseNumber === undefined} ${it.scope.id}`, it])).values()

@@ -37,7 +37,10 @@ export interface StoredStamp {
 /** A set of segments that one authority stamped in a single request, along with all later renewals. */
 export interface Round {
   readonly segments: readonly { readonly number: number; readonly from: Height; readonly to: Height }[]
-  /** The chains of time stamps, oldest first. A rehash starts a new one. `roots` holds each segment's root. */
+  /**
+   * The chains of time stamps, oldest first. A rehash, which is a renewal with a new hash algorithm, starts a new
+   * chain. `roots` holds each segment's Merkle root.
+   */
   readonly chains: readonly {
     readonly hash: HashName
     readonly roots: readonly string[]

@@ -4,8 +4,8 @@ import type { StampFolder, StoredStamp } from './folder.js'
 import { decoded, stampsOf } from './rounds.js'
 
 /**
- * Stamps within this time of each other count as one renewal, which may involve several authorities with different
- * clocks.
+ * Renewal stamps that are at most this much older than the newest one count as part of the last renewal. One renewal
+ * may involve several authorities with different clocks.
  */
 const RENEWAL_SPAN_MS = 3_600_000
 
@@ -17,7 +17,8 @@ interface Renewed {
 
 /**
  * Checks the stored tokens for missing certificate chains and revocation lists.
- * @returns the problems with each named authority's last stamp, and under the key `renewal` those with the last renewal
+ * @returns a map from each authority's name to the problems with the stamp that began its last round. The key `renewal`
+ * holds the problems with the last renewal
  */
 export function findMissingData(
   folder: StampFolder,

@@ -8,7 +8,7 @@ import { newestStamp, stampsOf } from './rounds.js'
 export interface Summary {
   /** The stamping progress, indexed by the authority that first stamped the rounds. */
   readonly stamped: Map<string, Progress>
-  /** The number of the newest segment that must no longer change. */
+  /** The segments up to and including this number must not change, because they are or may be stamped. */
   sealed: number
   /** The hash algorithm for new rounds. It becomes SHA-512 as soon as any round uses that. */
   hash: HashName

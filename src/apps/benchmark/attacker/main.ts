@@ -17,7 +17,8 @@ if (behaviour === undefined || configPath === undefined || !process.connected) {
   process.stderr.write('only `etalon bench run --byzantine` starts this program\n')
   process.exit(2)
 }
-// Use the same V8 settings as `etalon start`, so that only the attack itself takes extra time from shared cores.
+// Use the same V8 settings as `etalon start`, so that any extra CPU time that this process takes from shared cores is
+// due to the attack.
 for (const flag of V8_FLAGS) setFlagsFromString(flag)
 limitYoungGeneration()
 await runAttacker(configPath, (insider) => {
