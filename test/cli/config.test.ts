@@ -32,6 +32,7 @@ it('the config command shows every setting with its value and origin, but no sec
       { name: 'keys', value: at('network', 'nmi', 'keys.json'), origin: 'file' },
       { name: 'security', value: 'both', origin: 'default' },
       { name: 'organization', value: 'nmi', origin: 'default' },
+      { name: 'api.reads', value: 'open', origin: 'default' },
       { name: 'api.requestsPerSecond', value: 2_000, origin: 'default' },
       { name: 'ETALON_PASSPHRASE_FILE', value: at('passphrase'), origin: 'environment' },
     ]),

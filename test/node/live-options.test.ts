@@ -54,7 +54,7 @@ describe('a config reload', () => {
 
   it('reports on every reload which changed options need a restart, and ignores explicit defaults', () => {
     const live = new LiveOptions(readConfig(path))
-    const api = { ...node.config().api, port: 1, tls: writeCertificate(node.path(), 'a.example') }
+    const api = { ...node.config().api, port: 1, reads: 'open', tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })
     const genesis = JSON.parse(readFileSync(node.genesisPath, 'utf8'))
     writeFileSync(node.genesisPath, JSON.stringify({ ...genesis, network: 'other' }))

@@ -42,7 +42,7 @@ export function attestationOptions(
   return { ...ATTESTATION_DEFAULTS, memoryBytesMax, ...given }
 }
 
-/** Returns the config with defaults filled in, except for `api.reads`. `null` means none, or no limit. */
+/** Returns the config with defaults filled in. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
   const founder = genesisDocument.replicas.find(({ id }) => id === config.replica)
   return {
@@ -57,6 +57,13 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     observer: null,
     ...config,
     attestation: attestationOptions(config.attestation),
-    api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
+    api: {
+      tls: null,
+      reads: 'open',
+      origins: [],
+      trustedProxies: [],
+      requestsPerSecond: REQUESTS_PER_SECOND_MAX,
+      ...config.api,
+    },
   }
 }

@@ -100,8 +100,8 @@ const problemFields = (error: unknown): LogFields =>
   error instanceof EtalonError ? { code: error.code, problem: error.message } : { problem: String(error) }
 
 /**
- * Returns the names of changed options that need a restart. Options are compared after `withDefaults`, so spelling out
- * a default that it fills in is not a change.
+ * Returns the names of changed options that need a restart. Options are compared with their defaults filled in, so
+ * spelling out a default is not a change.
  */
 function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[] {
   const [before, after] = [optionsOf(started), optionsOf(next)]
