@@ -30,5 +30,7 @@ it('the network clock sends one request for any number of concurrent callers', a
 it('the network clock falls back to the local clock while no replica responds', async () => {
   const clock = new NetworkClock(['http://127.0.0.1:1'])
   const beforeMs = Date.now()
-  expect(await clock.nowMs()).toBeGreaterThanOrEqual(beforeMs)
+  const nowMs = await clock.nowMs()
+  expect(nowMs).toBeGreaterThanOrEqual(beforeMs)
+  expect(nowMs).toBeLessThanOrEqual(Date.now())
 })

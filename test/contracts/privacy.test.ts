@@ -38,7 +38,7 @@ describe('a Paillier key', () => {
 })
 
 describe('a sum', () => {
-  it('is published by the owner with a proof, without the readings', async () => {
+  it('is published by the owner with a proof, and appears in the result, the event and the cohort', async () => {
     const it = new Privacy(new Chain()).filled()
     expect(it.close().value).toMatchObject({ contributions: 5 })
     const { value, events } = it.open()
