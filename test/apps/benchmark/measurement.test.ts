@@ -29,7 +29,7 @@ async function connect(answerAt, { replicas = 1, firstClient = 0, answer = DONE 
   return { load: await Load.connect(clients, workload, firstClient), arrivals }
 }
 
-it("the load generator sends a workload's fresh queries through the clients that are connected to a quorum", async () => {
+it('the load generator sends a query that is marked as fresh through the quorum client, and other queries to a single replica', async () => {
   const asked = []
   const clientOf = (name) => ({
     channel: async () => ({ closed: new Promise(() => undefined), close: () => undefined }),

@@ -32,7 +32,7 @@ describe('the figures of a run', () => {
     expect([[], [...lags, 500], [null, ...lags], [null, null, ...lags]].map(lagOf)).toEqual([undefined, 99, 99, null])
   })
 
-  it('flag the load generator as the bottleneck if it is always busy, or if its lag accounts for most of the latency', () => {
+  it('flag the load generator as the bottleneck if it is busy 95 % of the time, or if its own lag accounts for most of a high latency', () => {
     const isLimited = (ms, more) => run({}, load(10, 5), load(100, ms, more)).figures.generatorLimited
     expect(isLimited(20, { busy: 0.95 })).toBe(true)
     expect(isLimited(100, { lags: histogram(80, 100) })).toBe(true)

@@ -7,6 +7,9 @@ it.each([
   ['a fixed warm-up', 60_000, 58_300, 2_000],
   ['a warm-up that reached a steady state shortly before its time limit', 45_000, 40_000, 5_000],
   ['a warm-up that reached a steady state early', 900_000, 40_000, 10_000],
-])('the benchmark computes how long to settle at the target load, given %s', (_, warmUpMs, passedMs, expected) => {
-  expect(settleMs(warmUpMs, passedMs)).toBe(expected)
-})
+])(
+  'the benchmark computes how long to run at the target load before it starts measuring, given %s',
+  (_, warmUpMs, passedMs, expected) => {
+    expect(settleMs(warmUpMs, passedMs)).toBe(expected)
+  },
+)

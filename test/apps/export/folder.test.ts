@@ -47,7 +47,7 @@ function watchSyncs(onRename: (path: string) => void): ReadonlySet<string> {
 }
 
 describe('a folder of tables', () => {
-  it("syncs all of a part's files before listing the part in the manifest, and then syncs the manifest", () => {
+  it('syncs each new table file to disk before listing it in the manifest, and then syncs the manifest', () => {
     const folder = open('synced')
     let beforeManifest: readonly string[] = []
     const durable = watchSyncs((path) => {

@@ -13,7 +13,7 @@ it('if gateways disagree on --keep, the longest value applies, even while the ga
   expect([beat('c', 40, 'b'), beat('b', 40), beat('d', 0, 'b')]).toEqual([40, 40, 0])
 })
 
-it("a crashed gateway's longer --keep still applies, but is not recorded as a conflict", () => {
+it("a crashed gateway's longer --keep still applies, but does not count as a disagreement between gateways", () => {
   const { sharing } = initialCounts()
   Object.assign(sharing, { members: { old: 1, new: 2 }, keeps: { old: 400 } })
   noteKeep(sharing, 'new', 40, [])

@@ -27,7 +27,7 @@ it('a delivery has the same outcomes with and without worker threads', async () 
   expect(await world.verify(await threaded.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
 })
 
-it('a job fails if its worker dies or cannot read the instrument directory, and the next job is still processed', async () => {
+it('a record-checking job fails if its worker thread dies or cannot read the instrument directory, and the next job still succeeds', async () => {
   let reads = 0
   const judges = new JudgePool(1, async (keys) =>
     reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),

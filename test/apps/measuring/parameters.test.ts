@@ -22,7 +22,7 @@ beforeAll(async () => {
   files = [await algorithmWith('inputs: object({ gram: Count }),'), await algorithmWith('')]
 })
 
-it('checkParameters accepts valid parameters, whether or not the raw data have a schema', () => {
+it('checkParameters accepts valid parameters, whether or not the algorithm declares a schema for its inputs', () => {
   for (const file of files) expect(() => checkParameters(file, { tare: 200 })).not.toThrow()
 })
 
@@ -41,7 +41,7 @@ it.each([
   }
 })
 
-it('checkParameters rejects parameters that are too long for a proposal, and a file that fails to load', () => {
+it('checkParameters rejects parameters that are too long for a proposal, and a code file that fails to load', () => {
   const file = formatCodeFile({ engine: 1, kind: 'algorithm', name: 'net', summary: '' }, 'throw new Error("broken")')
   const withCode = (code: string): unknown => expect.objectContaining({ code })
   expect(() => checkParameters(file, { word: 'a'.repeat(9_000) })).toThrow(withCode('runtime/invalid-arguments'))

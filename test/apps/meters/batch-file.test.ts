@@ -5,7 +5,7 @@ import { temporaryFolder } from '../../cli/support.js'
 
 const at = temporaryFolder()
 
-it('the error for an invalid line in a batch file counts blank lines too', () => {
+it('the line number in the error for an invalid line of a batch file includes preceding blank lines', () => {
   writeFileSync(at('records.jsonl'), '\r\n\nnot a record\n')
   expect(() => readRecords(at('records.jsonl'))).toThrow('line 3 of ')
 })

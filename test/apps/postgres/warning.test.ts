@@ -24,7 +24,7 @@ describe('the weak TLS warning', () => {
     ['h/d?sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=prefer&sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=verify-ca&sslrootcert=ca.pem', NAME],
-  ])('states what is not verified with %s', (rest, expected) => {
+  ])('states which certificate check is missing for the URL %s', (rest, expected) => {
     expect(warningOf(rest)).toContain(expected)
   })
 

@@ -9,7 +9,7 @@ const at = temporaryFolder()
 it.each([
   ['k Wh', 'kWh'],
   ['Energy (Wh)', 'Wh'],
-])("the bill reader reads a backend's charge list whose energy column is named %s", async (title, unit) => {
+])('the bill reader reads a list of charging sessions whose energy column is named %s', async (title, unit) => {
   const row = 'm,2026-03-02 10:00,2026-03-02 10:00,04A1,2,0.4'
   writeFileSync(at('charges.csv'), `meter,startTimestamp,stopTimestamp,idTag,outlet,${title}\n${row}\n`)
   const options = { columns: undefined, zone: () => 0, isEndExcluded: false, isOfCharges: true } as const
@@ -47,19 +47,22 @@ it.each([
     "OCPP.Core's report",
     'Transaction-ID;Charging station;Connector;Start-Tag ID;Start-Tag;Start;Stop-Tag ID;Stop;Energy (kWh)\n7;cp1;2;04A1A1A1;Van;3/2/2026 10:00;;3/2/2026 11:00;18.436',
   ],
-])('the bill reader reads an export from %s, and asks for a missing --meters option', async (_, text) => {
-  expect(await billsOf(text, { ...BY_CONNECTOR, order: 'mdy' })).toMatchObject([
-    {
-      instrument: 'm2',
-      outlet: undefined,
-      user: '04A1A1A1',
-      fromMs: Date.UTC(2026, 2, 2, 10),
-      toMs: Date.UTC(2026, 2, 2, 11),
-      billed: expect.stringMatching(/^0?18\.436 kWh$/),
-    },
-  ])
-  await expect(billsOf(text)).rejects.toMatchObject({ remedy: expect.stringContaining('--meters') })
-})
+])(
+  'the bill reader reads an export from %s if --meters is given, and otherwise asks for that option',
+  async (_, text) => {
+    expect(await billsOf(text, { ...BY_CONNECTOR, order: 'mdy' })).toMatchObject([
+      {
+        instrument: 'm2',
+        outlet: undefined,
+        user: '04A1A1A1',
+        fromMs: Date.UTC(2026, 2, 2, 10),
+        toMs: Date.UTC(2026, 2, 2, 11),
+        billed: expect.stringMatching(/^0?18\.436 kWh$/),
+      },
+    ])
+    await expect(billsOf(text)).rejects.toMatchObject({ remedy: expect.stringContaining('--meters') })
+  },
+)
 
 it.each([
   ['CP1,2', 'CP2,2', { instrument: 'm3', outlet: '2' }],
@@ -75,7 +78,7 @@ it.each([
   },
 )
 
-it('the bill reader accepts the documented names in --column, and the date order as an option', async () => {
+it('the bill reader maps columns with --column, and needs --dates if the order of day and month is ambiguous', async () => {
   const [text, columns] = ['box,from,last,billed\nm,01/11/2026,01/12/2026,5', ['meter=box', 'to=last']]
   expect(await billsOf(text, { columns })).toEqual([{ problem: expect.stringContaining('--dates dmy') }])
   expect(await billsOf(text, { columns, order: 'dmy' })).toMatchObject([{ toMs: Date.UTC(2026, 11, 2) }])
@@ -87,7 +90,7 @@ it.each([
   ['1.048', '', undefined],
   ['7', paddedNote('7.00'), '950.00'],
 ])(
-  'the bill reader pads an integer amount with zeros only if another row has decimals (other row: %s, note: "%s")',
+  'the bill reader adds decimal places to an integer amount only if another row clearly has them (other row: %s, note: "%s")',
   async (other, note, padded) => {
     const rows = ['950;', `${other};${note}`].map((it) => `m;2026-01-01;2026-01-31;${it}`)
     expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].padded).toBe(padded)

@@ -88,7 +88,7 @@ describe('the interval data reader', () => {
   it.each([
     ['kWh', (i: number) => (i === 9 ? 1_200 : 1 + (i % 2)), 1_234_000],
     ['Zählerstand kWh', (i: number) => 50 + i + (i < 9 ? 0 : 1_200), 1_223_000],
-  ])('keeps a single genuine peak in the column %s, and adds a note about it', async (title, value, total) => {
+  ])('keeps an isolated consumption spike in the column %s, and adds a note about it', async (title, value, total) => {
     const { energy, notes } = await read(day(`Zeit;${title}`, value))
     expect(energy.energyWattHour.reduce((a, b) => a + b)).toBe(total)
     expect(notes).toContainEqual(expect.stringContaining('line 11: the jump'))
@@ -134,7 +134,7 @@ describe('the interval data reader', () => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('reads a cumulative register as its increase, and prefers the import column to the export column', async () => {
+  it('converts cumulative register readings to consumption, and selects import rather than export by default', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
     expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')
@@ -147,7 +147,7 @@ describe('the interval data reader', () => {
     expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
   })
 
-  it('restores the order of the repeated daylight saving hour if the table is sorted by local time', async () => {
+  it('restores the order of the intervals in the hour that repeats when daylight saving time ends, if the table is sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
     const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
     expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])

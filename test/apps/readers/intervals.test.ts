@@ -161,7 +161,7 @@ describe('interval data', () => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
   })
 
-  it('may give feed-in as negative values, but not with mixed signs or as one negative value among zeros', () => {
+  it('may give feed-in as negative values, but is refused if the signs are mixed or if only one value is negative and the rest are zero', () => {
     const feedIn = (...values: readonly number[]) =>
       outcome(
         table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),
@@ -172,13 +172,13 @@ describe('interval data', () => {
     expect(feedIn(-5, 2, -1)).toMatch(/line 2: the value -5 is negative/)
   })
 
-  it('may span the longest possible month, and a longer table is refused with a hint to use --from', () => {
+  it('may have up to 2,980 intervals (the longest month), and a longer table is refused with a hint to use --from', () => {
     const rows = Array.from({ length: 2_981 }, (_, i) => `${new Date(i * 900_000).toISOString()},${i % 7}`)
     expect(intervalsOf(lines('Start,Wh', ...rows.slice(1)), {}).energy.energyWattHour).toHaveLength(2_980)
     expect(outcome(lines('Start,Wh', ...rows), {})).toMatch(/line 2982: .* 2981 intervals.*--from/)
   })
 
-  it('round-trips through generated exports in local time on daylight saving changeover days', () => {
+  it('is read back unchanged from generated tables in local time that span a daylight saving change', () => {
     const changes = fc.constantFrom(
       ...([
         ['Europe/Berlin', '2026-03-29T01:00Z', 'de-DE', 'dmy'],

@@ -17,7 +17,7 @@ const sampled = (value: string): string => line('MeterValues', { sampledValue: [
 const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
-it('the log reader lists an announced key, and adds the serial number only if a signed record confirms it', () => {
+it("the log reader lists a public key that a station announces, and adds the meter's serial number only if a signed record confirms it", () => {
   expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
@@ -58,29 +58,32 @@ it.each([
     'a log with a heading line before each message',
     (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`,
   ],
-])('the log reader traces a transaction to its connector (log format: %s)', (_, entry) => {
-  const log = [
-    entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),
-    entry('CP2', [
-      2,
-      'a',
-      'TransactionEvent',
-      { evse: { connectorId: 1, id: 3 }, transactionInfo: { transactionId: '7' } },
-    ]),
-    entry('CP1', [3, 'a', { transactionId: 7 }]),
-    entry('CP1', [2, 'b', 'StopTransaction', { transactionId: 7, sampledValue: [signedValue(key, 'M1')] }]),
-    entry('CP2', [
-      2,
-      'b',
-      'TransactionEvent',
-      { transactionInfo: { transactionId: '7' }, sampledValue: [signedValue(other, 'M2')] },
-    ]),
-  ]
-  expect(rowsOf(...log)).toEqual([`M1,${key.key},p256,M1,CP1:2`, `M2,${other.key},p256,M2,CP2:3`])
-  expect(rowsOf(log.join('\r'))).toEqual(rowsOf(...log))
-})
+])(
+  "the log reader finds each meter's station and connector by following the transaction id (log format: %s)",
+  (_, entry) => {
+    const log = [
+      entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),
+      entry('CP2', [
+        2,
+        'a',
+        'TransactionEvent',
+        { evse: { connectorId: 1, id: 3 }, transactionInfo: { transactionId: '7' } },
+      ]),
+      entry('CP1', [3, 'a', { transactionId: 7 }]),
+      entry('CP1', [2, 'b', 'StopTransaction', { transactionId: 7, sampledValue: [signedValue(key, 'M1')] }]),
+      entry('CP2', [
+        2,
+        'b',
+        'TransactionEvent',
+        { transactionInfo: { transactionId: '7' }, sampledValue: [signedValue(other, 'M2')] },
+      ]),
+    ]
+    expect(rowsOf(...log)).toEqual([`M1,${key.key},p256,M1,CP1:2`, `M2,${other.key},p256,M2,CP2:3`])
+    expect(rowsOf(log.join('\r'))).toEqual(rowsOf(...log))
+  },
+)
 
-it('the log reader does not mistake a timestamp or log level for a station', () => {
+it('the log reader does not mistake a timestamp or log level for a charging station id', () => {
   const frame = JSON.stringify([2, '1', 'MeterValues', signedValue(key, 'M1')])
   expect(rowsOf(`10:00:01 received ${frame}`, `[INFO] ${frame}`)).toEqual([`M1,${key.key},p256,M1,`])
 })

@@ -35,7 +35,7 @@ describe('a download', () => {
     [307, 'POST /a/new query Basic secret'],
     [308, 'POST /a/new query Basic secret'],
     [300, 'the response has HTTP status 300'],
-  ])('given redirect status %i has the outcome "%s"', async (status, expected) => {
+  ])('that receives the redirect status %i results in "%s"', async (status, expected) => {
     const origin = await serve({ '/a/old': to('new', status) })
     expect(await outcome(`${origin}/a/old`, POST)).toBe(expected)
   })
@@ -58,7 +58,7 @@ describe('a download', () => {
     expect(await outcome(`${origin}/0`)).toBe('there are more than 20 redirects')
   })
 
-  it('checks each address to which it is redirected', async () => {
+  it('rejects a redirect whose target is missing, is not an HTTP(S) URL or contains credentials', async () => {
     const other = await serve()
     const origin = await serve({
       '/hop': to('/data'),

@@ -8,7 +8,7 @@ const RELEASE = 'test/fixtures/33160e8'
 const at = temporaryFolder()
 const filesIn = (folder: string) => readdirSync(folder).map((it) => [it, sha256Of(readFileSync(`${folder}/${it}`))])
 
-it('the stamped fixture folder is unchanged since it was recorded', () => {
+it('the time-stamp fixtures still match their pinned hash', () => {
   const files = pathsIn(FIXTURE).filter((it) => statSync(it).isFile())
   expect(sha256Of(Buffer.concat(files.map((it) => readFileSync(it))))).toBe(
     '24f937336ecfc2efc0d09edc68ed4738415b19ac85827e4acd211eee5567e9d9',

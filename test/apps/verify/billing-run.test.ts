@@ -54,7 +54,7 @@ describe('a billing run with date-only rows', () => {
     expect(await results(station(...NIGHTS), rows)).toBe(expected)
   })
 
-  it('leaves a row undecided if the record of its charge is missing', async () => {
+  it('leaves a row undecided if the signed record of its charging session is missing', async () => {
     const meter = station(...NIGHTS)
     meter.records.splice(1, 1)
     expect(await results(meter, [dated(2, 23.5)])).toBe('undecided')
@@ -70,7 +70,7 @@ it.each([
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
 ])(
-  'a billing run judges the amounts %s and %s both as written and at the finest precision in their list',
+  'a billing run checks the billed amounts %s and %s both at their own precision and at the finest precision used in the list',
   async (first, second, expected) => {
     const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
     const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
@@ -99,7 +99,7 @@ it.each([
   ])
 })
 
-it('a billing run matches by time if the records have no card id, and still detects a charge billed to two cards', async () => {
+it('a billing run matches rows to sessions by time if the records have no card id, and still detects a session that is billed to two cards', async () => {
   const meter = station([1, 2, 5_000, ''], [3, 4, 6_000, ''])
   const checked = await billingRun(meter, [
     timed('01:00', '02:00', 5),

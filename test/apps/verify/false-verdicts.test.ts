@@ -58,7 +58,7 @@ it("a record's receipt becomes invalid if a newer proof shows that the key was r
   })
 })
 
-it('a signer is not trusted if its certificate was issued by a laboratory that is not a CA', async () => {
+it("a DCC's signer is not trusted if the signer's certificate was issued by a laboratory that is not a CA", async () => {
   const anchor = await newSigner('Anchor')
   const laboratory = await newSigner('Laboratory', { issuer: anchor })
   const forger = await newSigner('Forger', { issuer: laboratory })

@@ -8,7 +8,7 @@ import { type ProvenBlock, readProvenBlock } from '../../../src/protocol/codec/p
 import type { Receipt } from '../../../src/protocol/types/index.js'
 import { blockAt, GENESIS } from '../../support/recorded.js'
 
-it("the ledger audit detects a certificate with too few signatures, or with another block's signatures", () => {
+it("the ledger audit detects a block certificate with too few signatures, or with another block's signatures", () => {
   const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis: GENESIS })
   const audit = new LedgerAudit(GENESIS, '', runtime)
   const certificateAt = (height: number) =>

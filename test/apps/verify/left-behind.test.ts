@@ -29,12 +29,12 @@ describe('a block discarded by a recovery', () => {
     ['the state proof inside a record, given a newer proof', (it) => verdictOn(kept.batchRecord(it.state), state)],
     ['a receipt with a newer proof', (it) => verdictOn(it.receipt, state)],
     ['an export of blocks that ends with the recovery', (it) => verdictOn(`${it.block}\n${linkLine}\n`)],
-  ])('is rejected as the basis of %s', async (_, verdictOf) => {
+  ])('makes verification fail for %s', async (_, verdictOf) => {
     expect(await verdictOf(kept)).toBe(true)
     expect(await verdictOf(lost)).toMatch(/recovery/)
   })
 
-  it("cannot prove a logbook entry if the export's own state proof reveals the recovery", async () => {
+  it('cannot prove a logbook entry if the state proof in the same logbook export shows that the recovery took place', async () => {
     const log = JSON.parse(lost.log)
     expect(await verdictOn(lost.log)).toBe(true)
     const end = JSON.parse(inNewView(JSON.stringify(log.end)))

@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it("never hides a signer's revocation if it is the revocation list or the trust anchor", async () => {
+  it('never makes a revoked signer appear as not revoked, whether the damage is in the revocation list or in the trust anchor', async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'

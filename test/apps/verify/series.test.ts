@@ -34,7 +34,7 @@ describe('the records of one file', () => {
     )
   })
 
-  it('are reported as incomplete if a transaction has no end', () => {
+  it('are reported as incomplete if a charging session has no end record', () => {
     expect(summaryOf(begin)).toEqual(['good end-missing'])
     expect(summaryOf(begin, stationRecord('T2', session(300, 101)))).toEqual(['good end-missing', 'good'])
     expect(summaryOf(begin, stationRecord('T9', session(300, 101)))).toEqual(['good end-missing', 'good'])
@@ -44,23 +44,23 @@ describe('the records of one file', () => {
     expect(summaryOf(begin, stationRecord('T8', [END]))).toEqual(['good', 'good counter-gap'])
   })
 
-  it("may omit other drivers' transactions, which causes only a note", () => {
+  it("may omit other drivers' charging sessions, which causes a note but no finding", () => {
     const qualities = verdictsOf(begin, end, stationRecord('T5', session(300, 110))).map(({ quality }) => quality)
     expect(qualities.at(-1)).toMatchObject({ findings: [], notes: ['the file lacks the 2 records before this one'] })
   })
 
-  it('must not use a counter twice', () => {
+  it('get the finding counter-not-new if two of them have the same counter', () => {
     expect(summaryOf(begin, stationRecord('T1', [END]))).toEqual(['good', 'good counter-not-new'])
   })
 
-  it('are not compared with a record that was altered', () => {
+  it('get no findings from a comparison with a record whose signature is bad', () => {
     expect(summaryOf(begin.replace('100.0', '900.0'), end)).toEqual(['bad', 'good'])
     expect(summaryOf(begin, end.replace('101.0', '001.0'))).toEqual(['good', 'bad'])
     const inserted = stationRecord('T1', [{ ...END, at: 90, value: '100.5' }]).replace('100.5', '900.5')
     expect(summaryOf(begin, inserted, end).filter((it) => it.startsWith('good'))).toEqual(['good', 'good'])
   })
 
-  it('are not compared with a record that names the same meter but is signed by another key', () => {
+  it('get no findings from a comparison with a record that has the same meter serial number but a different signing key', () => {
     const other = testKey('p256', 902)
     const forged = [stationRecord('T0', session(3_000, 900), {}, other), other.key] as const
     expect(summaryOf(forged, begin, end)).toEqual(['good', 'good', 'good'])

@@ -89,7 +89,7 @@ describe('an XML signature', () => {
     expect(signatureOf(signed(keyInfo(other, authority), covered))).toEqual(SWAPPED)
   })
 
-  it('prefers the certificates that it covers, and ignores properties that it does not cover', () => {
+  it('is verified with a signed certificate rather than an unsigned one, and its unsigned properties are ignored', () => {
     const forged = properties([other]).replace('Id="p"', 'Id="q"')
     expect(signatureOf(signed(keyInfo(other) + forged, properties([named])))).toEqual(SWAPPED)
     expect(signatureOf(signed(keyInfo(other) + forged))).toMatchObject({ ...KEY_ONLY, signingTime: null })
@@ -138,7 +138,7 @@ describe('a signed container', () => {
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)
   })
 
-  it('proves only the key without a signing-certificate attribute, and is not checked if that attribute uses MD5', () => {
+  it("proves only the signer's key if it has no signing-certificate attribute, and is not checked if that attribute uses MD5", () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })

@@ -39,7 +39,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     return launch(inside(...ETALON, 'bench', 'run', '--out', join(folder, out), ...ssh, ...args), folder)
   }
 
-  it('places replicas and load generators, delays their links, and collects the results', async () => {
+  it('distributes replicas and load generators over the hosts, adds link latency, and collects the results', async () => {
     const hosts = ['--hosts', 'node1,node2=192.0.2.2', '--load-hosts', 'node3']
     const { ended } = bench('placed', ...hosts, '--rate', '30', '--delay', '30', ...SHORT)
     await eventually(() => replicasIn(on()) === 4, 'four replicas')
@@ -81,7 +81,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(stderr).toMatch(/cluster\/host-failed: node1: .*no-etalon: not found/)
   })
 
-  it('leaves nothing behind on a machine whose cable is pulled', async () => {
+  it('leaves no processes or files on a machine that loses its network connection', async () => {
     const hosts = ['--hosts', 'node2', '--load-hosts', 'node1']
     const { ended } = bench('cut', ...hosts, '--replicas', '1', '--rate', '5', '--warm-up', '0s', '--for', '10m')
     await eventually(() => replicasIn(on('node2')) === 1, 'the replica')

@@ -42,7 +42,7 @@ describe('Byzantine replicas', () => {
     expect(() => readBehaviours('silent,')).toThrow('invalid --byzantine ""')
   })
 
-  it('fail the run if they never misbehave, except in the control run without an attack', () => {
+  it('make the run fail if they never misbehave, except in the control run without an attack', () => {
     const idle = run({ byzantine: 'withhold' }, load(100, 5))
     expect([hasPassed(idle), remarksOn(idle)]).toEqual([
       false,

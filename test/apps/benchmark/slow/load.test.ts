@@ -40,7 +40,7 @@ function signalAll(signal: 'SIGSTOP' | 'SIGCONT'): void {
   for (const { id } of processes.cluster.running()) processes.cluster.signal(id, signal)
 }
 
-it('the open-loop percentiles reflect a two-second replica pause', async () => {
+it('the latency percentiles of an open-loop run reflect a two-second pause of all replicas', async () => {
   const load = await connect('entry')
   load.setRate(RATE)
   load.begin()

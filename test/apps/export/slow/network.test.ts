@@ -72,7 +72,7 @@ describe('the tables exported from a network', () => {
     expect(await csv.tables()).toEqual(tables)
   })
 
-  it('answer the five example queries in the SQL guide', async () => {
+  it('give the expected results for the five example queries in the SQL guide', async () => {
     expect(questions()).toHaveLength(5)
     for (const database of [parquet, csv]) {
       const answers = []
@@ -152,7 +152,7 @@ describe('the tables exported from a network', () => {
       expect(readFileSync(at('stopped', table, '000000000001.csv'), 'utf8')).toContain(`"'=1+1 <img`)
   })
 
-  it('store an out-of-range number as text', async () => {
+  it('store a reading only as text if it does not fit the decimal column', async () => {
     expect(
       await parquet.query(
         "SELECT value, value_text, signed_time FROM readings WHERE instrument = 'gaps' ORDER BY counter",

@@ -51,7 +51,7 @@ describe('exported cells', () => {
     expect(CELL_OF.decimal(value)).toBe(cell)
   })
 
-  it('encode NUL the same way in strings and in JSON', () => {
+  it('escape NUL characters the same way in text columns and in JSON columns', () => {
     const [text, cell] = ['\0␀␛\\u0000\\\0\ud800', '␀␛␀␛␛\\u0000\\␀\ufffd']
     expect(CELL_OF.text(text)).toBe(cell)
     expect(JSON.parse(String(CELL_OF.json({ [text]: [text] })))).toEqual({ [cell]: [cell] })
@@ -59,7 +59,7 @@ describe('exported cells', () => {
 })
 
 describe('the export schema', () => {
-  it('reads only events that the contracts declare', () => {
+  it('refers only to events that the built-in contracts declare', () => {
     const known = BUILT_IN_CONTRACTS.flatMap(({ events }) => Object.keys(events))
     expect(EVENTS.filter((name) => !known.includes(name))).toEqual([])
   })

@@ -218,7 +218,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect(await entriesOf(archive, 'm-0')).toMatchObject(Array.from({ length: 1_101 }, (_, i) => kept(0, i + 1)))
     }))
 
-  it("lists a period's closed and open records page by page", () =>
+  it("lists a period's records page by page, whether or not a closing covers them yet", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       await anchor(fleet(1, 3, 5_100), 1)
       await close(archive)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps only the hashes of the expired records that follow a held period', () =>
+  it("keeps the first record after a hold's period, and only the hashes of the later expired records", () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)
@@ -331,7 +331,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
 describe.each(['batch', 'single'])('a 0.2.0 gateway folder in %s mode', (mode) => {
   const copies = fixtureCopies()
 
-  it('is migrated and closed correctly even if the process is killed at any write', async () => {
+  it('is migrated to the current format and yields a valid closing, even if the migration is interrupted at any write', async () => {
     const original = copies('33160e8')(`gateway/${mode}/data`)
     const markerOf = (folder: string) => JSON.parse(readFileSync(join(folder, 'gateway.json'), 'utf8'))
     const { network, id } = markerOf(original)

@@ -17,7 +17,7 @@ async function vote(dailyBytesMax: number): Promise<void> {
 }
 
 it.each(MODES)(
-  'in %s mode, a gateway keeps records while its budget is exhausted, reports this, and anchors them later',
+  "in %s mode, a gateway stores records while its organization's daily byte budget is exhausted, warns about this, and anchors them later",
   async (mode) => {
     await avoidMidnight()
     const meter = await world.enrol()

@@ -14,7 +14,7 @@ async function etalon(...args: readonly string[]): Promise<Record<string, unknow
 }
 
 describe('etalon gateway export', () => {
-  it("adds batched records to the ledger's tables, so that the example queries include them", async () => {
+  it('adds records from fleet batches to the tables exported from the ledger, so that the example SQL queries include them', async () => {
     const [meter, revoked] = [await world.enrol(), await world.enrol()]
     const gateway = await world.start({ data })
     await gateway.deliver(`${hourly(meter, 1, 6)}\n${hourly(revoked, 1, 2)}`)

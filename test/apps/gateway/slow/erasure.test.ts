@@ -137,7 +137,7 @@ describe('an erasure', () => {
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 
-  it('never covers future times, and selects records without a signed time by their arrival time', async () => {
+  it('never extends into the future, and selects records that have no signed timestamp by their arrival time', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const untimed = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, PG: 'F1', RD: [] })
@@ -176,7 +176,7 @@ describe('a record with an implausible timestamp', () => {
 })
 
 describe('a hold', () => {
-  it('also protects the last reading before its period and the first one after, even after a closing', async () => {
+  it('also protects the last reading before its period and the first one after it from erasure, both before and after a closing', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 9))

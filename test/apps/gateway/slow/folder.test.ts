@@ -37,7 +37,7 @@ describe('files waiting in the input folder', () => {
       2,
       (counter: number) => [`day-${counter}`, 1] as const,
     ],
-  ])('are anchored one by one in counter order, %s', async (_, backlogMax, fileOf) => {
+  ])('are anchored individually and in counter order, %s', async (_, backlogMax, fileOf) => {
     const meter = await world.enrol()
     const path = folderWith(upTo(11).map((it) => [fileOf(it)[0], reading(meter, it), fileOf(it)[1]]))
     const settled = Date.now() + 40
@@ -48,7 +48,7 @@ describe('files waiting in the input folder', () => {
     expect(await gateway.aside()).toEqual([])
   })
 
-  it('are counted in the health report and the metrics while the gateway is full', async () => {
+  it("are counted in the health report and the metrics while the gateway's backlog is full", async () => {
     const meter = await world.enrol()
     const path = folderWith(upTo(3).map((it) => [`${it}`, reading(meter, it)]))
     mkdirSync(join(path, 'monday'))
@@ -109,7 +109,7 @@ describe('the input folder watcher', () => {
     })
   })
 
-  it('reads all records from a file that exceeds the size of one delivery', async () => {
+  it('reads all records from a file that is larger than the size limit for one delivery', async () => {
     const meter = await world.enrol()
     const repeated = `${reading(meter, 1)}${' '.repeat(8_000)}\n`.repeat(600)
     expect(repeated.length).toBeGreaterThan(DELIVERY_BYTES_MAX)
@@ -147,7 +147,7 @@ describe('a large file of records', () => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 
-  it('in truncated XML yields its records and keys and then an error, even beyond the XML element limit', async () => {
+  it('in truncated XML yields all complete records with their public keys and then an error, even if it exceeds the XML element limit', async () => {
     const all = records(7_000)
     const text = `${values(all).replace('</values>', '')}${' '.repeat(DELIVERY_BYTES_MAX)}<value>`
     const path = Buffer.from(join(folderWith([['day', text]]), 'day'))

@@ -98,7 +98,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect([(await world.verify(proof)).valid, await anchored()]).toEqual([true, 1])
   })
 
-  it('deletes old records, and quarantines them if they arrive again', async () => {
+  it('deletes records that are older than --keep, and quarantines them if they arrive again', async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     const data = world.newFolder()
@@ -176,7 +176,7 @@ describe("a record's instrument", () => {
     expect(await gateway.deliver(reading(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
   })
 
-  it('is found by serial number, key, subject or id, with ambiguous matches resolved by the signature', async () => {
+  it('is found by serial number, public key, JWS subject or id, and the signature decides between instruments with the same serial number', async () => {
     const alfen = newMeter({ key: testKey('secp192r1', 1) })
     const [one, twin, plain] = [newMeter({ serial: 'same' }), newMeter({ serial: 'same' }), newMeter()]
     await Promise.all([alfen, one, twin, plain].map((meter) => world.enrol(meter)))
@@ -239,7 +239,7 @@ describe("a record's instrument", () => {
     ])
   })
 
-  it('is found among several pages of instruments, whether they were registered before or after the gateway started', async () => {
+  it('is found in a paginated instrument list, whether it was registered before or after the gateway started', async () => {
     const following = await world.start()
     await following.deliver('the directory is current')
     const { key } = newMeter()

@@ -126,7 +126,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     expect((await first.currentCounts()).instruments).toBe(40)
   })
 
-  it('detects a commit lost in a restore, even if another gateway has reached the same version', async () => {
+  it('detects a commit that a database restore has lost, even if another gateway has since brought the version counter back to the same value', async () => {
     const { name, url } = await newDatabase()
     const [first, second] = [await open(url), await open(url)]
     await put(first, [KEYS.holds], '"kept"')
@@ -137,7 +137,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
     expect([await lostMs(second), await lostMs(first)]).toEqual([undefined, expect.any(Number)])
   })
 
-  it('does not mistake an archive with missing counts for an empty one', async () => {
+  it("fails if the archive's stored row counts are missing, instead of treating the archive as empty", async () => {
     const { name, url } = await newDatabase()
     const store = await open(url)
     await postgres.query('DELETE FROM etalon_gateway_current', name)
@@ -177,7 +177,7 @@ describe.skipIf(!hasPostgres)("a gateway's database transaction", () => {
 })
 
 describe.skipIf(!hasPostgres)('a copy of an archive', () => {
-  it('contains the latest counts, and no deleted rows', async () => {
+  it('contains the latest row counts, and no deleted rows', async () => {
     const { url } = await newDatabase()
     const store = await open(url)
     await put(store, REWRITTEN, '{}')
@@ -193,7 +193,7 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     expect((await copied(url, keys)).texts.filter((it) => it === '{}')).toHaveLength(keys.length)
   })
 
-  it('takes its snapshot only after locking the closings', async () => {
+  it('takes its database snapshot only after it has locked the table of closed records', async () => {
     const { name, url } = await newDatabase()
     await open(url)
     const client = await connected(url)
@@ -204,7 +204,7 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     expect(await copy).toBe('later')
   })
 
-  it('prevents the closings in its snapshot from being dropped', async () => {
+  it("prevents a closing's records from being dropped while the copy is in progress", async () => {
     const { url } = await newDatabase()
     const store = await open(url)
     await store.update((change) => change.put(KEYS.run(1, 'meter', 0), new Uint8Array(1)))
@@ -236,7 +236,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     }
   }
 
-  it('are migrated with all their rows, even while a dump runs', async () => {
+  it('are migrated with all their rows, even while a database dump holds read locks on them', async () => {
     const { url, client, owner, content, keys } = await restored()
     await client.query('BEGIN; LOCK etalon_gateway, etalon_gateway_counters, etalon_gateway_notes IN ACCESS SHARE MODE')
     const store = await open(url, owner)
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('stay unmigrated if moving another archive into their database is refused', async () => {
+  it('are not migrated by a rejected attempt to move another archive into their database', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('already has an archive')

@@ -110,7 +110,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
 })
 
 describe('after a recovery, a gateway', () => {
-  it("serves no proofs until a restart if a second recovery replaces the first recovery's view", async () => {
+  it('serves no proofs until it is restarted if a second recovery discards the view that the first recovery created', async () => {
     const meter = await world.enrol()
     const options = { mode: 'single', data: world.newFolder() } as const
     const gateway = await world.start(options)
@@ -124,7 +124,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(await world.start(options), meter, 1)).toEqual(['receipt'])
   })
 
-  it('still proves a record if re-anchoring yields the same batch root with a different page layout', async () => {
+  it('still proves a record if re-anchoring yields the same batch root but splits the records into storage pages differently', async () => {
     const meter = await world.enrol()
     const count = GROUP_SIZE + 1
     const gateway = await world.start({ batchSize: count, waitMs: 3_600_000 })

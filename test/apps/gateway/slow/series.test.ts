@@ -49,7 +49,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('reports a counter gap and an unproven end until the missing records have arrived and been closed', async () => {
+  it('reports a counter gap and an unproven end of the period until the missing records have arrived and a closing covers them', async () => {
     const meter = await world.enrol()
     const gateway = await start({ waitMs: 3_600_000 })
     await gateway.deliver(hourly(meter, 1, 3))
@@ -131,7 +131,7 @@ describe('a series from a gateway', () => {
     expect(series).toMatchObject({ complete: true, records: 4, energy: { kWh: '2' } })
   })
 
-  it("includes each register's boundary reading if the registers are sent in separate records", async () => {
+  it("includes each register's readings just before and after the period if the registers are sent in separate records", async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const records = [1, 2, 3, 4, 5].flatMap((hour) => [
@@ -144,7 +144,7 @@ describe('a series from a gateway', () => {
     expect(series).toMatchObject({ complete: true, records: 8, registers: [{ kWh: '2' }, { kWh: '2' }] })
   })
 
-  it('includes exactly one earlier reading for a tenant who moves in between two readings', async () => {
+  it('includes exactly one reading from before the period for a tenant who moves in between two readings', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     for (const first of [1, 11, 21]) {
@@ -237,7 +237,7 @@ describe('a series from a gateway', () => {
 })
 
 describe("a gateway's archive", () => {
-  it('closes automatically, and reports this in its health and metrics', async () => {
+  it('gets a closing automatically at the configured interval, which the health report and the metrics show', async () => {
     const gateway = await start({ closeEveryMs: 200 })
     const closed = () => gateway.log.filter(({ message }) => message === 'closed the archive')
     await eventually(() => closed().length >= 2, 'two closings')
@@ -314,7 +314,7 @@ describe("a gateway's archive", () => {
   // sharing.test.ts restores a database.
   if (!world.inFolders) return
 
-  it('accepts no closings once it is behind the ledger, until the operator opens a new archive', async () => {
+  it('accepts no closings after it is restored from a backup that is behind the ledger, until the operator opens a new archive', async () => {
     const meter = await world.enrol()
     const backup = world.newFolder()
     for (const first of [1, 4]) {

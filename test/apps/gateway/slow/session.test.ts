@@ -76,7 +76,7 @@ describe('the MQTT broker session', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('keeps unknown subscriptions left by 0.2.0, with a warning, until the operator removes them', async () => {
+  it('keeps subscriptions that release 0.2.0 left behind, and warns about their messages until the operator removes those subscriptions', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
     broker.sessions.set(id, new Set(['site/+/records']))
     const gateway = await start(broker, { data })
@@ -96,7 +96,7 @@ describe('the MQTT broker session', () => {
 })
 
 describe('a PUBACK', () => {
-  it('is not sent on a later connection, where its id may refer to a different message', async () => {
+  it('is not sent after a reconnect, when its packet id may refer to a different message', async () => {
     const broker = await Broker.start()
     const gateway = await start(broker)
     await gateway.healthy()
@@ -156,13 +156,16 @@ describe('an UNSUBSCRIBE', () => {
     ['meters/#', SHARED],
     [SHARED, 'meters/#'],
     ['$share/other/meters/#', SHARED],
-  ])('for %s keeps the subscription to %s, even if the broker ignores the share prefix', async (old, wanted) => {
-    const [broker, data] = [await Broker.start(), world.newFolder()]
-    broker.ignoresPrefix = true
-    await visit(broker, { data, topics: [old] })
-    await take(broker, { data, topics: [wanted] })
-    expect(broker.filters).toEqual([wanted])
-  })
+  ])(
+    'for the old filter %s leaves the new subscription to %s in place, even if the broker ignores the $share prefix',
+    async (old, wanted) => {
+      const [broker, data] = [await Broker.start(), world.newFolder()]
+      broker.ignoresPrefix = true
+      await visit(broker, { data, topics: [old] })
+      await take(broker, { data, topics: [wanted] })
+      expect(broker.filters).toEqual([wanted])
+    },
+  )
 
   it('is not sent for subscriptions that the gateway inherited from an existing session', async () => {
     const broker = await Broker.start()
@@ -175,7 +178,7 @@ describe('an UNSUBSCRIBE', () => {
   })
 
   it.each(['reason code', 'disconnect'] as const)(
-    'that fails with a %s causes a warning and a retry after a restart, without blocking the next one',
+    'that fails with a %s causes a warning, is retried after a restart, and does not block the UNSUBSCRIBE for the next topic',
     async (refusal) => {
       const [broker, data] = [await Broker.start(), world.newFolder()]
       await visit(broker, { data, topics: ['refused/#', 'old/#'] })

@@ -103,7 +103,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     },
   )
 
-  it('re-evaluate a record if its instrument is enrolled during the first evaluation', async () => {
+  it('check a record again if its instrument is enrolled during the first check', async () => {
     const meter = newMeter()
     const gateway = await world.start(newPlace())
     await gateway.healthy()
@@ -187,7 +187,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect((await running.health()).warnings).toEqual({})
   })
 
-  it('terminate an unresponsive writer that holds the lock', async () => {
+  it('terminate the database session of an unresponsive writer that holds the write lock', async () => {
     const place = newPlace()
     const gateway = await world.start(place)
     await gateway.healthy()
@@ -261,7 +261,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
   })
 
-  it('do not reread the summaries of an instrument on hold for every deleted closing', async () => {
+  it('do not reread the per-closing summaries of an instrument on hold each time that --keep deletes a closing', async () => {
     const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     for (let counter = 1; counter <= 6; counter++) {
@@ -409,7 +409,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     await expect(term.needAll([KEYS.page(0)])).rejects.toMatchObject({ code: 'gateway/busy' })
   })
 
-  it('keep the order of deliveries that had to wait for the database', async () => {
+  it('store deliveries in arrival order, even if the first write fails because the database is down', async () => {
     const store = await open(newPlace().schema)
     const inbox = new Inbox(store, { freeBytes: async () => 2 ** 40 }, 10)
     const write = store.engine.write.bind(store.engine)

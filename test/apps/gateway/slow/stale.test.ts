@@ -4,7 +4,7 @@ import { World } from '../support.js'
 
 const world = new World()
 
-it('a gateway is unhealthy while its replica is cut off', async () => {
+it('a gateway is unhealthy while its replica reports being cut off from the voters', async () => {
   let stale: string | undefined
   const fetchMarked = async (url: string, init: RequestInit) => {
     const response = await fetch(url, init)

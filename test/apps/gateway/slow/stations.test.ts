@@ -104,7 +104,7 @@ describe("a charging station's series", () => {
     expect((await ask(today, { billed: '5 kWh', session: true })).bill?.verdict).toBe('differs')
   })
 
-  it("reads local times in the user's zone, and leaves a bill undecided if only another zone would match", async () => {
+  it("interprets local times in the user's time zone, and leaves a bill undecided if it would match only in another time zone", async () => {
     const key = testKey('secp192r1', 5_104)
     const records = [
       edl40Sml(key, { pagination: 1, value: 1_000 }),
@@ -153,7 +153,7 @@ describe("a charging station's series", () => {
     expect(cut).toMatchObject({ energy: { kWh: '0.3' }, bill: { verdict: 'undecided' } })
   })
 
-  it("finds a driver's card id within a longer string, and matches no other card", async () => {
+  it('can be filtered by a card id that is only part of the signed user id, without matching another card that starts with the same digits', async () => {
     const meter = newMeter()
     const session = (counter: number, ID: string) =>
       ocmfSession(
@@ -256,7 +256,7 @@ describe('a billing run', () => {
     return { gateway, meter, old }
   }
 
-  it('writes each series, and lists each mismatched bill with the cause', async () => {
+  it('writes the series file for a checked bill, and lists every bill that does not match with the reason', async () => {
     const { gateway, meter, old } = await fleet()
     const id = meter.instrument
     const { exit, out, rows, ...printed } = await run(
@@ -311,7 +311,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
   })
 
-  it('resumes after a gateway failure without checking a bill twice, and refuses to resume with a different table', async () => {
+  it('resumes after a gateway failure without checking a bill twice, and refuses to resume with a different table of bills', async () => {
     const { gateway, meter } = await fleet()
     const table = `meter,from,to,billed\n${`${meter.instrument},2025-01-01,2025-01-01,24\n`.repeat(3)}`
     const failed = await run({ url: 'http://127.0.0.1:1' }, table)

@@ -72,7 +72,7 @@ describe.each(MODES)('--keep in %s mode', (mode) => {
 })
 
 describe('a clock that jumps', () => {
-  it("does not shorten a record's wait for missing earlier records", async () => {
+  it('does not shorten the time for which a record waits for missing earlier records', async () => {
     const meter = await world.enrol()
     const setClock = wrongClock()
     const gateway = await world.start({ mode: 'single', waitMs: DAY_MS })
@@ -84,7 +84,7 @@ describe('a clock that jumps', () => {
     }
   })
 
-  it('does not make a key count as expired', async () => {
+  it('does not make the gateway treat a valid key as expired', async () => {
     const { instrument, key } = await world.enrol(undefined, { validUntilMs: Date.now() + DAY_MS })
     wrongClock()(YEARS_MS)
     const gateway = await world.start()

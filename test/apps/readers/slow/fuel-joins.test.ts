@@ -48,11 +48,14 @@ describe('an unbilled refuel', () => {
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('invalidates only the interval that contains it, if the statement has %s', async (_, card) => {
-    const paths = [file(billed(rows), card), file(rows, { ...COUNTERS, Date: shifted(-8) })]
-    expect(await gaps(paths)).toEqual(trueGaps(rows))
-    expect(await leads(paths)).toEqual([])
-  })
+  ])(
+    'invalidates only the interval between the billed refuels before and after it, if the statement has %s',
+    async (_, card) => {
+      const paths = [file(billed(rows), card), file(rows, { ...COUNTERS, Date: shifted(-8) })]
+      expect(await gaps(paths)).toEqual(trueGaps(rows))
+      expect(await leads(paths)).toEqual([])
+    },
+  )
 
   it('still causes a false lead when a 0.5.0 report is reproduced, as it did in that release', async () => {
     expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
@@ -63,13 +66,16 @@ describe('an unbilled refuel', () => {
     expect(await leads([file(billed(short), CARD), file(short, COUNTERS)])).toEqual([SHORT])
   })
 
-  it.each([3, 4, 7, 20])('implicates no station, even if the telematics misses one in %i refuels', async (n) => {
-    const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
-    const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
-    expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
-  })
+  it.each([3, 4, 7, 20])(
+    'makes no station appear to under-deliver, even if the telematics data misses one in %i refuels',
+    async (n) => {
+      const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
+      const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
+      expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
+    },
+  )
 
-  it('invalidates both adjacent intervals if it has the same date as a billed refuel', async () => {
+  it('invalidates the intervals before and after a billed refuel on the same date, if the statement has no times of day', async () => {
     const extra = { ...ROWS[5], timeMs: ROWS[5].timeMs + 60_000 }
     const found = await gaps([file(ROWS, DATES_ONLY), file([...ROWS, extra], COUNTERS)])
     expect(found.flatMap((it, i) => (it ? i : []))).toEqual([5, 6])
@@ -86,7 +92,7 @@ describe('two statement files', () => {
       { ...SENSOR, Date: shifted(7), Volume: (it) => Math.round((90 - it.before) * 1.057) },
     ],
   ])(
-    'are rejected if they give different volumes for the same refuels, unless one is declared as telematics (with %s)',
+    'are rejected if they give different volumes for the same refuels, unless one is declared as telematics data (with %s)',
     async (_, card, sensor) => {
       const bill = file(ROWS, card)
       await expect(readStatement([bill, file(ROWS, { ...LEVELS, ...sensor })])).rejects.toThrow(
@@ -120,7 +126,7 @@ describe('a statement without times of day', () => {
     },
   )
 
-  it('is rejected if two time zones fit equally well', async () => {
+  it('is rejected if it matches the telematics data equally well in two time zones', async () => {
     const rows = trips({ everyDays: 1, days: 40, hours: [7, 9] })
     const inner = rows.filter((_, i) => i % 40 > 2 && i % 40 < 37)
     await expect(
@@ -274,7 +280,7 @@ describe('periodic tank level samples', () => {
     expect(new Set(await rises([file(rows, CARD), log]))).toEqual(new Set(['NaN']))
   })
 
-  it('can be declared as telematics, even though their "Units" column is not a volume', async () => {
+  it('can be passed explicitly as telematics data, and their "Units" column is not mistaken for a volume', async () => {
     expect(await rises([file(rows, CARD)], { telematics: [file(diagnostics(metres), GEOTAB)] })).toEqual(
       trueRises(rows),
     )
@@ -285,14 +291,14 @@ describe('periodic tank level samples', () => {
     expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))
   })
 
-  it('do not suggest a depot refuel if a billed refuel falls in a gap between samples', async () => {
+  it('are not taken as evidence of an unbilled refuel if a billed refuel falls in a gap between two samples', async () => {
     const late = samples.map((it, i) => (i >= 25 && i < 30 ? { ...it, timeMs: it.timeMs + 20 * 3_600_000 } : it))
     const paths = [file(rows, CARD), file(late, WIDE)]
     expect(await rises(paths)).toEqual(trueRises(rows).with(2, 'NaN'))
     expect(await gaps(paths)).not.toContain(true)
   })
 
-  it('cause a warning if they are five minutes apart, but not one minute', async () => {
+  it('cause a warning if they are five minutes apart, but not if they are one minute apart', async () => {
     const notes = async (stepMs) =>
       (await readStatement([file(rows, CARD), file(samplesOf(rows, stepMs), WIDE)])).files[1].notes
     expect([await notes(60_000), await notes(300_000)]).toEqual([[], [expect.stringContaining('only every 5 minutes')]])

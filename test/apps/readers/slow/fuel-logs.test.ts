@@ -204,7 +204,7 @@ describe('fuel consumption around a refuel', () => {
     ['chosen rows', plain(falling), { rows: '1-35,36-70' }],
     ['rows with the newest first', plain(falling.toReversed()), { rows: '36-70,1-35' }],
     ['JSON', JSON.stringify({ before: falling.slice(0, 35), after: falling.slice(35) }), { percent: true }],
-  ])('is reported as vehicle movement, and does not lower the measured volume: %s', (_, text, options) => {
+  ])('is reported as vehicle movement, and does not lower the measured volume (input: %s)', (_, text, options) => {
     expect([committed(text, options), readLevels('log', text, options).isMoving]).toEqual([25_000_000, true])
   })
 
@@ -215,7 +215,7 @@ describe('fuel consumption around a refuel', () => {
     ['6 days lie between', apart('Date', ['46036.5', '46042.5']), {}],
     ['3 hours lie between', apart('Time,Trip distance (km)', ['08:00,0', '11:00,0']), {}],
     ['from one sample to the next', plain([24, 23, 22, 21, 20, 70, 69, 68, 67, 66]), {}],
-  ])('causes the error "%s" if the amount cannot be determined', (cause, text, options) => {
+  ])('causes the error "%s" if the amount consumed cannot be determined', (cause, text, options) => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
@@ -251,7 +251,7 @@ describe('refuel detection', () => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
   })
 
-  it('treats a temporary dip in the level as dropped lines, and rejects a row range that selects the dip', () => {
+  it('drops the lines of a temporary dip in the fuel level, and rejects a row range that contains only the dip', () => {
     const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
     expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
@@ -283,7 +283,7 @@ describe('refuel detection', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])(
-    'drops a refuel if the column %s changes there, but only if that could mean another vehicle',
+    'discards a refuel at which the value in the column %s changes, but only if the change could indicate another vehicle',
     (title, before, after, count) => {
       const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
       const { refuels, dropped } = readTankLog(text, {}, TANK)
@@ -295,7 +295,7 @@ describe('refuel detection', () => {
   )
 
   it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])(
-    'notices a long pause even if the month is written as %s',
+    'detects a six-hour gap between samples even if the month in their timestamps is written as %s',
     (month) => {
       const text = logOf(
         'Device Time,Fuel (%)',

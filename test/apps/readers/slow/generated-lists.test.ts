@@ -112,7 +112,7 @@ async function rowsIn(content: Buffer | string, options: MeterListOptions): Prom
   return rows
 }
 
-it('a generated list is parsed into the expected meters, and a damaged row is reported with the right reason', {
+it('a generated meter list is parsed into the expected meters, and a damaged row is reported with the right reason', {
   timeout: 900_000,
 }, async () => {
   for (let seed = 0; seed < FILES; seed += 1) {
@@ -143,7 +143,7 @@ it('a damaged row whose operator is named `total` is not mistaken for a totals r
   expect(rows).toEqual([{ line: 2, problem: expect.stringContaining('#REF!') }])
 })
 
-it('an id that looks mangled by a spreadsheet is accepted if its column is marked verbatim or is intact', async () => {
+it('a serial number that looks mangled by a spreadsheet is accepted if its column is marked verbatim, or if other rows show that the column was not rounded', async () => {
   const read = async (serials: readonly string[], verbatim: readonly string[]) => {
     const text = ['id;key;serial', ...serials.map((it) => `m;${KEYS[0]?.forms[0]};${it}`)].join('\n')
     return (await rowsIn(text, { type: 't', verbatim })).map(({ meter }) => meter?.serial)

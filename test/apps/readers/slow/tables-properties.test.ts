@@ -58,7 +58,7 @@ describe('the table parsers', () => {
     fc.assert(property, SEEDED)
   })
 
-  it('include the correct instant among the candidates for a local time', () => {
+  it('include the correct UTC time among the possible interpretations of a local time', () => {
     const names = fc.constantFrom('Europe/Berlin', 'America/Sao_Paulo', 'America/St_Johns', 'Australia/Lord_Howe')
     const property = fc.property(minutes, names, (ms, timeZone) => {
       const local = Date.parse(`${new Date(ms).toLocaleString('sv-SE', { timeZone }).replace(' ', 'T')}Z`)

@@ -131,7 +131,7 @@ describe('merged cells', () => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 
-  it('may hold a date or a meter for several intervals, but not an energy value', async () => {
+  it('may give several intervals the same date or meter id, but are rejected if they contain an energy value', async () => {
     const rows = hours((i, time) => `${i === 0 ? '4711;2026-02-17' : ';'};${time};${i === 5 ? '' : 0.5}`)
     const header = 'Meter;Date;Start;Consumption kWh'
     await expect(totalOf(sheet('A2:A25 B2:B25 D6:D7', header, ...rows))).rejects.toThrow('line 7: a value is merged')
@@ -175,7 +175,7 @@ describe('a ZIP archive', () => {
     expect(await tableTextOf(bytes, { part })).toBe('1')
   })
 
-  it('may exceed the size limit for tables if the table inside it does not', async () => {
+  it('may exceed the size limit for tables, as long as the table inside it is within the limit', async () => {
     writeFileSync(at('large.zip'), zip({ a: '1', 'scan.jpg': new Uint8Array(TABLE_BYTES_MAX) }, 0))
     expect(await readTableText(at('large.zip'))).toBe('1')
   })

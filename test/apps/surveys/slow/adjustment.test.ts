@@ -100,12 +100,15 @@ describe('a station with atypical customers', () => {
         sensor: (litres) => Math.max(12, litres),
       },
     ],
-  ])('is flagged as a lead by calculation 3 only if it under-delivers: %s', async (_, world) => {
-    expect((await oddStation(world, world.isPool ? 2 : 1)).verdict).toBe('lead')
-    const honest = await oddStation(world)
-    expect([honest.verdict, Math.abs(honest.deviationPpm) < 25_000]).toEqual(['inconclusive', true])
-    expect((await oddStation({ ...world, shortage: 0.15 })).verdict).toBe('lead')
-  })
+  ])(
+    'is flagged as a lead by calculation version 3 only if it under-delivers, whereas an earlier version flags it falsely: %s',
+    async (_, world) => {
+      expect((await oddStation(world, world.isPool ? 2 : 1)).verdict).toBe('lead')
+      const honest = await oddStation(world)
+      expect([honest.verdict, Math.abs(honest.deviationPpm) < 25_000]).toEqual(['inconclusive', true])
+      expect((await oddStation({ ...world, shortage: 0.15 })).verdict).toBe('lead')
+    },
+  )
 
   it('gets a large uncertainty if no other station has similar refuels', async () => {
     const fixed = (odd: number): World => ({ tank: ({ isOdd }) => [isOdd ? odd : 40, 100], sensor: blindAtTop })
@@ -121,14 +124,14 @@ describe('a station with atypical customers', () => {
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('gets no large false shortage from the statistical adjustment if other stations have partial fills', async () => {
+  it('does not get a large false shortage from the statistical adjustment if customers at other stations only partly fill their tanks', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]
     expect(now.deviationPpm).toBeGreaterThan(before.deviationPpm - 50_000)
   })
 
-  it('gets almost the same deviation if one pool member fabricates data', async () => {
+  it('gets almost the same estimated deviation even if one pool member fabricates tank levels', async () => {
     const sensor: World['sensor'] = (litres, visit) =>
       visit.vehicle === 0 && litres < 90 ? 92 - 8 * Math.sqrt(100 - litres) : blindAtTop(litres)
     const world = { ...TOP_UPS, isPool: true }
@@ -138,7 +141,7 @@ describe('a station with atypical customers', () => {
 })
 
 describe('the calculation version', () => {
-  it('determines how the published figures are computed, including those for recent months', async () => {
+  it('determines whether a station that sells only top-ups shows a false shortage in the published figures, both overall and for recent months', async () => {
     const { refuels } = await readStatement([statement(TOP_UPS)])
     const matches = refuels.flatMap(({ place }) => (place?.id === 's0' ? [[placeKey(place), 'town/s0'] as const] : []))
     const isShort = (calculation: number) => {

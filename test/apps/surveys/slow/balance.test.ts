@@ -72,13 +72,13 @@ describe('version 4 of the survey calculation', () => {
     expect(confirmed.deviationPpm / 1e6).toBeCloseTo(Math.log(0.88), 1)
   })
 
-  it('does not report a fuel balance as a confirmation if the balance shows no shortage', async () => {
+  it('does not claim that a fuel balance confirms a lead if the balance shows no shortage', async () => {
     const honest = oddStation(await fleet(HABITS.cardLimit, ['counter']))
     expect(honest.balance?.verdict).toBe('unconfirmed')
     expect(balanceTexts([{ ...honest, verdict: 'lead' }])).toEqual([expect.stringContaining('does not confirm it')])
   })
 
-  it('finds no evidence either way if fill levels vary and vehicles visit the station at a fixed interval', async () => {
+  it('finds no evidence for or against a shortage if vehicles alternate between full tanks at the station and partial fills elsewhere', async () => {
     const alternating: Habit = (random) => (day) =>
       day % 2 === 0 ? { station: 0 } : { station: 1 + random.below(5), fillTo: 0.9 }
     const result = oddStation(await fleet(alternating, ['counter']))
@@ -93,7 +93,7 @@ describe('a fuel balance', () => {
       .flatMap((history) => loopsOf(history, 'counter'))
       .filter(({ end }) => end.place?.id === station)
 
-  it('spans partial fills, but not a gap, an unknown volume or a different product', async () => {
+  it('can span a partial fill, but not a gap in the data, a refuel of unknown volume or a different fuel type', async () => {
     const [first] = await fleet(HABITS.slope, ['counter'])
     const visit = (counter: number): Refuel => ({ ...(first as Refuel), counter, litres: 41, isRound: false })
     const loopsWith = (middle: Partial<Refuel>) =>
@@ -103,7 +103,7 @@ describe('a fuel balance', () => {
     expect(breaks.flatMap(loopsWith)).toEqual([])
   })
 
-  it('has a large uncertainty for a station at which the fill level varies', async () => {
+  it('has a large uncertainty for a station at which tanks are not always filled to the same level', async () => {
     const refuels = await fleet(HABITS.cardLimit, ['counter'])
     expect(balanceOf(loopsAt(refuels), 'counter')?.variance).toBeLessThan(0.015 ** 2)
     expect(balanceOf(loopsAt(refuels, '1002'), 'counter')?.variance).toBeGreaterThan(0.045 ** 2)

@@ -138,7 +138,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['an export of the logbook', released, fixture('files/log-export')],
     ['a series', own, series],
     ['a series with a proof', own, series, instrumentAt(2_000)],
-  ])('is proven only if every header in %s has a time stamp', async (_, genesis, text, proof = undefined) => {
+  ])('is proven only if every block header in %s has a time stamp', async (_, genesis, text, proof = undefined) => {
     const texts = [text, proof ?? '']
     const stamps = await folderOf(genesis).stamp(authority, texts)
     const out = newPath()
@@ -174,7 +174,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     }
   })
 
-  it('tells a genuine receipt from a forgery that was signed later with a quorum of stolen keys', async () => {
+  it('distinguishes a genuine receipt from a forgery that was signed later with a quorum of stolen keys', async () => {
     const genuine = receiptOf('aa'.repeat(32), [0, 1, 2])
     // The stamper got the same block from another replica.
     const stamps = await folderOf(robbed).stamp(authority, [receiptOf('aa'.repeat(32), [0, 1, 3])])
@@ -195,7 +195,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     })
   })
 
-  it('is not proven for a header that was stamped early and signed later', async () => {
+  it('is not proven by a time stamp that a block header received before a quorum had signed it', async () => {
     const [invented, signed] = [receiptOf('bb'.repeat(32), [3]), receiptOf('bb'.repeat(32), [1, 2, 3])]
     const timestamps = (await folderOf(robbed).stamp(authority, [invented])).filesFor(signed)
     const options = { genesis: robbed, tsaTrust, timestamps, distrustAfterMs: dayMs(50) }
@@ -314,7 +314,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it("is not proven while the authority's certificate is on hold, unless retirement ends the hold", async () => {
+    it("is not proven while the authority's certificate is on hold, but is proven again once the certificate is revoked for cessation of operation", async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -340,7 +340,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
-  it('is checked by the command with no more header verifications than the library needs', async () => {
+  it('is checked by etalon verify with the same number of block header verifications as by the library', async () => {
     const check = vi.spyOn(LightClient.prototype, 'headerProblem')
     onTestFinished(() => check.mockRestore())
     await verifyEvidence(state, stamped)
@@ -389,7 +389,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['CRLF', (it: unknown) => Buffer.from(`${it}`.replaceAll('\n', '\r\n'))],
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
-  ])('can be proven if trust anchors, but not time-stamp files, are re-saved with %s', async (_, save) => {
+  ])('is still proven if the trust anchors are re-saved with %s, but not if a time-stamp file is', async (_, save) => {
     expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
     const [name = ''] = Object.keys(stamped.timestamps)
     const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }

@@ -63,7 +63,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(await stamp({ '/ca.cer': wrap(ca.raw), '/root.cer': wrap(root.raw) })).toMatchObject(whole())
   })
 
-  it('uses higher-level issuers that come in the same downloaded file', async () => {
+  it('is completed from one downloaded file that contains both the intermediate CA and the root', async () => {
     expect(await stamp({ '/ca.cer': bundle(root.raw, ca.raw), '/root.cer': 404 })).toMatchObject(whole())
   })
 
@@ -99,7 +99,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate
     expect(expiresMs).toBe(Date.parse(new X509Certificate(readFileSync(lasting.rootPath)).validTo))
   })
 
-  it('cannot be used as a source of trust anchors, unlike a .p7c file', async () => {
+  it('is not accepted as a file of trust anchors, whereas a .p7c file is', async () => {
     expect(readCertificates('a.p7c', bundle(root.raw, ca.raw)).map(({ raw }) => raw)).toEqual([root.raw, ca.raw])
     const { token } = await stamp({})
     expect(() => readCertificates('a.p7m', token)).toThrow('a.p7m contains no X.509 certificate')

@@ -111,7 +111,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     await Promise.all([a.close(), b.close()])
   })
 
-  it('covers all history with one request, then stamps daily if there are new blocks', async () => {
+  it('stamps all existing blocks with one request, and then stamps daily if there are new blocks', async () => {
     await pass(0, 0)
     await pass(0, 2_050)
     await pass(0.5, 2_051)
@@ -190,7 +190,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(folder.rounds.last()).toBe(0)
   })
 
-  it('resumes after being stopped at any write of a stamp, renewal or rehash', async () => {
+  it('resumes after an interruption at any file write while it stamps, renews or rehashes', async () => {
     const tsa = await ownAuthority()
     /** Restarts a step until it succeeds. The first run may write no file, and each later one a single file. */
     const stopsOf = async (step: () => Promise<void>): Promise<number> => {
@@ -265,7 +265,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([failures(), metric('height')]).toEqual([{}, 4])
   })
 
-  it('skips pruned blocks only if all replicas respond, and keeps warning about the gap', async () => {
+  it('skips pruned blocks only if all replicas respond, and keeps warning about the skipped blocks', async () => {
     Object.assign(network, { oldest: 4, doubt: new EtalonError('client/unreachable', 'silent') })
     await pass(0, 5)
     expect([failures(), metric('height')]).toEqual([{ network: 'client/unreachable' }, 0])
@@ -278,7 +278,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper)).toMatchObject({ healthy: true, warnings: [expect.stringContaining('5 blocks')] })
   })
 
-  it('renews all rounds with one request, once the authority has a newer certificate', async () => {
+  it('renews all earlier time stamps with one request, once the authority has a newer certificate', async () => {
     const tsa = await ownAuthority()
     await pass(0, 1)
     await pass(184, 2)
@@ -376,7 +376,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(metric('revocation_data_missing')).toMatchObject({ renewal: 0 })
   })
 
-  it("renews a retired authority's stamps without an alert, and accepts no new stamps from it", async () => {
+  it("renews a retired authority's stamps without reporting them as untrusted, and accepts no new stamps from that authority", async () => {
     const tsa = await ownAuthority()
     start([tsa, b])
     await pass(0, 1)
@@ -390,7 +390,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(log.filter((it) => it.includes('not trusted'))).toEqual([])
   })
 
-  it('restamps the blocks of a damaged round, and detects when the round is restored', async () => {
+  it('stamps blocks again if the file with their time stamp is damaged, and detects when that file is restored', async () => {
     await pass(0, 1)
     await pass(1, 2)
     const restore = damage('rounds', 1)
@@ -402,7 +402,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures(), log.filter((it) => it === 'failed')]).toEqual([[[0, 2]], {}, ['failed']])
   })
 
-  it('continues past damaged and missing segments, and stamps a segment once it is restored', async () => {
+  it('keeps stamping if stored block segments are damaged or missing, and stamps a damaged segment once its file is restored', async () => {
     await pass(0, 1)
     await pass(1, 2)
     await pass(2, 3)
@@ -422,7 +422,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), metric('stamped_height')]).toEqual([[[0, 4]], { [a.url]: 4, [b.url]: 4 }])
   })
 
-  it('produces no evidence record from a segment that has changed since it was stamped', async () => {
+  it('produces no evidence record from a stored block segment that has changed since it was stamped', async () => {
     await pass(0, 2)
     const segment = folder.segments.read(1)
     folder.segments.write(1, { ...segment, blocks: segment.blocks.slice(0, 1) })

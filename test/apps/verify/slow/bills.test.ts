@@ -116,7 +116,7 @@ describe('several series for one bill', () => {
     expect(sumReport(mixed, ENGLISH).note).toContain('consumption and others feed-in')
   })
 
-  it('are not shown as a success if they belong to different cards', async () => {
+  it('are not reported as a successful check if their charging sessions belong to different cards', async () => {
     const ofCard = (id: string, card: string) =>
       whole(
         [-2, 3, 26].reduce(
