@@ -66,7 +66,7 @@ it('the build runs again after a failure, even if the cause of the failure was r
   expect(builds()).toBe(true)
 })
 
-it("the build stamp ignores a dangling symlink, such as an editor's lock file", () => {
+it("a dangling symlink, such as an editor's lock file, does not trigger a rebuild", () => {
   symlinkSync('nowhere', at('src/.#a.ts'))
   expect(builds()).toBe(false)
 })

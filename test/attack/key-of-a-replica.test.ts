@@ -19,7 +19,7 @@ afterEach(() => close())
 
 const args = announcementArguments(1, 31)
 
-describe("a replica's key", () => {
+describe("a replica's next consensus key", () => {
   it.each([
     ['a client vouched for by its replica', { client: 'meter-reader' }],
     ['an admin with a signed transaction', {}],
@@ -48,7 +48,7 @@ describe("a replica's key", () => {
     expect(ledger.get(governanceKeys.nextKey(0))).toBeUndefined()
   })
 
-  it('cannot be announced by a configured client named "replica": the config is refused', async () => {
+  it('cannot be announced by a client named "replica", because a config with that client name is refused', async () => {
     const node = await RealNode.create()
     close = () => node.close()
     const clients = [{ name: 'replica', tokenHash: '00'.repeat(32) }]

@@ -92,7 +92,7 @@ describe('a recovery', () => {
     expect(problem(foreign)).toMatch(/signature of org0 is wrong/)
   })
 
-  it('needs a quorum of organizations, each counted once', async () => {
+  it('needs signatures from a quorum of distinct organizations', async () => {
     expect(problem(await make([0, 1]))).toMatch(/2 organizations signed, 3 are needed/)
     const [one, two] = good.recovery.signatures as [RecoverySignature, RecoverySignature]
     expect(problem(withSignatures([one, two, two]))).toMatch(/each organization once/)
@@ -146,7 +146,7 @@ describe('a recovery', () => {
     expect(problem(await resigned((link) => ({ ...link, sealed: ending, certificate: ended })))).toMatch(/ends view 0/)
   })
 
-  it('needs new, distinct keys for the new view, and cannot add outside members', async () => {
+  it('needs new, distinct keys for the new view, and cannot add an organization that was not in the old view', async () => {
     const keys = keysOf([0, 1, 2, 3])
     const old = network.genesis.replicas[1]?.consensusKey ?? ''
     expect(problem(await make([0, 1, 2], new Map([...keys, [1, old]])))).toMatch(/key of replica 1 is not new/)

@@ -79,7 +79,7 @@ it('a replica returns the first receipt for a transaction that is resent after t
   expect(place(await network.submit(2, transaction))).toBe(first)
 })
 
-it('a replica does not execute a transaction again if it is resent with a different signature', async () => {
+it('a replica does not execute a transaction again if it is resent with a corrupted signature', async () => {
   const transaction = await encode('copy')
   const first = place(await network.submit(0, transaction))
   const copy = { ...transaction, bytes: transaction.bytes.with(-1, (transaction.bytes.at(-1) ?? 0) ^ 1) }
@@ -92,7 +92,7 @@ it('a replica does not execute a transaction again if it is resent with a differ
   expect(occurrences(1, transaction.id)).toBe(1)
 })
 
-it('replicas skip an already executed transaction that a member puts into another batch', async () => {
+it('replicas skip an already executed transaction that a Byzantine member puts into another batch', async () => {
   const transaction = await encode('batched again')
   const first = place(await network.submit(0, transaction))
   await isWritten(1, transaction.id)

@@ -48,7 +48,7 @@ const files = FOLDERS.flatMap((folder) =>
     .filter((file) => file.endsWith('.ts') && !file.startsWith('base/crypto/') && !EXCEPTIONS.includes(file)),
 )
 
-describe('pure folders', () => {
+describe('source folders that must be deterministic', () => {
   it('use no clock, randomness, timers, I/O or platform API, apart from base/crypto and the listed exceptions', () => {
     expect(files.length).toBeGreaterThan(50)
     const found = files.flatMap((file) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { slabAllocator } from '../../src/base/slab.js'
 
-it('the slab allocator returns zeroed, non-overlapping arrays, and uses slabs only for small ones', () => {
+it('the slab allocator returns zeroed, non-overlapping arrays, and takes only small arrays from a shared slab', () => {
   const allocate = slabAllocator(256)
   const arrays = Array.from({ length: 300 }, (_, length) => {
     const bytes = allocate(length)

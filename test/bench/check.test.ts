@@ -27,6 +27,9 @@ it.each([
   [[1, 1.02], false],
   [[1.02, 1, 1], true],
   [[1, Number.NaN], false],
-])('given the ratios %j out of three planned pairs, isMedianWithin returns %s', (ratios, expected) => {
-  expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
-})
+])(
+  'isMedianWithin, given the ratios %j from up to three benchmark comparisons and a limit of 1.015, returns %s',
+  (ratios, expected) => {
+    expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
+  },
+)

@@ -16,7 +16,7 @@ function figuresOf(figures = {}, load = {}) {
   )
 }
 
-describe('the shaped-link benchmark', () => {
+describe('the benchmark with bandwidth-limited links', () => {
   it('measures traffic against the ideal of sending each transaction once to each peer', () => {
     expect(figuresOf()).toMatchObject({ limitTps: 500, limitPercent: 50, sentPerNeeded: 1.2, busy: 7 })
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
@@ -36,12 +36,12 @@ describe('the shaped-link benchmark', () => {
     expect(failuresOf(figuresOf(figures, load))).toEqual([failure])
   })
 
-  it('rejects a mix of versions that it cannot run', async () => {
+  it('rejects a request to run replicas on another version if that version is not given or a replica id is out of range', async () => {
     await expect(benchLinks({ ...SETTINGS, otherReplicas: [1] }, vi.fn())).rejects.toThrow('needs --other')
     await expect(benchLinks({ ...SETTINGS, other: 'HEAD', otherReplicas: [4] }, vi.fn())).rejects.toThrow('0 to 3')
   })
 
-  it('reports that it was skipped if it cannot create namespaces', async () => {
+  it('reports that it was skipped if it cannot create network namespaces', async () => {
     vi.stubEnv('PATH', import.meta.dirname)
     onTestFinished(() => void vi.unstubAllEnvs())
     const say = vi.fn()

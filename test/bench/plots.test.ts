@@ -12,7 +12,7 @@ const seriesOf = (replicas: number, replica: number, marks: readonly object[]) =
     figures: [{ replica }],
   }) as unknown as Series
 
-it("a report's plots carry the same warning marks as its table rows, with a legend", () => {
+it("a plot in the benchmark report labels a point with its run's warning letter, and explains the letter in a note", () => {
   const plots = Object.fromEntries(plotsOf([seriesOf(16, 6, [cold]), seriesOf(4, 1, [])]))
   expect(plots['replicas.svg']).toMatchObject({
     lines: [

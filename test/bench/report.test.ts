@@ -28,7 +28,7 @@ it('the benchmark report takes the median of both an even and an odd number of r
   expect(spreadOf([4, 1, 2, 3])).toEqual({ median: 2.5, min: 1, max: 4 })
 })
 
-it("the benchmark report compares runs within each pair, so that changes in the machine's speed cancel out", () => {
+it("the benchmark report computes the ratio within each before/after pair of runs, so that changes in the machine's speed cancel out", () => {
   const run = (replica: number) => ({ ...figuresOf(RESULT), replica })
   // The machine became ten times slower after the first pair.
   expect(change([run(1), run(10)], [run(2), run(20)], 'replica')).toEqual({ median: 2, min: 2, max: 2 })
@@ -46,7 +46,7 @@ it('the benchmark report compares two versions in a table that includes their ra
   expect(table).toContain('| CPU per transaction and replica, v | 2.00 | 1.00 | 0.50 |')
 })
 
-it("the benchmark report shows each warning mark only once per row, however many of the row's runs have it", () => {
+it("the benchmark report shows a warning only once per table row, even if several of the row's runs have it", () => {
   const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
   const marked = { ...RESULT, marks: [{ letter: 'c', text: 'the cost was still falling' }] }
   const results = [RESULT, marked, marked]

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { Tally } from '../../bench/totals.js'
 
-it('the benchmark tally keeps the totals of a replica that was killed', async () => {
+it("the benchmark's totals still include the last counters of a replica that was killed", async () => {
   let blocks = 10
   const metrics = () => `etalon_blocks_total ${blocks}\netalon_bytes_total{kind="sent"} ${100 * blocks}\n`
   vi.stubGlobal('fetch', async () => new Response(metrics()))

@@ -62,7 +62,7 @@ describe('the interface compatibility check', () => {
     },
   )
 
-  it('accepts additions', () => {
+  it('does not report additions to the interface as breaking changes', () => {
     expect(findings.filter((finding) => finding.includes('planted'))).toEqual([])
   })
 })

@@ -32,14 +32,14 @@ describe('etalon backup', () => {
     await node.stop()
   })
 
-  it('leaves no folder if it fails', async () => {
+  it('leaves no output folder behind if it fails', async () => {
     renameSync(node.path('keys.json.used'), at('aside'))
     expect(lastJson(await backup('failed'))).toMatchObject({ error: { code: 'keys/unreadable' } })
     expect(existsSync(at('failed'))).toBe(false)
     renameSync(at('aside'), node.path('keys.json.used'))
   })
 
-  it('copies the keys, the key-use marker and the ledger, but not the write-ahead log', async () => {
+  it('copies the key file, keys.json.used and the ledger, but not the write-ahead log', async () => {
     const done = await backup('copy')
     expect([done.exit, lastJson(done)]).toMatchObject([0, { replica: 0, height: 1 }])
     expect(readdirSync(at('copy')).sort()).toEqual(['keys.json', 'keys.json.used', 'ledger', 'manifest.json'])
@@ -115,7 +115,7 @@ describe('etalon restore', () => {
     )
   })
 
-  it('keeps an existing key file and key-use marker, and refuses a config from another network', async () => {
+  it('keeps an existing key file and keys.json.used, and refuses a config from another network', async () => {
     rmSync(node.path('data'), { recursive: true })
     writeFileSync(node.path('keys.json.used'), '7\n', { mode: 0o600 })
     expect(lastJson(await restore('copy'))).toMatchObject({ keys: 'kept' })

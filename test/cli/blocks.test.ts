@@ -86,7 +86,7 @@ describe('etalon export', () => {
     expect(readFileSync(at('blocks.jsonl'), 'utf8')).toContain('{"format":"etalon-view-1"')
   })
 
-  it('writes files that fail verification if an event is changed, or if a block or a receipt is removed', async () => {
+  it("writes files that fail verification if an event is changed, a block is removed, or a block's transactions are removed", async () => {
     const all = readFileSync(at('blocks.jsonl'), 'utf8').trimEnd().split('\n')
     const [first = '', second = ''] = all
     const { transactions, proof, ...block } = JSON.parse(second)

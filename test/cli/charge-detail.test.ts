@@ -69,19 +69,22 @@ describe('a charge detail record', () => {
   it.each([
     ['plain', (text) => text],
     ['in base64', (text) => Buffer.from(text).toString('base64')],
-  ])('that is not valid JSON gets its own verdict, even next to another broken record (%s)', async (_, encoded) => {
-    const broken = (page: number) => {
-      const values = [record(page, 'B', 10 + page, 200_000), record(page + 1, 'E', 11 + page, 201_000)]
-      return JSON.stringify(JSON.parse(cdr('"NaN"', values)), null, 1).replace('"NaN"', 'NaN')
-    }
-    const good = Buffer.from(cdr('11.75')).toString('base64')
-    const { chargeDetails } = await verdictOf([good, encoded(broken(3)), encoded(broken(5))].join('\n\n'))
-    expect(chargeDetails?.map(({ id, verdict }) => [id, verdict])).toEqual([
-      ['C-1', 'matches'],
-      [null, 'undecided'],
-      [null, 'undecided'],
-    ])
-  })
+  ])(
+    'that is not valid JSON gets its own "undecided" verdict, even next to another malformed record (%s)',
+    async (_, encoded) => {
+      const broken = (page: number) => {
+        const values = [record(page, 'B', 10 + page, 200_000), record(page + 1, 'E', 11 + page, 201_000)]
+        return JSON.stringify(JSON.parse(cdr('"NaN"', values)), null, 1).replace('"NaN"', 'NaN')
+      }
+      const good = Buffer.from(cdr('11.75')).toString('base64')
+      const { chargeDetails } = await verdictOf([good, encoded(broken(3)), encoded(broken(5))].join('\n\n'))
+      expect(chargeDetails?.map(({ id, verdict }) => [id, verdict])).toEqual([
+        ['C-1', 'matches'],
+        [null, 'undecided'],
+        [null, 'undecided'],
+      ])
+    },
+  )
 
   it.each([
     ['5, 6.75', 'matches'],
@@ -115,9 +118,12 @@ describe('a charge detail record', () => {
     ['11.80', 1],
     ['11.6', 1],
     ['-11.75', 1],
-  ])('is compared at the number of decimal places that it states: %s', async (energy, exit) => {
-    expect((await verify(cdr(energy))).exit).toBe(exit)
-  })
+  ])(
+    'has its total_energy compared with the signed energy at the precision that it states: %s',
+    async (energy, exit) => {
+      expect((await verify(cdr(energy))).exit).toBe(exit)
+    },
+  )
 
   it('is undecided if its amount matches only after rounding, which is a failure only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
@@ -126,7 +132,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr('11.75'), '--strict')).exit).toBe(0)
   })
 
-  it('counts only once if a log repeats it, and must match the signed card and outlet', async () => {
+  it('is counted only once if a log repeats it, and must match the card and the outlet in the signed records', async () => {
     const signed = [BEGIN, END].map((it) => withMembers(it, '"ID":"04A1","CI":"DE*ABC*E1*2"'))
     const at = (evse: string) => cdr('11.75', signed, { cdr_token: { uid: '04a1' }, cdr_location: { evse_id: evse } })
     const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
@@ -151,14 +157,17 @@ describe('a charge detail record', () => {
   it.each([
     { charging_periods: [{ dimensions: [{ type: 'RESERVATION_TIME', volume: 0.5 }] }] },
     { total_parking_time: 0.5 },
-  ])('with the idle time %j may state a longer duration than the meter signed, but not a shorter one', async (idle) => {
-    const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
-    expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
-    expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
-    expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
-  })
+  ])(
+    'that declares idle time (%j) may state a longer duration than the meter signed, but not a shorter one',
+    async (idle) => {
+      const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
+      expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
+      expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
+      expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
+    },
+  )
 
-  it('with a relative meter clock is undecided for another date, and fails for an overstated duration', async () => {
+  it('from a meter whose clock is only relative is undecided if it states another date, and fails if it overstates the duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -206,7 +215,7 @@ describe('a charge detail record', () => {
     ['6.7', undefined, 'differs', /^null$/],
     ['7', 'XYZ', 'undecided', /adds more than 1 %/],
   ])(
-    'that bills %s kWh for a signed 6.512 kWh (party_id: %s) gets the verdict "%s" after a more precise bill',
+    'that bills %s kWh for a signed 6.512 kWh (party_id: %s) gets the verdict "%s" if an earlier record in the list has two decimal places',
     async (energy, party_id, verdict, why) => {
       const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
       const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`))
@@ -224,7 +233,7 @@ describe('a charge detail record', () => {
     ['11.75', { party_id: 'XYZ' }, 1],
     ['11.75', { credit: false }, 1],
   ])(
-    'for %s kWh is cancelled only by a matching credit for the full cost (credit fields: %j)',
+    'for %s kWh is cancelled only by a credit record that refers to it and refunds its full cost (changes to the credit: %j)',
     async (energy, change, exit) => {
       const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
       const list = [
@@ -244,7 +253,7 @@ describe('a charge detail record', () => {
     }
   })
 
-  it('is compared even if intermediate records are missing, and the output states what remains unproven', async () => {
+  it('is compared with its signed start and end even if the records between them are missing, and the output states what remains unproven', async () => {
     const { exit, stdout } = await verify(cdr('31.75', [BEGIN, record(5, 'E', 11, 111_750)]))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/DIFFERS.*not proven +that the signed values are/s)])
   })
@@ -278,7 +287,7 @@ describe('a charge detail record', () => {
 describe('--billed with signed records', () => {
   const second = [record(9, 'B', 14, 300_000), record(10, 'E', 15, 308_000)]
 
-  it('adds up whole transactions, in any order, and counts copies once', async () => {
+  it('adds up complete charging sessions in any order, and counts duplicate records once', async () => {
     const file = [END, ...second, BEGIN, END].join('\n')
     const [right, wrong] = [await verify(file, '--billed', '19750 Wh'), await verify(file, '--billed', '31.5 kWh')]
     expect([right.exit, right.title]).toEqual([0, 'the bill matches the signed energy of 19.75 kWh'])
@@ -289,7 +298,7 @@ describe('--billed with signed records', () => {
     expect([refuted.exit, refuted.stdout]).toEqual([1, expect.stringContaining('11.75 kWh more than signed')])
   })
 
-  it('fails if the start and the end belong to different transactions', async () => {
+  it('fails as undecided if the start and end records belong to different charging sessions', async () => {
     const { exit, title } = await verify([BEGIN, second[1]].join('\n'), '--billed', '208 kWh')
     expect([exit, title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
   })

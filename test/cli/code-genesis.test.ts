@@ -98,15 +98,18 @@ it('org vote refuses to approve code whose genesis function fails, but can still
 it.each([
   ['50', /^$/],
   ['0.5', /^warning: fees cannot start on a sample network: its genesis failed: .*not an integer/],
-])('code build writes the file, and warns only if genesis fails (genesis stores %s)', async (share, stderr) => {
-  const source = `import { defineContract } from 'etalon/contracts'
+])(
+  "code build writes its output file, and warns only if the contract's genesis function fails (the function stores %s)",
+  async (share, stderr) => {
+    const source = `import { defineContract } from 'etalon/contracts'
 export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', value: ${share} }], methods: {} })`
-  writeFileSync(at('fees.js'), source)
-  const out = at(`built-${share}.js`)
-  const outcome = await inProcess('code', 'build', at('fees.js'), '--out', out)
-  expect(outcome).toMatchObject({ exit: 0, stderr: expect.stringMatching(stderr) })
-  expect(existsSync(out)).toBe(true)
-})
+    writeFileSync(at('fees.js'), source)
+    const out = at(`built-${share}.js`)
+    const outcome = await inProcess('code', 'build', at('fees.js'), '--out', out)
+    expect(outcome).toMatchObject({ exit: 0, stderr: expect.stringMatching(stderr) })
+    expect(existsSync(out)).toBe(true)
+  },
+)
 
 it('a genesis function runs only if no earlier version of the contract has ever been active', () => {
   const decision = (code: string | null, from: number): Deployment => ({ code, from }) as Deployment

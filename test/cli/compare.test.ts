@@ -29,7 +29,7 @@ const settled = async (...replicas: Promise<{ url: string }>[]) => await compare
 const gone = Promise.resolve({ url: 'http://127.0.0.1:9' })
 
 describe('the comparison of replicas', () => {
-  it('uses the greatest height that all replicas have reached', async () => {
+  it('compares blocks at the greatest height that all replicas have reached', async () => {
     const blocks = { 4: 'a', 5: 'b' }
     expect(await settled(replica(5, blocks), replica(4, { 4: 'a' }), replica(5, blocks))).toEqual({
       finalizedHeight: 4,
@@ -37,7 +37,7 @@ describe('the comparison of replicas', () => {
     })
   })
 
-  it('counts the replicas that have a different block', async () => {
+  it('counts a replica as divergent if it has a different block', async () => {
     const others = [replica(3, { 3: 'a' }), replica(3, { 3: 'a' })]
     expect(await settled(...others, replica(3, { 3: 'b' }))).toMatchObject({ divergent: 1 })
   })

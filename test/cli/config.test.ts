@@ -19,7 +19,7 @@ beforeAll(async () => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-it('the config command shows every setting with its value and origin, but no secrets', async () => {
+it('etalon config show prints every option with its value and origin, but no token hashes', async () => {
   vi.stubEnv('ETALON_PASSPHRASE_FILE', at('passphrase'))
   const shown = await inProcess('config', 'show', '--config', path, '--json')
   expect(shown.exit).toBe(0)
@@ -40,13 +40,13 @@ it('the config command shows every setting with its value and origin, but no sec
   expect(shown.stdout).not.toContain('tokenHash')
 })
 
-it('the config command shows where each setting comes from if --origin is given', async () => {
+it('etalon config show adds a column with the origin of each option if --origin is given', async () => {
   const text = async (...more: string[]) => (await inProcess('config', 'show', '--config', path, ...more)).stdout
   expect(await text()).toMatch(/^logLevel +warn$/m)
   expect(await text('--origin')).toMatch(/^logLevel +file +warn$/m)
 })
 
-it('the config command finds the config of an `etalon up` network, and otherwise says which option to pass', async () => {
+it('etalon config show finds the config of an `etalon up` network, and otherwise suggests a --config path', async () => {
   const before = process.cwd()
   try {
     process.chdir(at())

@@ -29,7 +29,7 @@ beforeAll(async () => {
 const read = (text: string | Uint8Array) => readCertificateFile(Buffer.from(text))
 const stateOf = (text: string): string => read(text).signature.state
 
-describe('a signature', () => {
+describe('the signature on a calibration certificate', () => {
   it.each([
     ['ECDSA on P-256 with SHA-384', P256, { hash: 'sha384' }],
     ['ECDSA on P-384 with SHA-384', { ...P256, namedCurve: 'P-384' }, { hash: 'sha384' }],
@@ -69,7 +69,7 @@ describe('a signature', () => {
     }
   })
 
-  it('gets no verdict if its XPath filter would also exclude a second Signature element', () => {
+  it('is reported as unsupported if its XPath filter would also exclude a second Signature element', () => {
     const filtered = signedDcc(laboratory, { filter: '/descendant::ds:Signature' })
     const hidden = '<Signature xmlns="http://www.w3.org/2000/09/xmldsig#">9</Signature>'
     expect(stateOf(filtered.replace('20.05', `20.05${hidden}`))).toBe('unsupported')
@@ -108,7 +108,7 @@ describe('trust in the signer', () => {
     expect(trustOf(reported(signedDcc(impostor, { certificates }), NOW_MS))).toMatchObject({ state: 'not-trusted' })
   })
 
-  it('needs certificates that were valid when the signature was made', async () => {
+  it("requires a signer's certificate that had not expired at the time when the signature is proven to have existed", async () => {
     const short = await newSigner('Short', { issuer: authority, days: 10 })
     expect(trustOf(reported(signedDcc(short), FROM_MS + 9 * DAY_MS))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(short), FROM_MS + 11 * DAY_MS))).toMatchObject({ state: 'not-trusted' })
@@ -126,7 +126,7 @@ describe('trust in the signer', () => {
     expect(trustOf(reported(signed, NOW_MS, [foreign]))).toMatchObject({ state: 'trusted', revocation: 'not-checked' })
   })
 
-  it('cannot be based on files that contain no certificates or revocation lists', () => {
+  it('cannot be based on a trust anchor file or a revocation list file that is empty or malformed', () => {
     for (const readFile of [readCertificates, readRevocationLists]) {
       for (const text of [
         '',
@@ -177,7 +177,7 @@ describe('a signed container (.p7m)', () => {
   })
 })
 
-describe('a certificate of real-world size', () => {
+describe('a calibration certificate of real-world size', () => {
   it('is read even with hundreds of instruments and a long identifier', () => {
     const { certificate } = read(unsignedDcc('I'.repeat(200), 300))
     expect([certificate.identifier.length, certificate.items.length]).toEqual([200, 300])

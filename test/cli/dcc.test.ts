@@ -29,26 +29,29 @@ const problem = (xml: string | Buffer): string => codeOf(() => readCertificate(B
 
 /** PTB, DCC schema: administrativeData with coreData, items and calibrationLaboratory. */
 describe('readCertificate', () => {
-  it.each(['2.4.0', '3.0.0', '3.1.2', '3.2.1', '3.3.0'])('reads version %s', (schemaVersion) => {
-    expect(readCertificate(file(`dcc-${schemaVersion}`))).toEqual({
-      identifier: `CLN-2026-${schemaVersion.replaceAll('.', '')}`,
-      hash: expect.stringMatching(/^[0-9a-f]{64}$/),
-      schemaVersion,
-      laboratory: 'Calibration Laboratory of the North',
-      items: [
-        {
-          name: 'Thermometer',
-          identifications: [
-            { issuer: 'manufacturer', value: 'SN-4711' },
-            { issuer: 'calibrationLaboratory', value: 'L-17' },
-          ],
-        },
-      ],
-      performed: { begin: '2026-03-04', end: '2026-03-05' },
-      replaces: undefined,
-      foreignUnits: [],
-    } satisfies Certificate)
-  })
+  it.each(['2.4.0', '3.0.0', '3.1.2', '3.2.1', '3.3.0'])(
+    'reads a calibration certificate with schema version %s',
+    (schemaVersion) => {
+      expect(readCertificate(file(`dcc-${schemaVersion}`))).toEqual({
+        identifier: `CLN-2026-${schemaVersion.replaceAll('.', '')}`,
+        hash: expect.stringMatching(/^[0-9a-f]{64}$/),
+        schemaVersion,
+        laboratory: 'Calibration Laboratory of the North',
+        items: [
+          {
+            name: 'Thermometer',
+            identifications: [
+              { issuer: 'manufacturer', value: 'SN-4711' },
+              { issuer: 'calibrationLaboratory', value: 'L-17' },
+            ],
+          },
+        ],
+        performed: { begin: '2026-03-04', end: '2026-03-05' },
+        replaces: undefined,
+        foreignUnits: [],
+      } satisfies Certificate)
+    },
+  )
 
   it('reads the reference to the certificate being replaced', () => {
     expect(readCertificate(file('dcc-3.3.0-substitute')).replaces).toBe('CLN-2026-330')
@@ -59,7 +62,7 @@ describe('readCertificate', () => {
     expect(readCertificate(changed('dcc-3.3.0', '10.05', '10.06')).hash).not.toBe(hash)
   })
 
-  it('lists units outside the D-SI', () => {
+  it('lists the units that are not in the Digital SI (D-SI) notation', () => {
     const kwh = changed('dcc-3.3.0', '\\degreecelsius', 'kWh')
     expect(readCertificate(kwh).foreignUnits).toEqual(['kWh'])
   })
@@ -138,7 +141,7 @@ describe('the certificate XML parser', () => {
     expect(problem('<'.repeat(XML_BYTES_MAX))).toBe('dcc/not-xml')
   })
 
-  it('accepts text that looks like a document type declaration', () => {
+  it('accepts DOCTYPE and ENTITY text inside a CDATA section or a comment', () => {
     const text = '<a b=">"><![CDATA[<!DOCTYPE x>]]><!-- <!ENTITY y> --></a>'
     expect(codeOf(() => parseXml(Buffer.from(text)))).toBe('')
   })
@@ -214,7 +217,7 @@ describe('checkSignature', () => {
       changed('signed-rsa', /(<ds:Signature [\s\S]*<\/ds:Signature>)/, '$1$1'),
       'more than one signature',
     ],
-  ])('gives no verdict on %s', (_, bytes, why) => {
+  ])('reports %s as unsupported, rather than as valid or invalid', (_, bytes, why) => {
     expect(checkSignature(bytes)).toEqual({ state: 'unsupported', why: expect.stringContaining(why) })
   })
 })

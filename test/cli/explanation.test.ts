@@ -59,7 +59,7 @@ describe('the status explanation', () => {
     expect([isWell, ...sentences.slice(1)]).toEqual([false, silence(away), leads])
   })
 
-  it('does not repeat itself if too many replicas are offline to finalize blocks', () => {
+  it('omits the generic advice and the unresponsive addresses if it already lists the offline replicas that prevent a quorum', () => {
     const view = { replicas: [0, 1, 2, 3].map((id) => ({ id, organization: `${id}` })) } as unknown as View
     const own = { id: 0, silentUntil: 0 }
     const { advice = '' } = networkView(view, own, { statuses: new Map() }, 0)
@@ -69,7 +69,7 @@ describe('the status explanation', () => {
     expect(sentences.slice(1)).toEqual([silence(away), silence(also), leads])
   })
 
-  it('does not repeat itself if too many disks are lost, but still says what to do', () => {
+  it("prints only the remedy from a replica's advice, without repeating the cause, if too many disks are lost", () => {
     const advice = '2 of 3 needed replicas may vote; abstaining: notified (lost). Begin a new view.'
     const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost', advice })])
     expect(sentences.at(-1)).toBe('Begin a new view.')
@@ -81,7 +81,7 @@ describe('the status explanation', () => {
   })
 })
 
-it('the status explanation draws no conclusions from a replica that has just started or is not voting', () => {
+it("the status explanation does not judge the network's health from a replica that has just started or is only following", () => {
   const early = { voting: 1, silentMembers: [lost, away], quorum: 'forming' } as const
   const uncertain = (why: string) =>
     `Replica 0 of nmi ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
@@ -97,7 +97,7 @@ describe('a replica that is only following the network', () => {
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
-  it('is explained with the cause that it reports itself, rather than with a guess', () => {
+  it('is described with the cause from its own status, rather than with a guess', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
       'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
@@ -110,7 +110,7 @@ describe('a replica that is only following the network', () => {
     ])
   })
 
-  it('is explained with two possible causes if its own status is unavailable', () => {
+  it('is described with two possible causes if its own status is unavailable', () => {
     expect(explain([stateOf(0, seen)]).sentences).toContain(
       'Replica 3 of utility is not voting: it is catching up, or its key file has no key for this view; its own status shows which.',
     )

@@ -18,7 +18,7 @@ function verify(name: string, file: string | Buffer, publicKey: string | Buffer 
   return inProcess('meter', 'verify', at(name), '--public-key', at(`${name}.key`))
 }
 
-describe('files from other programs', () => {
+describe('record and key files saved by other programs', () => {
   it.each<[string, string | Buffer, string | Buffer]>([
     ['utf-16', Buffer.from(record, 'utf16le'), Buffer.from(`\uFEFF${spki}\r\n`, 'utf16le')],
     ['windows-1252', Buffer.from(record, 'latin1'), Buffer.from(`Schlüssel: ${spki}`, 'latin1')],

@@ -78,11 +78,16 @@ describe('etalon meter verify', () => {
     expect([exit, stderr]).toEqual([2, expect.stringContaining(`cannot read ${name}: the file does not exist`)])
   })
 
-  it.each([[[]], [KEY]])('reports an argument that is not a file (%#)', async (options) => {
-    expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain('no file with this name exists')
-  })
+  it.each([[[]], [KEY]])(
+    'says that no such file exists if the argument is neither a record nor an existing file (%#)',
+    async (options) => {
+      expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain(
+        'no file with this name exists',
+      )
+    },
+  )
 
-  it("does not treat a file's contents as a file name", async () => {
+  it('does not follow an @path reference inside a file', async () => {
     writeFileSync(at('pointer'), `@${at('absent')}`)
     expect((await inProcess('meter', 'verify', at('pointer'), ...KEY)).stdout).toMatch(/^signature malformed/)
   })

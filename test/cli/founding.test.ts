@@ -66,7 +66,7 @@ const all = (verdict: string) => [verdict, verdict, verdict]
 const WRONG = all('genesis/wrong-admin-key')
 
 describe('the admin key in a genesis', () => {
-  it("is confirmed as the founder's own, even after a key rotation and without the administrator's files", async () => {
+  it("is confirmed as the founder's own, even after admin.key.json was replaced or the admin's files were deleted", async () => {
     await found('right')
     const shown = await inProcess('genesis', at('right', 'genesis.json'), '--json')
     expect(lastJson(shown).adminKey).toMatchObject({ organization: 'right', verdict: 'same' })
@@ -127,7 +127,7 @@ describe("a founder's listen addresses", () => {
     ['/dns/a.example/tcp/1', '/ip4/0.0.0.0/tcp/1 /ip6/::/tcp/1'],
     ['/dns4/localhost/tcp/1', '/ip4/127.0.0.1/tcp/1'],
     ['/ip4/127.0.0.1/tcp/1 /dns4/a.example/tcp/1 /ip6/::1/tcp/1', '/ip4/0.0.0.0/tcp/1 /ip6/::1/tcp/1'],
-  ])('are derived from %s', (addresses, listen) => {
+  ])('are derived from the public addresses %s', (addresses, listen) => {
     expect(listenAddresses(addresses.split(' ')).join(' ')).toBe(listen)
   })
 

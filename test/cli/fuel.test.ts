@@ -34,13 +34,13 @@ describe('etalon fuel', () => {
     ['no before and after lists', '{}'],
     ['a string among the numbers', '{"before":[1,2],"after":[3,"4"]}'],
     ['fractions', '{"before":[0.5],"after":[1]}'],
-  ])('rejects levels with %s, and writes no opening file', async (_, levels) => {
+  ])('refuses to commit to tank levels with %s, and writes no file for revealing them', async (_, levels) => {
     const refused = await commit(levels)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/bad-arguments')])
     expect(existsSync(at('opening.json'))).toBe(false)
   })
 
-  it('reads levels as percentages, and from two row ranges in a table', () => {
+  it('reads tank levels as percentages, either from JSON lists or from two row ranges of a CSV table', () => {
     const lists = secret('percent.json', '{"before":[10.196078],"after":[80.392157,80]}')
     expect(readLevels(lists, readFileSync(lists, 'utf8'), { percent: true })).toMatchObject({
       before: [101_961],
@@ -75,19 +75,19 @@ describe('etalon fuel', () => {
     expect(levelsOf('distance in km', frozen)).toThrow('showed 80.0 over 87 km (rows 4 to 6)')
   })
 
-  it('does not overwrite an existing opening file', async () => {
+  it('refuses to commit if that would overwrite an existing --opening file', async () => {
     const opening = secret('kept.json', '{}')
     const refused = await commit('{"before":[1],"after":[2]}', opening)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/exists')])
   })
 
-  it('refuses to reveal a file that is not the opening of a commitment', async () => {
+  it('refuses to reveal tank levels from a file that was not written by fuel commit', async () => {
     const key = await vehicleKey()
     const refused = await inProcess('fuel', 'reveal', key, '--key', key, ...NETWORK)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('is not the opening of a commitment')])
   })
 
-  it('rejects an invalid volume and an invalid pulser key', async () => {
+  it('refuses to declare a refuel with a non-integer volume or an invalid --pulser-key file', async () => {
     const key = await vehicleKey()
     const declare = (volume: string, ...more: string[]) =>
       inProcess('fuel', 'declare', 'pump', '0'.repeat(64), volume, '--key', key, ...more, ...NETWORK)
@@ -96,7 +96,7 @@ describe('etalon fuel', () => {
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('keys/invalid')])
   })
 
-  it('limits the length of a ranking', async () => {
+  it('rejects --limit 101 for a ranking as too high', async () => {
     const { exit, stderr } = await inProcess('fuel', 'ranking', 'sp', '--limit', '101', ...NETWORK)
     expect([exit, stderr]).toEqual([2, expect.stringContaining('invalid --limit "101"')])
   })

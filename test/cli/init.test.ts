@@ -84,7 +84,7 @@ describe('etalon init organization', () => {
     expect(readdirSync(at('owner')).sort()).toEqual(['admin.key.json', 'public.json'])
   })
 
-  it('changes nothing if a file exists', async () => {
+  it('changes nothing if the output files already exist', async () => {
     const contents = () => readdirSync(at('owner')).map((name) => [name, readFileSync(at('owner', name), 'utf8')])
     const before = contents()
     expect((await organization('owner')).stderr).toContain('error cli/exists')
@@ -107,7 +107,7 @@ describe('etalon init organization', () => {
 })
 
 describe('etalon init genesis', () => {
-  it('creates the same file and network id for all founders', async () => {
+  it('creates the same file and network id regardless of the order of the founder files and the time zone of --created', async () => {
     await organization('b', 1)
     await organization('c', 2)
     const files = ['ptb', 'b', 'c', 'owner'].map(publicFile)
@@ -135,7 +135,7 @@ describe('etalon init genesis', () => {
     expect(await stderrOf('ptb', 'b', 'c', 'fourth')).not.toContain('warning')
   })
 
-  it('uses the current time and the given parameters', async () => {
+  it('uses the current time as the creation time, and applies the given network parameters', async () => {
     const before = Date.now()
     const bounds = [
       '--proposal-transactions-max',

@@ -97,7 +97,7 @@ describe('LedgerAudit', () => {
     expect(problems[1]).toContain('the chain begins with block')
   })
 
-  it('reports a wrong signature and missing signatures', () => {
+  it('reports a block certificate with an invalid signature, too few signatures or altered hashes', () => {
     const certificate = blocks.flatMap(({ record }) => record.certificate ?? [])[0] ?? expect.fail()
     const audit = auditOf(genesis)
     const [signature, ...others] = certificate.signatures
@@ -141,7 +141,7 @@ describe('LedgerAudit', () => {
     expect(bodyProblem(forged([vouched.bytes], 1, 1, empty, 1))).toMatch(/^the transactions have root/)
   })
 
-  it('reports a wrong time, a repeated transaction, and receipts of another block', () => {
+  it('reports a wrong block time, a repeated transaction, and receipts that belong to another block', () => {
     const { timeMs } = first.record.sealed.header
     const late = sealHeader(sha256, { ...first.record.sealed.header, timeMs: timeMs + 1 })
     expect(bodyProblem({ ...first, record: { ...first.record, sealed: late } })).toBe(
@@ -155,7 +155,7 @@ describe('LedgerAudit', () => {
     )
   })
 
-  it('reports a receipt that execution does not reproduce', () => {
+  it('reports a forged receipt only if it re-executes the block', () => {
     const lie: Receipt = {
       transaction: decodeReceipt(first.receipts[0] as Uint8Array)?.transaction ?? '',
       status: 'refused',

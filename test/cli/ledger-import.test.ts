@@ -32,7 +32,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([files?.close(), other?.close()]))
 
-it('a ledger import fills a new ledger from a backup and a data folder, and copies nothing else from them', async () => {
+it('a ledger import fills a new ledger from a backup and a data folder, without changing the source or copying keys or the write-ahead log', async () => {
   rmSync(files.path('data'), { recursive: true })
   const before = contentsOf(files.path('copy'))
   const first = lastJson(await importFrom(files.path('older'), '--json')) as { newest: number }
@@ -51,7 +51,7 @@ it('a ledger import fills a new ledger from a backup and a data folder, and copi
   expect(lastJson(verified)).toMatchObject({ holds: true, replayed: true, blocks: newest })
 })
 
-it('a ledger import recovers the intact blocks from a ledger that is too damaged to start', async () => {
+it('a ledger import recovers the intact blocks from a damaged ledger, and reports the damaged block', async () => {
   cpSync(files.path('copy'), files.path('damaged'), { recursive: true })
   const [main, contents] = [
     rawDatabase(files.path('damaged/ledger')),

@@ -75,25 +75,28 @@ it('a CSV report cell is escaped so that spreadsheets cannot treat it as a formu
   )
 })
 
-it.each(ECDSA_CURVES)('a compressed %s key is parsed the same way as in the contract', (curve) => {
-  const { compressed } = testKey(curve, 5)
-  const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
-  const did = multikeyOf({ curve, compressed })
-  const forms = [
-    spki,
-    `-----BEGIN PUBLIC KEY-----\n${spki}\n-----END PUBLIC KEY-----`,
-    ...(did ? [`did:key:${did}`] : []),
-  ]
-  const expected = parsePublicKey(compressed, curve)
-  const convert = vi.spyOn(ECDH, 'convertKey')
-  for (const form of forms) expect(readListKey(form, undefined)).toEqual(expected)
-  expect(readListKey(compressed.toUpperCase(), curve)).toEqual(expected)
-  expect(convert).toHaveBeenCalledTimes(forms.length + 1)
-  convert.mockRestore()
-  expect(readListKey(`02${'ff'.repeat(CURVES[curve].bytes)}`, curve)).toEqual({
-    problem: `the key is not a point of ${curve}`,
-  })
-})
+it.each(ECDSA_CURVES)(
+  'a compressed %s key in a meter list is parsed to the same key as in the contract, in every supported encoding',
+  (curve) => {
+    const { compressed } = testKey(curve, 5)
+    const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
+    const did = multikeyOf({ curve, compressed })
+    const forms = [
+      spki,
+      `-----BEGIN PUBLIC KEY-----\n${spki}\n-----END PUBLIC KEY-----`,
+      ...(did ? [`did:key:${did}`] : []),
+    ]
+    const expected = parsePublicKey(compressed, curve)
+    const convert = vi.spyOn(ECDH, 'convertKey')
+    for (const form of forms) expect(readListKey(form, undefined)).toEqual(expected)
+    expect(readListKey(compressed.toUpperCase(), curve)).toEqual(expected)
+    expect(convert).toHaveBeenCalledTimes(forms.length + 1)
+    convert.mockRestore()
+    expect(readListKey(`02${'ff'.repeat(CURVES[curve].bytes)}`, curve)).toEqual({
+      problem: `the key is not a point of ${curve}`,
+    })
+  },
+)
 
 const final = (code = '') =>
   ({ kind: 'final', proven: { receipt: { code, detail: '' }, sealed: { header: { height: 7 } } } }) as Submitted
@@ -114,7 +117,7 @@ function scripted(answer: (count: number) => Submitted | Promise<Submitted>, mod
   return { received, stop, sender }
 }
 
-describe.concurrent('the sender', () => {
+describe.concurrent('the bulk transaction sender', () => {
   it.each<[string, Submitted, string]>([
     ['the same bytes to a busy replica', refused('replica/busy'), 'a1'],
     ['the same bytes to the next replica after a lost connection', { kind: 'lost' }, 'b1'],
@@ -130,7 +133,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('reports a call that is aborted after the response %j as %s', async (answer, kind) => {
+  ])('reports a call that is aborted after the response %j with the outcome "%s"', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer
@@ -184,7 +187,7 @@ describe.concurrent('the sender', () => {
   })
 })
 
-describe('the registry look-up', () => {
+describe('the instrument registry lookup for meter lists', () => {
   const chain = new StationChain('2.1.0')
   const ids = Array.from({ length: 100 }, (_, i) => `${i}`.padStart(96, 'm'))
   const answers: number[] = []
@@ -207,7 +210,7 @@ describe('the registry look-up', () => {
     expect(answers).toHaveLength(2)
   })
 
-  it('reports a row as done if its transaction executed but the response was lost', async () => {
+  it('lets a row be counted as already done, not as refused, if its transaction was executed but the response was lost', async () => {
     chain.enliven('twice', testKey('ed25519', 2))
     const { sender } = scripted(() => {
       chain.suspend('twice')

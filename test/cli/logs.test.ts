@@ -38,7 +38,7 @@ it('etalon logs reads standard input', async () => {
   expect(shown.stdout).toBe(`${READABLE}\n`)
 })
 
-it('etalon logs follows a file', async () => {
+it('etalon logs --follow prints lines that are appended to the file', async () => {
   writeFileSync(at('growing'), `${LINES[0]}\n`)
   const written: string[] = []
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
@@ -53,7 +53,7 @@ it('etalon logs follows a file', async () => {
   expect(written).toHaveLength(2)
 })
 
-it('etalon logs prints one line for each entry, whatever its text contains', async () => {
+it('etalon logs escapes line breaks and control characters, so that each entry stays on one line', async () => {
   const entry = JSON.stringify({ level: 30, time: 0, msg: 'a\n1970 error forged\u202e' })
   writeFileSync(at('log'), `${entry}\r\nforeign \u001b[2J line\r\n`)
   expect((await inProcess('logs', at('log'))).stdout.split('\n')).toEqual([

@@ -87,7 +87,7 @@ it('etalon meter warns before a user id is written to the ledger, without printi
   expect(stderr).not.toContain('1F2D3A4F')
 })
 
-it("etalon meter flags a single or batched reading taken after the meter's verification expired", async () => {
+it("a reading taken after the meter's legal verification expired gets a finding, whether it was anchored alone or in a fleet batch", async () => {
   const verify = await inFleet('utility', 2, { format: 'ocmf', message: reading(2, 100) })
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
@@ -119,7 +119,7 @@ it('etalon meter records a meter exchange, and corrects a serial number', async 
   expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
-it("a former operator's record with an unsigned counter is valid only if anchored before the transfer", async () => {
+it("a record whose signature does not cover its counter is valid from a meter's former operator only if it was anchored before the transfer", async () => {
   const record = { format: 'fabpki', message: '42', signature: keyOf(2).sign('42') } as const
   const before = await inFleet('utility', 2, { ...record, counter: 1 })
   await twice('utility', 1, 'transfer', '--list', file('m-2'), '--to', 'nmi')
@@ -131,7 +131,7 @@ it("a former operator's record with an unsigned counter is valid only if anchore
   expect(await json('maker', 'meter', 'import', list, ...IMPORT)).toMatchObject({ already: 3, refused: 0 })
 })
 
-it('etalon meter accepts a single instrument instead of a list', async () => {
+it('the etalon meter commands that take --list also accept a single instrument id', async () => {
   for (const [organization, args, result] of [
     ['nmi', ['set-verification', 'm-2', '--until', '2099-01-01T00:00:00Z'], { untilMs: Date.UTC(2099, 0) }],
     ['nmi', ['correct-serial', 'm-2', '--serial', 'S-02', '--reason', 'zero lost'], { previousSerial: 'S-2' }],

@@ -139,7 +139,7 @@ describe('etalon tx submit', () => {
     expect((await submit('logbook', 'append', ENTRY, '--up', up, ...client, '--key', key)).exit).toBe(2)
   })
 
-  it('submits nothing if the receipt cannot be saved', async () => {
+  it('submits nothing if the --out file for the receipt already exists', async () => {
     const record = (...out: readonly string[]) => submit('logbook', 'record', ENTRY, '--up', up, '--key', key, ...out)
     expect((await record()).exit).toBe(0)
     const refused = await record('--out', at('receipt.json'))
@@ -195,7 +195,7 @@ describe('etalon query', () => {
 })
 
 describe('etalon state', () => {
-  it('proves the presence and absence of a key', async () => {
+  it('proves the presence or absence of a state key', async () => {
     const present = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--json')
     expect(present.exit).toBe(0)
     expect(lastJson(present)).toMatchObject({ present: true, value: { id: 'nmi' } })
@@ -204,7 +204,7 @@ describe('etalon state', () => {
     expect(absent.stderr).toContain('proven by the signatures of a quorum')
   })
 
-  it('can read from a quorum or at a minimum height, but not both', async () => {
+  it('accepts --quorum or --min-height, but not both', async () => {
     const quorum = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--quorum', '--json')
     expect(quorum.exit).toBe(0)
     const { height, replicas } = lastJson(quorum) as { height: number; replicas: number[] }
@@ -257,12 +257,12 @@ function htmlServer(): Promise<Server> {
 }
 
 describe('etalon bench', () => {
-  it('rejects a length that the logbook would refuse', async () => {
+  it("rejects a --length above the logbook's payload limit", async () => {
     const { exit, stderr } = await inProcess('bench', '--length', '4097', '--up', up, '--key', key, '--yes')
     expect([exit, stderr]).toEqual([2, expect.stringContaining('invalid --length "4097"')])
   })
 
-  it('benchmarks a running network only when allowed to write to it', async () => {
+  it('benchmarks a running network only if --yes allows it to write to the ledger', async () => {
     const options = ['bench', '--clients', '3', '--for', '300ms', '--up', up, '--key', key, '--json'] as const
     expect(await inProcess(...options)).toMatchObject({ exit: 2 })
     const measured = await inProcess(...options, '--yes')

@@ -82,9 +82,12 @@ describe('the reader of smart meter exports', () => {
     ['capture_time', { time: `${LAST.time}4`, value: LAST.value.slice(1) }],
     ['capture_time', { time: LAST.time.slice(0, -1), value: `Z${LAST.value}` }],
     ['capture_time', { status: '', time: `0${LAST.time}` }],
-  ])('rejects characters moved between fields despite a valid signature: %s %j', async (field, moved) => {
-    await expect(check(xmlOf(DAY.with(END, { ...LAST, ...moved })))).rejects.toThrow(`cannot have the ${field}`)
-  })
+  ])(
+    'rejects a reading whose signature is still valid after characters were moved between its fields: %s %j',
+    async (field, moved) => {
+      await expect(check(xmlOf(DAY.with(END, { ...LAST, ...moved })))).rejects.toThrow(`cannot have the ${field}`)
+    },
+  )
 
   it.each([
     [
@@ -140,11 +143,14 @@ describe('a bill', () => {
     ['a repeated value', DAY.with(END, gateway.reading(24, { status: '3' }))],
     ['invalid', DAY.with(END, gateway.reading(24, { status: '4' }))],
     ['a minute late', DAY.with(END, gateway.reading(24, { time: '2026-01-14T23:01:01Z' }))],
-  ])('is checked against a range instead of an exact amount if the last reading is %s', async (_, entries) => {
-    const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
-    const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
-    expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])
-  })
+  ])(
+    'is checked against a range instead of an exact amount if the reading at the end of its period is %s',
+    async (_, entries) => {
+      const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
+      const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
+      expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])
+    },
+  )
 
   it('is not checked against a range if one of the bounding readings is signed by a different key', async () => {
     expect(await outcome(xmlOf([...DAY.slice(0, END), stranger.reading(25)]))).toBe('several-keys')
@@ -160,7 +166,7 @@ describe('a bill', () => {
     expect(await outcome(xmlOf(entries), options)).toBe('undecided')
   })
 
-  it('is checked against the selected meter and register, which are never guessed', async () => {
+  it('is checked against the selected meter and register, and is undecided if either is ambiguous', async () => {
     const other = '0100010800ff.1xyz0099999999.sm'
     const idle = [0, 24].map((hour) => gateway.reading(hour, { value: '70' }, other))
     const xml = exportXml({ [FEED_IN]: hours(FEED_IN), [IMPORT]: DAY, [other]: idle })
@@ -196,18 +202,21 @@ describe("the gateway's key", () => {
       ],
     ],
     ['matches', [['retired', MIDNIGHT_MS + 9 * DAY_MS]]],
-  ] as const)('leads to the outcome %s if its history has the events %j', async (expected, events) => {
-    expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
-  })
+  ] as const)(
+    "gives the bill check the outcome %s if the key's history has the events %j",
+    async (expected, events) => {
+      expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
+    },
+  )
 
-  it('is not attested by a proof of a copied instrument record outside the registry', async () => {
+  it("is not attested by a state proof for a copy of the instrument's entry that is stored outside the registry", async () => {
     const record = JSON.parse(atob(JSON.parse(gateway.proof()).answer.value))
     const proof = stateFile('notes/smgw-1', record, 5, MIDNIGHT_MS)
     await expect(check(XML, { genesis, proof })).rejects.toThrow('not for a registered instrument')
   })
 })
 
-it("etalon verify reads a smart meter container that exceeds the certificate size limit, reports the key's source, and writes a page", async () => {
+it('etalon verify reads a smart meter container that is larger than a calibration certificate may be, says where the key came from, and writes an HTML report', async () => {
   writeFileSync(at('export.cms'), inContainer(XML.replace('<p:buffer>', `$&${' '.repeat(17 << 20)}`)))
   const day = ['--from', '2026-01-14', '--to', '2026-01-14', '--zone', 'Europe/Berlin']
   const page = ['--page', at('bill.html'), '--language', 'de']
@@ -235,7 +244,7 @@ describe('several exports', () => {
     expect(await outcome(XML, { moreExports: [other] })).toBe('undecided')
   })
 
-  it('can be passed together to the command, which reports any unusable one', async () => {
+  it('can be passed together to etalon verify, which says which file is unusable', async () => {
     const run = (second: string) => {
       writeFileSync(at('a.xml'), morning)
       writeFileSync(at('b.xml'), second)
@@ -247,7 +256,7 @@ describe('several exports', () => {
   })
 })
 
-describe('a renewed key', () => {
+describe("a gateway's renewed key", () => {
   const renewed = new SmartMeterGateway()
   const xml = xmlOf([gateway.reading(0), renewed.reading(24)])
   const proofWith = (hour: number, ...more: readonly (readonly [string, number, number])[]): string => {

@@ -70,7 +70,7 @@ describe.each(CASES)('a receipt from %s', (_, members, expected) => {
   const named = [expected.soleSigner, expected.soleLinkSigner?.organization].filter((it) => it !== undefined)
   const namedIn = (text: string): string[] => Array.from(text.matchAll(/only (\w+) certified/g), ([, name]) => name)
 
-  it('is valid, and the library and the command report the same sole signers', async () => {
+  it('is valid, and the library and the CLI both report any organization that certified a block alone', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(genesis))
     writeFileSync(at('receipt.json'), file)
     const command = ['verify', at('receipt.json'), '--genesis', at('genesis.json')]
@@ -82,7 +82,7 @@ describe.each(CASES)('a receipt from %s', (_, members, expected) => {
   })
 })
 
-it('the verdict names an organization whose admin was the sole signer of a recovery', () => {
+it('soleSigners reports an organization whose admin signed a recovery alone', () => {
   const read = new LightClient(GENESIS).readReceipt(stored('receipts/after-recovery.json'))
   const { finality, views = [] } = 'proven' in read ? read.proven : expect.fail(read.problem)
   expect(soleSigners(GENESIS, { finality, views })).toEqual({})

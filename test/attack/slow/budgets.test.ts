@@ -112,7 +112,7 @@ describe('P1: a replica flooded by a peer', () => {
     expect(count(1, 'peers.checks.proofs')).toBeLessThanOrEqual(allowed(100) + 4)
   })
 
-  it("answers fetches only within the peer's byte budget", async () => {
+  it("answers fetch requests only within the peer's byte budget", async () => {
     const bytes = 32 * 1_024
     await begin(small('pulls', { bytes }))
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
@@ -125,7 +125,7 @@ describe('P1: a replica flooded by a peer', () => {
     expect(attacker.replies().length).toBeLessThan(500)
   })
 
-  it('charges the peer for the full size of fetched blocks, even if the response omits their batches', async () => {
+  it("charges the peer's budget for the full size of fetched blocks, even if the response omits their batches", async () => {
     await begin()
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
     await until(() => network.get(0).ledger.tip().header.height >= 20, 'blocks')
@@ -172,7 +172,7 @@ describe('P1: a replica flooded by a peer', () => {
 })
 
 describe('P1: an invalid signature', () => {
-  it("from the connected peer closes that peer's connection for a limited time", async () => {
+  it("on a peer's own vote gets that peer disconnected for a limited time", async () => {
     await begin({ banMs: 400 })
     attacker.say(vote(), { signer: stranger }, 0)
     await until(() => count(0, 'peers.banned') === 1, 'the ban')
@@ -182,7 +182,7 @@ describe('P1: an invalid signature', () => {
     await expectService()
   })
 
-  it("on a batch from the connected peer also closes that peer's connection", async () => {
+  it("on a peer's own batch gets that peer banned", async () => {
     await begin()
     const entry = { category: 'c', subject: 's', payload: 'x' }
     const { bytes } = await network.encode(network.identity(3), 'logbook', 'append', entry)
@@ -191,7 +191,7 @@ describe('P1: an invalid signature', () => {
     await expectService()
   })
 
-  it('in a forwarded message disconnects neither the named author nor the forwarder', async () => {
+  it('on a forwarded message disconnects neither the claimed sender nor the peer that forwarded it', async () => {
     await begin()
     for (const sender of CORRECT) attacker.say(vote(), { sender })
     const stops = CORRECT.map((sender) => {

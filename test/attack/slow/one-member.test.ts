@@ -62,7 +62,7 @@ describe('one Byzantine member', () => {
       records.map((record) => ({ ...record, body: new Uint8Array(record.body).fill(1, -64) })),
     ))
 
-  it('cannot get correct leaders skipped by claiming a lost disk to one replica after another (T2)', async () => {
+  it('cannot get correct leaders skipped by telling one replica after another that it has lost its disk (T2)', async () => {
     const attack = await new ScriptedAttack(3).start()
     while (attack.status(0).finalized < 2) expect(await attack.serves()).toBe(true)
     await attack.run(10_000)
@@ -87,7 +87,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(2)
   })
 
-  it("cannot stall a restarted replica's vote recovery by forging STOPDATA in a SYNC (T1)", async () => {
+  it("cannot keep a restarted replica from voting again by forging that replica's STOPDATA in a SYNC (T1)", async () => {
     const attack = await new ScriptedAttack(3).start()
     const message = stopDataOf(Number.MAX_SAFE_INTEGER)
     const signature = new Uint8Array(64)
@@ -112,7 +112,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).finalized).toBeGreaterThan(0)
   })
 
-  it('cannot depose a correct leader by sending two batches with the same number and getting one evicted (L3)', async () => {
+  it('cannot depose a correct leader by sending it two batches with the same number and then getting one evicted from its buffer (L3)', async () => {
     const attack = await new ScriptedAttack(3).start()
     const hidden = attack.batch(2)
     const filling = Array.from({ length: 62 }, (_, i) => attack.batch(4 + i))
@@ -125,7 +125,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(1)
   })
 
-  it('cannot make a block unusable in snapshots by signing the same transaction twice', async () => {
+  it('cannot make a block unusable in snapshots by including one transaction with two different signatures', async () => {
     const attack = await new ScriptedAttack(1).start()
     // Simulated signatures are unique. A real key has many valid ones for a message.
     Object.assign(attack.world.crypto.suite, { verifyEd25519: () => true })
@@ -146,7 +146,7 @@ describe('one Byzantine member', () => {
     expect(openWhole(context, ingress, ledger.whole(1) ?? expect.fail(), ledger.tip().hash)).toBeDefined()
   })
 
-  it('cannot make voters track lanes that do not exist (L3)', async () => {
+  it('cannot trigger a leader change by reporting a batch in a lane that does not exist (L3)', async () => {
     const attack = await new ScriptedAttack(1).start()
     attack.claim(attack.correct, { lanes: [{ lane: 99, incarnation: 1, number: 1 }] })
     await attack.run(30_000)
@@ -154,7 +154,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(1)
   })
 
-  it('cannot make a replica accumulate batches by referencing them in proposals for a later regency', async () => {
+  it("cannot make a replica keep more than 64 of the member's batches by referencing them in proposals for a later regency", async () => {
     const attack = await new ScriptedAttack(3).start()
     for (let height = 1; height <= 3; height++) {
       const batches = Array.from({ length: 64 }, (_, i) => attack.batch(100 * height + i))

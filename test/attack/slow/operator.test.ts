@@ -94,7 +94,7 @@ describe('the config', () => {
     await expectStart()
   })
 
-  it("must name a replica that is in the genesis, and a key file with that replica's keys", async () => {
+  it("must specify a replica id that is in the genesis, and a key file with that replica's keys", async () => {
     node.configure({ replica: 1 })
     await expectRefusal('config/not-in-genesis', 'no replica 1')
     node.configure({ replica: 0 })
@@ -104,7 +104,7 @@ describe('the config', () => {
     await expectRefusal('config/wrong-key')
   })
 
-  it('must name a key file that other users on the machine cannot read', async () => {
+  it('must point to a valid key file that other users on the machine cannot read', async () => {
     const keys = node.path('keys.json')
     for (const mode of [0o640, 0o604, 0o660]) {
       chmodSync(keys, mode)
@@ -127,7 +127,7 @@ describe('the config', () => {
     await expectRefusal('keys/unreadable')
   })
 
-  it('must name a consistent genesis', async () => {
+  it('must point to a valid genesis file', async () => {
     const whole = readFileSync(node.genesisPath, 'utf8')
     const genesis = JSON.parse(whole)
     const [organization] = genesis.organizations
@@ -173,13 +173,13 @@ describe('the data folder', () => {
     await expectStart(height)
   })
 
-  it('is refused if it is already open, and the running node continues', async () => {
+  it('is refused by a second node while it is in use, and the first node keeps running', async () => {
     const running = await node.start()
     await expectRefusal('ledger/locked')
     expect(await node.append(running, 'goes on')).toMatchObject({ status: 'done' })
   })
 
-  it('is refused if it or its ledger folder is a file', async () => {
+  it('is refused if its path, or the path of its ledger folder, is a regular file', async () => {
     writeFileSync(node.path('a-file'), 'x')
     node.configure({ data: 'a-file' })
     await expect(node.start()).rejects.toThrow()
@@ -200,7 +200,7 @@ describe('a port that is already in use', () => {
   }
   const release = () => new Promise((resolve) => server.close(resolve))
 
-  it('is reported for the API, and the node starts once the port is free', async () => {
+  it('is reported as api/port-in-use if it is the API port, and the node starts once the port is free', async () => {
     const height = await grow()
     await occupy(node.config().api.port)
     await expectRefusal('api/port-in-use', String(node.config().api.port))
@@ -208,7 +208,7 @@ describe('a port that is already in use', () => {
     await expectStart(height)
   })
 
-  it('is reported for the transport, and the node starts once the port is free', async () => {
+  it('is reported as p2p/port-in-use if it is the peer-to-peer port, and the node starts once the port is free', async () => {
     const height = await grow()
     await occupy(Number(node.config().listen[0]?.split('/').at(-1)))
     await expectRefusal('p2p/port-in-use')
@@ -216,7 +216,7 @@ describe('a port that is already in use', () => {
     await expectStart(height)
   })
 
-  it('is distinguished from an address that does not belong to this machine', async () => {
+  it('is not blamed if the listen address belongs to another machine: the error is p2p/cannot-listen', async () => {
     node.configure({ listen: ['/ip4/192.0.2.1/tcp/4001'] })
     await expectRefusal('p2p/cannot-listen')
   })

@@ -87,14 +87,17 @@ it.each([
   ],
   ['a response for another view', () => new Uint8Array(), 'wrong-view', 7],
   ['bytes that are not a message', () => Uint8Array.of(1, 2, 3), 'malformed-message', 0],
-])('a replica votes despite a false response about its earlier votes: %s', async (_, envelope, rejected, view) => {
-  await restart()
-  await tell(view === 0 ? [envelope()] : [], rejected, view)
-  await votes(0)
-  expect(network.get(0).counters.get('unknown-votes')).toBe(0)
-})
+])(
+  'a restarted replica resumes voting despite a false response about its earlier votes: %s',
+  async (_, envelope, rejected, view) => {
+    await restart()
+    await tell(view === 0 ? [envelope()] : [], rejected, view)
+    await votes(0)
+    expect(network.get(0).counters.get('unknown-votes')).toBe(0)
+  },
+)
 
-it("a replica keeps voting if a peer replays an old vote that the replica's log or ledger accounts for", async () => {
+it("a restarted replica resumes voting if a peer reports an old vote that the replica's own write-ahead log or ledger covers", async () => {
   for (let i = 0; i < 3; i++) await network.append(i, `entry ${i}`)
   const accepts = attacker.inbox.flatMap(({ from, frame }) => {
     if (from !== 0 || frame.kind !== 'envelope') return []
@@ -111,13 +114,13 @@ it("a replica keeps voting if a peer replays an old vote that the replica's log 
   }
 })
 
-it('a replica votes even if one member never responds', async () => {
+it('a restarted replica resumes voting even if one member never answers the query about its earlier votes', async () => {
   await restart()
   await votes(0)
   expect(attacker.inbox.some(({ frame }) => frame.kind === 'ask')).toBe(true)
 })
 
-it('a replica rate-limits its responses to vote queries', async () => {
+it('a replica rate-limits its responses when a peer keeps asking for its own earlier votes', async () => {
   await votes(0)
   attacker.inbox.length = 0
   const startMs = skippingClock.monotonicMs()
@@ -130,7 +133,7 @@ it('a replica rate-limits its responses to vote queries', async () => {
   expect(answers.length).toBeLessThanOrEqual(10 * seconds)
 })
 
-it('a replica keeps voting even if a member falsely reports twins or claims several process ids', async () => {
+it('a replica keeps voting if a member falsely reports that it has a twin, and flags only that member, whose process id keeps changing', async () => {
   await until(
     () => CORRECT.every((id) => attacker.inbox.some(({ from, frame }) => from === id && frame.kind === 'status')),
     'statuses',

@@ -177,7 +177,7 @@ describe('votes', () => {
     expect(replica.status().openInstances).toBe(0)
   })
 
-  it('for two values in one slot are kept as verifiable evidence', async () => {
+  it('by one member for two different values in the same slot are kept as verifiable evidence', async () => {
     const one = attacker.say(write())
     const two = attacker.say(write({ digest: 'cd'.repeat(32) }))
     for (const id of CORRECT) await counted(id, 'misbehaviour.equivocation')
@@ -221,7 +221,7 @@ describe('votes', () => {
     expect(network.get(0).replica.evidence().length).toBeLessThanOrEqual(16)
   })
 
-  it('for slots far ahead do not open those slots', async () => {
+  it('for slots far ahead do not make a replica allocate consensus instances', async () => {
     const before = network.get(0).replica.status().openInstances
     for (let i = 0; i < 1_000; i++) attacker.say(write({ height: FAR + i }), {}, 0)
     attacker.say(write({ height: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }), {}, 0)
@@ -343,7 +343,7 @@ describe('a regency change', () => {
     await expectNoChange()
   })
 
-  it("fails if the SYNC omits a STOPDATA's proof, and the SYNC is kept as evidence against the leader", async () => {
+  it("does not happen if the SYNC omits a STOPDATA's certificate, and the SYNC is kept as evidence against its sender", async () => {
     // Looks as if two correct replicas had made the claim and the attacker had removed its own proof. Replicas would
     // not detect the removal.
     await attacker.leave()
@@ -369,7 +369,7 @@ describe('batches', () => {
   const entry = (payload: string) => ({ category: 'c', subject: 's', payload })
   const good = (payload: string) => network.encode(network.identity(3), 'logbook', 'append', entry(payload))
 
-  it('with one invalid signature are rejected as a whole, and are evidence against their author', async () => {
+  it('with one invalid client signature are rejected as a whole, and are kept as evidence against the replica that signed them', async () => {
     const transactions = await Promise.all(Array.from({ length: 5 }, (_, i) => good(`${i}`)))
     const bad = transactions.map(({ bytes }, i) => (i === 3 ? bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1) : bytes))
     const { bytes } = attacker.batch(bad)
@@ -397,7 +397,7 @@ describe('batches', () => {
     await counted(0, 'rejected.wrong-view')
   })
 
-  it("can vouch only for clients of their author's organization", async () => {
+  it('are rejected if their sender vouches for a client of another organization', async () => {
     const args = entry('vouched')
     const foreign = await network.encode({ organization: 'org1', client: 'meter-reader' }, 'logbook', 'append', args)
     attacker.sendBatch(attacker.batch([foreign.bytes]).bytes)
@@ -416,7 +416,7 @@ describe('batches', () => {
     await counted(0, 'rejected.bad-batch', 4)
   })
 
-  it('are still executed if they contain expired transactions (skipped) or unknown signers (refused)', async () => {
+  it('are executed even with unusable transactions: those that are expired or valid for too long are skipped, and those with an unknown signer are refused', async () => {
     const { dedupWindowMs } = network.genesis.parameters
     const expired = await network.encode(network.identity(3), 'logbook', 'append', entry('old'), -1_000)
     const long = await network.encode(network.identity(3), 'logbook', 'append', entry('long'), 2 * dedupWindowMs)
@@ -490,7 +490,7 @@ describe('fetch requests', () => {
     )
   })
 
-  it('are still answered after a member has sent a thousand unsolicited values', async () => {
+  it('for a proposed value are still answered after a member has sent a thousand unsolicited values', async () => {
     // Two remaining replicas have no quorum, so the proposal of the leader stays undecided.
     const leader = () => network.get(0).replica.status().leader
     await until(() => CORRECT.includes(leader()), 'a correct leader')
@@ -536,7 +536,7 @@ describe('fetch requests', () => {
     expect((await answered(batches)).batches.map(({ length }) => length)).toEqual([0])
   })
 
-  it('accept no invalid or unsolicited responses, which are counted as rejected', async () => {
+  it('are required for a response to be accepted: unsolicited batches, values and blocks are rejected or ignored', async () => {
     await network.append(0, 'one')
     attacker.fetch({ fromHeight: 1, toHeight: 1 }, 0)
     await until(() => attacker.replies().length > 0, 'a true block')
@@ -638,7 +638,7 @@ describe('a lagging replica', () => {
     }
   }
 
-  it('rejects a block whose certificate is forged, too small, missing or for another block', async () => {
+  it('rejects a block whose certificate is forged, lacks a quorum, is missing or belongs to another block', async () => {
     const { blocks, height } = await lag()
     const [first = expect.fail(), second = expect.fail()] = blocks
     const certificate = first.certificate ?? expect.fail()
@@ -704,14 +704,14 @@ describe('a lagging replica', () => {
     await catchUp(height)
   })
 
-  it('accepts valid blocks from any peer', async () => {
+  it('accepts valid blocks even from a Byzantine peer that sends each block twice', async () => {
     const { blocks, height } = await lag()
     attacker.reply({ blocks: [...blocks, ...blocks] }, 2)
     await until(() => network.get(2).ledger.tip().header.height >= height, 'the true blocks')
     await catchUp(height)
   })
 
-  it('ignores blocks that arrive out of order', async () => {
+  it('ignores blocks that do not directly follow the tip of its ledger', async () => {
     const { blocks, height } = await lag()
     attacker.reply({ blocks: blocks.slice(1) }, 2)
     await nothingCame()
@@ -730,7 +730,7 @@ describe('a lagging replica', () => {
   })
 })
 
-it('a replica accepts an envelope signed by a correct replica, whichever peer delivers it', async () => {
+it("a replica does not count a bad signature if a correct replica's signed message is delivered by another peer", async () => {
   const signed = attacker.sign(write(), { sender: 0, signer: replicaSigner(0) })
   attacker.sendEnvelope(signed.bytes, 1)
   attacker.say(write(), { sender: 9 }, 1)

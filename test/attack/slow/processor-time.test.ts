@@ -47,7 +47,7 @@ afterEach(async () => {
 
 describe('P3: a peer', () => {
   it.each(['batches', 'pulls'] as const)(
-    'cannot exceed its "%s" CPU time budget by making a replica verify useless batches',
+    'cannot exceed its "%s" CPU time budget by making a replica verify batches that follow a gap in their lane',
     async (of) => {
       const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
       const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))
@@ -61,7 +61,7 @@ describe('P3: a peer', () => {
     },
   )
 
-  it('is not charged for batches that become final, even if it resends each batch once', async () => {
+  it('is not throttled for batches that become final, even if it resends each batch once', async () => {
     for (let round = 1; round <= 6; round++) {
       const batches = Array.from({ length: 20 }, () => member.batch([transaction]).bytes)
       for (const batch of batches) member.sendBatch(batch)
@@ -71,7 +71,7 @@ describe('P3: a peer', () => {
     }
   })
 
-  it('is charged only for fetching the same blocks again', async () => {
+  it('is throttled for fetching the same blocks a second time, but not the first time', async () => {
     const heights = Array.from({ length: 30 }, (_, i) => i + 1)
     for (const height of heights) await network.append(0, `${height}`)
     for (const height of heights) member.fetch({ fromHeight: height, toHeight: height }, 0)

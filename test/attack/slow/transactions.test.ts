@@ -83,7 +83,7 @@ async function outcome(bytes: Uint8Array): Promise<string> {
   return submitted.kind === 'refused' ? submitted.code : submitted.kind
 }
 
-describe('the signer', () => {
+describe('the sender of a transaction', () => {
   it('is refused as unknown if its key is not enrolled', async () => {
     await expectRefusal(await forge({ signer: testSigner('nobody') }), 403, 'identity/unknown-key')
   })
@@ -132,7 +132,7 @@ describe('the signer', () => {
   })
 })
 
-describe('the signature', () => {
+describe("a transaction's signature", () => {
   const CODE = 'transaction/bad-signature'
 
   it('is invalid after a bit flip in any of its 64 bytes (Ed25519)', async () => {
@@ -155,7 +155,7 @@ describe('the signature', () => {
     await expectRefusal(await forge({ tamper }), 401, CODE)
   })
 
-  it('covers this transaction and this network only', async () => {
+  it('is invalid for another transaction or on another network', async () => {
     const other = await forge()
     await expectRefusal(await forge({ tamper: () => other.slice(-64) }), 401, CODE)
     // Another network whose id starts with the same four bytes.
@@ -173,7 +173,7 @@ describe('the signature', () => {
     await expectRefusal(bytes, 401, CODE)
   })
 
-  it('must have a low S, even with the right key (P-256)', async () => {
+  it('is refused if it has a high S, is corrupted or is truncated, even with an enrolled key (P-256)', async () => {
     const signer = p256Signer(testSeed('p256 device'))
     const admin = new EtalonClient({
       genesis: network.genesis,
@@ -225,7 +225,7 @@ describe('an encoded transaction', () => {
     for (const code of new Set(outcomes)) expect(code).toMatch(/^(transaction|identity|runtime)\//)
   })
 
-  it('is limited in size', async () => {
+  it('is refused if it, its arguments or the HTTP request exceed their size limit', async () => {
     const large = await forge({ args: new Uint8Array(LIMITS.argsBytesMax + 1) })
     await expectRefusal(large, 400, 'transaction/malformed')
     expect(await outcome(new Uint8Array(LIMITS.transactionBytesMax + 1))).toBe('transaction/too-large')
@@ -252,7 +252,7 @@ describe('a replica', () => {
   })
 })
 
-describe('the call', () => {
+describe('a contract call', () => {
   it('is refused when the contract or the method is unknown', async () => {
     await expectRefusal(await forge({ contract: 'nothing' }), 422, 'runtime/unknown-contract')
     for (const method of ['nothing', 'constructor', '__proto__', 'toString', 'append\0', 'organizations']) {

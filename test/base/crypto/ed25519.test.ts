@@ -123,7 +123,7 @@ describe('all crypto suites', () => {
     }
   })
 
-  it('agree on random points and scalars', () => {
+  it('give the same verdict for random keys and signatures', () => {
     for (let i = 0; i < shortOrLong(15, 150); i++) {
       verdict({ key: random.bytes(32), message: random.bytes(8), signature: random.bytes(64) })
       const it = signed()
@@ -164,7 +164,7 @@ describe('all crypto suites', () => {
     }
   })
 
-  it('reject signatures that only satisfy the cofactored equation', () => {
+  it('accept a signature by a mixed-order key only if it satisfies the cofactorless equation', () => {
     const torsion = ED25519_TORSION_SUBGROUP.map((hex) => Point.fromHex(hex)).filter((point) => !point.is0())
     expect(torsion).toHaveLength(7)
     for (const small of torsion) {

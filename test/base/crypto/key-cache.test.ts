@@ -17,26 +17,26 @@ function cacheOf(size: number) {
   }
 }
 
-it('the key cache holds every key if the whole fleet fits', () => {
+it('the key cache never reloads a key if all keys fit', () => {
   const round = cacheOf(100)
   expect([round(0, 100), round(0, 100)]).toEqual([0, 100])
 })
 
 it.each([1_100, 1_500, 2_000, 4_000, 20_000])(
-  'the key cache stays full instead of thrashing when %i meters send in turn',
+  'a key cache for 1,000 keys gets 1,000 hits per round instead of thrashing when %i keys are used in turn',
   (fleet) => {
     const round = cacheOf(1_000)
     expect(Array.from({ length: 8 }, () => round(0, fleet))).toEqual([0, ...Array(7).fill(1_000)])
   },
 )
 
-it('the key cache evicts old keys when a different fleet becomes active', () => {
+it('the key cache evicts old keys when a different set of keys comes into use', () => {
   const round = cacheOf(100)
   round(0, 100)
   expect(Array.from({ length: 100 }, () => round(100, 150)).at(-1)).toBe(50)
 })
 
-it('the key cache does not store invalid keys', () => {
+it('the key cache does not use up a slot for a key that fails to load', () => {
   const cache = new KeyCache<string>(1)
   expect([cache.get('a', () => undefined), cache.get('b', () => 'b'), cache.get('b', () => 'again')]).toEqual([
     undefined,

@@ -133,7 +133,7 @@ describe('verifyInclusion', () => {
     )
   })
 
-  it('rejects invalid positions', () => {
+  it('rejects an invalid leaf index or tree size', () => {
     const tree = treeOf(4)
     for (const index of [-1, 4, 0.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       expect(verifyInclusion(sha256, leafOf(0), index, 4, tree.path(0), tree.root)).toBe(false)
@@ -143,7 +143,7 @@ describe('verifyInclusion', () => {
     }
   })
 
-  it('rejects sizes and positions beyond 2^32 that look small in 32-bit arithmetic', () => {
+  it('rejects large tree sizes and leaf indices that would look valid after a 32-bit overflow', () => {
     const tree = treeOf(4)
     for (const shift of [2 ** 31, 2 ** 32, 2 ** 33]) {
       expect(verifyInclusion(sha256, leafOf(1), 1 + shift, 4 + shift, tree.path(1), tree.root)).toBe(false)

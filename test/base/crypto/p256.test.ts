@@ -92,7 +92,7 @@ describe('for transactions, all crypto suites', () => {
     }
   })
 
-  it('reject uncompressed keys and DER', () => {
+  it('reject uncompressed keys and DER-encoded signatures', () => {
     const { message, compressed, uncompressed, r, s } = signed()
     expect(verdict('verifyP256', uncompressed, message, compactOf(r, s))).toBe(false)
     expect(verdict('verifyP256', compressed, message, derOf(r, s))).toBe(false)
@@ -203,7 +203,7 @@ describe('for instrument records, all crypto suites', () => {
     }
   })
 
-  it('agree on mutated DER', () => {
+  it('give the same verdict for randomly mutated DER signatures', () => {
     expect(verdict('verifyP256Der', uncompressed, message, good)).toBe(true)
     for (let i = 0; i < shortOrLong(60, 400); i++) {
       const der = good.slice()
@@ -262,12 +262,12 @@ describe('for public keys, all crypto suites', () => {
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('use valid test data: many small x coordinates are off the curve, and x = 5 is on the curve', () => {
+  it('are tested with a real off-curve point: many small x coordinates are off the curve, while x = 5 is on it', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })
 
-  it('decode the compressed and uncompressed encodings to the same key', () => {
+  it('rely on p256Point, which decodes the compressed and uncompressed encodings to the same key', () => {
     const point = { compressed: toHex(compressed), uncompressed: toHex(uncompressed) }
     expect(p256Point(compressed)).toEqual(point)
     expect(p256Point(uncompressed)).toEqual(point)

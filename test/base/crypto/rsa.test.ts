@@ -31,7 +31,7 @@ describe('RSA signatures made by OpenSSL', () => {
     expect(verifyRsa({ curve: 'rsa', hash }, modulus, concatBytes(message, message), signature)).toBe(false)
   })
 
-  it('are rejected after a bit flip, or in an alternative encoding', () => {
+  it('are rejected after a bit flip, with the wrong length, or with the modulus added to them', () => {
     for (const at of [0, 100, 255]) {
       const changed = good.slice()
       changed[at] = (changed[at] ?? 0) ^ 1

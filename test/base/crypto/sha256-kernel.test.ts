@@ -22,9 +22,12 @@ function expectHashes(kernel, prefixLength, lengths) {
 describe('the SHA-256 kernel agrees with OpenSSL', () => {
   const kernel = new Sha256Kernel(instance, noFallback, LIMITS.transactionBytesMax + 53)
 
-  it.each([0, 1, 53])('for every length up to ten blocks, in every lane, after a prefix of %i bytes', (prefix) => {
-    for (let length = 0; length <= 640; length++) expectHashes(kernel, prefix, Array(5).fill(length))
-  })
+  it.each([0, 1, 53])(
+    'for every message length up to 640 bytes, in every SIMD lane, after a prefix of %i bytes',
+    (prefix) => {
+      for (let length = 0; length <= 640; length++) expectHashes(kernel, prefix, Array(5).fill(length))
+    },
+  )
 
   it('for the largest transaction, even after other messages in the same call', () => {
     for (const before of [[0], [1, 2], [16_000, 0]]) expectHashes(kernel, 53, [...before, LIMITS.transactionBytesMax])
@@ -36,7 +39,7 @@ describe('the SHA-256 kernel agrees with OpenSSL', () => {
   })
 
   it.each([0, 1, 2, 3, 4, 5, 127, 128, 129, 300])(
-    'for %i tree nodes, and writes nothing outside its output range',
+    'for %i Merkle tree nodes, and writes nothing outside its output range',
     (count) => {
       const pairs = Array.from({ length: count }, () => randomBytes(64))
       const target = Buffer.alloc(32 * count + 2, 0xff)

@@ -59,7 +59,7 @@ describe('sha256', () => {
     expect(Array.from({ length: 100_000 }, (_, i) => `ä${i}`).find((text) => !isRight(text))).toBeUndefined()
   })
 
-  it('returns a new array each time', () => {
+  it('does not overwrite an earlier digest when it is called again', () => {
     const first = nativeSuite.sha256(utf8('a'))
     const before = toHex(first)
     nativeSuite.sha256(utf8('b'))

@@ -96,7 +96,7 @@ it('a pending transaction is resumed if its command was killed, but not if that 
   expect(await submitOnce(client, ['running'], async () => transaction('a'))).toEqual(receipt('new'))
 })
 
-it('a pending transaction is kept if its refusal is unconfirmed, and dropped if f + 1 replicas refused it', async () => {
+it('a pending transaction is kept for resending if its refusal is unconfirmed, and dropped if the refusal is confirmed', async () => {
   const refusing = (marks: object) =>
     ({ submitEncoded: () => Promise.reject(Object.assign(new Error(), marks)) }) as unknown as EtalonClient
   await expect(submitOnce(refusing({}), ['refused'], async () => transaction('b'))).rejects.toThrow()

@@ -68,12 +68,15 @@ describe('an evidence file from a network', () => {
     ['block-export', 'files/blocks.jsonl', 'invalid block-export'],
   ] as const
 
-  it.each(FILES)('is recognized as a %s, even if it was reformatted and saved as UTF-16', async (kind, path) => {
-    const text = fixture(path)
-    const documents = kind === 'block-export' ? text.trim().split('\n') : [text]
-    const sorted = documents.map((it) => canonicalText(JSON.parse(it))).join('\r\n')
-    for (const file of [text, utf16(sorted)]) expect(await verdictOf(file, NETWORK)).toBe(`valid ${kind}`)
-  })
+  it.each(FILES)(
+    'is recognized as kind %s and passes verification, even if it was reformatted and saved as UTF-16',
+    async (kind, path) => {
+      const text = fixture(path)
+      const documents = kind === 'block-export' ? text.trim().split('\n') : [text]
+      const sorted = documents.map((it) => canonicalText(JSON.parse(it))).join('\r\n')
+      for (const file of [text, utf16(sorted)]) expect(await verdictOf(file, NETWORK)).toBe(`valid ${kind}`)
+    },
+  )
 
   it.each(FILES)('of kind %s fails verification if its signature is changed', async (_, path, result) => {
     const changed = fixture(path).replaceAll(
@@ -88,7 +91,7 @@ describe('an evidence file from a network', () => {
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('accepts an additional state proof only if the file is an anchored record', async () => {
+  it('can be verified with --proof if it is a record from a fleet batch, but not if it is a receipt or a state proof', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -99,7 +102,7 @@ describe('an evidence file from a network', () => {
     await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt requires the genesis option')
   })
 
-  it('may be a data folder, or the ledger inside one', async () => {
+  it('may be a ledger folder or a data folder, but --page is rejected for a data folder', async () => {
     cpSync('test/fixtures/1e5742b/network/nmi/data', at('data'), { recursive: true })
     const genesis = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']
     const outcome = await inProcess('verify', at('data', 'ledger'), ...genesis, '--json')
@@ -141,7 +144,7 @@ describe('signed records', () => {
     expect(stdout).toContain('anyone can write a key into a record')
   })
 
-  it('cannot be verified with options for other file types, an unknown curve, or a curve without a key', async () => {
+  it('cause a usage error if given with a genesis file, an unknown curve, or a curve without a key', async () => {
     expect(await verdictOf(record, NETWORK)).toBe('verify/bad-option')
     expect((await command(record, {}, '--curve', 'p256')).exit).toBe(2)
     expect((await command(record, { publicKey: key.key }, '--curve', 'p1')).exit).toBe(2)
@@ -188,7 +191,7 @@ describe('a calibration certificate', () => {
     for (const file of forms) expect(await verdictOf(file)).toBe('valid certificate')
   })
 
-  it('gets a verdict that states what was not checked', async () => {
+  it('is reported as "signer not checked" without --trust, and as "NOT SIGNED" without a signature', async () => {
     expect((await command(files.xml)).stdout).toMatch(/^signature valid, signer not checked: certificate LAB-1\n/)
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })

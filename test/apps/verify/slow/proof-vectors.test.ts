@@ -24,7 +24,7 @@ const files: Files = read('files')
 const verdictOn = judgeOf(files)
 
 describe("the specification's test vectors", () => {
-  it.each([nativeSuite, nobleSuite])('give the stated signature verdicts (suite %#)', (suite) => {
+  it.each([nativeSuite, nobleSuite])('state the same verdict on each signature as crypto suite %#', (suite) => {
     const vectors: ReturnType<typeof signatureVectors> = read('signatures')
     const found = vectors.map((it) => {
       const [publicKey, message, signature] = [hex(it.key), hex(it.message), hex(it.signature)]
@@ -38,7 +38,7 @@ describe("the specification's test vectors", () => {
     expect(found).toEqual(vectors)
   })
 
-  it('give the stated transaction ids', () => {
+  it('state the same transaction ids as the decoder computes', () => {
     const { network, cases }: ReturnType<typeof transactionVectors> = read('transactions')
     const found = cases.map((it) => {
       const decoded = decodeTransaction({ networkId: hex(network), sha256: nativeSuite.sha256 }, hex(it.transaction))
@@ -49,7 +49,7 @@ describe("the specification's test vectors", () => {
     expect(found).toEqual(cases)
   })
 
-  it('get the stated verdicts even if the verifier already knows the view after a view change or recovery', () => {
+  it('for receipts after a view change or recovery get the stated verdicts, even from a light client that already knows the new view', () => {
     const light = new LightClient(parseGenesis(files.networks.recovered?.genesis ?? ''), nativeSuite)
     const cases = files.cases.filter(({ name }) => /^receipt after a (view change|recovery)/.test(name))
     const verdicts = [...cases, ...cases].map(({ base, edit: [at, length, insert] }) => {
@@ -61,14 +61,14 @@ describe("the specification's test vectors", () => {
     expect(verdicts).toEqual([...cases, ...cases].map(({ verdict }) => verdict))
   })
 
-  it('give the stated file verdicts', () => {
+  it('state the same verdict on each evidence file as the verifier', () => {
     expect(files.cases.map(({ name, base, edit }) => `${name}: ${verdictOn(base, edit)}`)).toEqual(
       files.cases.map(({ name, verdict }) => `${name}: ${verdict}`),
     )
   })
 })
 
-it('the verifier handles seeded mutations without crashing, and accepts only those that preserve the content', () => {
+it('the verifier does not crash on randomly mutated evidence files, and accepts only those whose content is unchanged', () => {
   const out = process.env.ETALON_MUTATIONS
   const random = new Random(6962)
   const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(3_000, 100_000) }, (_, i) => {

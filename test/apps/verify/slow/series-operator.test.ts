@@ -24,7 +24,7 @@ describe('an honest operator', () => {
     expect(verdict).toMatchObject({ complete: true, records: 97, findings: [], energy: { kWh: '9.6' } })
   })
 
-  it('gets a complete series with the true energy, regardless of closing order and surrounding records', async () => {
+  it('gets a complete series with the true energy, regardless of the order of records in a closing and of records outside the period', async () => {
     expect(new Set(worlds.flatMap(({ traits }) => traits))).toEqual(new Set(['register', 'sessions', ...TRAITS]))
     for (const { seed, meter, fromMs, toMs, closings, trueWh } of worlds) {
       const reversed = closings.map((it) => ({ ...it, records: it.records.toReversed() }))

@@ -28,7 +28,7 @@ describe('the series test vectors', () => {
     expect(found).toMatchObject(questions)
   })
 
-  it('belong to the test network, and cover every finding', () => {
+  it("use the test network's genesis, and cover every kind of finding", () => {
     const stated = JSON.stringify(files.map(({ questions }) => questions))
     expect(Object.keys(SERIES_FINDINGS).filter((code) => !stated.includes(`"code":"${code}"`))).toEqual([])
     expect(genesis).toBe(GENESIS)
@@ -70,7 +70,7 @@ describe('a large series', () => {
     return { timeMs, key: 1, record: { format: 'ocmf', message: `OCMF|{"PG":"F${page}","RD":[${first}]}|{"SD":"00"}` } }
   }
 
-  it('is still verified if every entry has a finding', async () => {
+  it('is checked to the end, even if every record after the first has two findings', async () => {
     const count = shortOrLong(4_096, SERIES_ENTRIES_MAX)
     const records = Array.from({ length: count }, (_, at) => record(2 * at, START_MS + at, `,"RV":${-at}`))
     const { findings, segments } = await judge(records, START_MS + count - 1)

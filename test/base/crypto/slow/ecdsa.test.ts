@@ -102,7 +102,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
     }
   })
 
-  it('give the same verdict after a bit is flipped in a key or signature', () => {
+  it('both reject a signature after a bit flip in the key or the signature', () => {
     for (let i = 0; i < shortOrLong(4, 24); i++) {
       const { message, signature } = signed()
       const point = key.slice()
@@ -113,7 +113,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
     }
   })
 
-  it('agree on boundary scalars', () => {
+  it('both reject a signature whose r or s is a boundary value', () => {
     const { message, signature } = signed()
     const zero = new Uint8Array(width)
     const one = bytes('01'.padStart(2 * width, '0'))
@@ -129,7 +129,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
     }
   })
 
-  it('agree on unusual encodings of points', () => {
+  it('both reject malformed or unsupported encodings of the public key', () => {
     const { message, signature } = signed()
     const x = key.subarray(1, 1 + width)
     for (const point of [
@@ -147,7 +147,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
     }
   })
 
-  it('agree on mutated DER', () => {
+  it('give the same verdict for randomly mutated DER signatures', () => {
     const message = random.bytes(20)
     const der = new Uint8Array(sign('sha256', message, privateKey))
     for (let i = 0; i < shortOrLong(8, 60); i++) {

@@ -92,7 +92,7 @@ describe('a Paillier modulus', () => {
     expect(verifyModulus(sha256, n, [(roots[0] ?? 0n) + n, ...roots.slice(1)])).toBe(false)
   })
 
-  it('fails the validity proof if it is a perfect square', () => {
+  it('that is a perfect square fails the validity proof with made-up roots', () => {
     const { p } = secret
     const square = p * p
     // what an owner can do: φ(p²) = p (p - 1) is divisible by p, so most numbers have no p²-th root
