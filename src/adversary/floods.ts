@@ -51,7 +51,8 @@ export class Flooder {
   /**
    * Prepares a flood in all three traffic classes: batches of P-256-signed transactions, fetch replies that carry such
    * batches, and signed consensus messages.
-   * @returns a function that starts the flood. Signing takes seconds, which a benchmark must not measure.
+   * @returns a function that starts the flood. The transactions are signed in advance, because that takes seconds and
+   * must not fall within a benchmark's measurement.
    */
   costlyInput(): () => void {
     const signed = range(LIMITS.batchTransactionsMax).map(() => this.#transaction(2, p256.utils.randomSecretKey()))
@@ -69,9 +70,9 @@ export class Flooder {
   }
 
   /**
-   * Tries to tie up the peers' memory. It fills this replica's lane with large batches, and sends proposals for two
-   * windows of heights that list `perValue` further batches each. Every proposal also lists one batch that does not
-   * exist, so the peers can never collect all of its batches.
+   * Tries to tie up the peers' memory. It fills this replica's lane with large batches, and sends a proposal for each
+   * height in two windows. Each proposal lists `perValue` further batches. It also lists one batch that does not exist,
+   * so the peers can never collect all of its batches.
    */
   pin(perValue: number): void {
     const { genesis, sha256 } = this.#context

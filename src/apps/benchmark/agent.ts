@@ -62,7 +62,7 @@ export interface LoadOrder {
   readonly auth: Senders['auth']
   readonly workload: WorkloadName
   readonly modulePath: string | undefined
-  /** This generator's number, and the number of its first closed-loop client. */
+  /** `generator` is this load generator's index, and `firstClient` is the index of its first closed-loop client. */
   readonly generator: number
   readonly firstClient: number
   readonly payloadBytes: number

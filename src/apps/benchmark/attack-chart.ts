@@ -8,8 +8,8 @@ import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.js'
 export interface AttackOutcome extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs'> {
   readonly name: string
   /**
-   * The percentage of the offered load that got a receipt. It is `null` for a closed loop, whose chart shows the
-   * throughput instead.
+   * The percentage of the offered load that got a receipt. It is `null` for a closed loop, or if no transaction was
+   * offered. The chart then shows the throughput instead.
    */
   readonly servedPercent: number | null
   /** The letters of the warning marks that apply (see marks.ts). */

@@ -86,7 +86,7 @@ export class Fleet {
     if (file !== undefined) writeFileSync(file, JSON.stringify({ ...fleet, sent }))
   }
 
-  /** Returns a meter's entry in the manufacturer's list. */
+  /** Returns a meter's id, serial number, public key and curve, as its manufacturer would list them. */
   listed(meter: number): Listed {
     const publicKey = this.#point(this.#firstKey + BigInt(meter))
     return { instrument: idOf(meter), serial: serialOf(meter), publicKey, curve: this.#order.curve }

@@ -88,7 +88,7 @@ export class Load {
   readonly #workload: MixedWorkload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
-  /** Number of this generator's first closed-loop client. It determines which replicas the clients use. */
+  /** Index of this generator's first closed-loop client. It determines which replicas the clients use. */
   readonly #firstClient: number
   /** The target number of closed-loop clients. Any clients beyond this number stop after their current transaction. */
   #clients = 0
@@ -260,7 +260,10 @@ export class Load {
     this.#later(Math.max(1, open.dueMs - performance.now()), () => this.#sendDue())
   }
 
-  /** Returns the next open-loop client whose replica is connected, so that the others absorb a dead replica's load. */
+  /**
+   * Returns the next open-loop client whose replica is connected, so that the live replicas absorb a dead one's load.
+   * Returns `client` itself if none is found.
+   */
   #connectedAfter(client: number): number {
     for (let step = 1; step <= this.#replicas.length; step++) {
       const next = (client + step) % USUAL_CLIENTS

@@ -38,7 +38,10 @@ export interface LoadResult {
    * time ends when the generator stopped waiting.
    */
   readonly latencies: string
-  /** Encoded histogram of the time from a transaction's accepted attempt until its receipt, which excludes retries. */
+  /**
+   * Encoded histogram of the time from when a transaction was last sent until its receipt. This excludes the time spent
+   * on earlier attempts.
+   */
   readonly accepted: string
   /** Encoded histogram of the time from when a transaction was due until its first attempt. */
   readonly lags: string

@@ -56,7 +56,7 @@ export const delaysOf = ({ delays, delayMs }: Pick<Settings, 'delays' | 'delayMs
 
 export interface Figures {
   readonly tps: number
-  /** The latency figures are `null` if every transaction was refused. */
+  /** The latency figures are `null` if no transaction was due, or if replicas refused all of them. */
   readonly p50Ms: number | null
   readonly p90Ms: number | null
   readonly p99Ms: number | null
@@ -165,7 +165,7 @@ const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a
 
 /**
  * Returns the percentage of offered transactions that got a receipt, rounded down so that 100 means all. Returns `null`
- * for a closed loop, which simply offers less when the network slows down.
+ * if no transaction was offered, and for a closed loop, which simply offers less when the network slows down.
  */
 export function servedPercentOf({ settings, figures }: Run): number | null {
   const offered = figures.done + figures.refused + figures.unanswered

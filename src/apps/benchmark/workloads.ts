@@ -55,7 +55,7 @@ export function transactionOf(senders: Senders, organization: string, client: nu
 const fromClient = (senders: Senders, client: number, call: Call): Next =>
   transactionOf(senders, senders.organizations[client % senders.organizations.length] as string, client, call)
 
-/** @param payload returns the next payload */
+/** Returns a workload whose transactions each carry a string. @param payload returns the next such string */
 export function textWorkload(
   senders: Senders,
   name: 'order' | 'log',

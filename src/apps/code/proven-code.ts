@@ -17,7 +17,8 @@ export interface CodeFile<K = Declaration['kind']> {
 
 /**
  * Returns a file that was uploaded to a contract, or `undefined` if the state does not have it.
- * @throws EtalonError `code/unknown` if it is removed while it is read
+ * @throws EtalonError `code/unknown` if its parts do not form a valid code file with this hash, for example because it
+ * is removed while it is being read
  */
 export async function provenCode(client: EtalonClient, contract: string, hash: Digest): Promise<CodeFile | undefined> {
   const { value, height } = await client.state(`${contract}/${codeFiles.key(hash)}`)

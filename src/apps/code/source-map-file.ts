@@ -33,7 +33,7 @@ export function writeSourceMap(codeFile: string, map: SourceMap): readonly strin
 
 /**
  * Returns a code file's source map as JSON, with paths relative to the working directory. Returns `undefined` if it is
- * missing or belongs to another build.
+ * missing, too large or invalid, or belongs to another build.
  */
 export function readSourceMap(codeFile: string, hash: Digest): string | undefined {
   const map = readMap(mapPath(codeFile))

@@ -16,7 +16,8 @@ export interface InventedDriver {
   /** Returns the share of a billed volume that does not reach the tank. */
   readonly shortage: (station: InventedStation) => number
   /**
-   * Returns how much farther a litre takes the car on the routes to a station, as the natural logarithm of the ratio.
+   * Returns how the route to a station affects fuel economy: the natural logarithm of the km per litre on that route
+   * divided by the car's usual km per litre.
    */
   readonly route: (station: InventedStation) => number
   /**

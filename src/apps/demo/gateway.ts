@@ -16,7 +16,7 @@ import { adminIdentity } from './world.js'
  */
 const PORT = 8_099
 
-/** Starts the gateway for `etalon up` in this process. @param hasUsualPort whether to try the documented port */
+/** Starts the gateway for `etalon up` in this process. @param hasUsualPort whether to use `PORT` if it is free */
 export async function startDemoGateway(cluster: LocalCluster, hasUsualPort: boolean): Promise<Gateway> {
   const urls = cluster.running().map(({ url }) => url)
   const identity = adminIdentity(cluster, organization)

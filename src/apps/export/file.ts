@@ -30,8 +30,8 @@ const PROGRESS_MS = 5_000
 const textOf = (line: BlockLine | LinkLine | StateLine | UnprovenLine): string => `${JSON.stringify(line)}\n`
 
 /**
- * Writes an export file. After an error, the file contains only whole blocks. A partial state is removed, because it
- * proves nothing.
+ * Writes an export file. After an error, the file contains only whole blocks, or is deleted if it has none. A partial
+ * state is removed, because it proves nothing.
  */
 export async function writeExport(
   source: BlockSource,

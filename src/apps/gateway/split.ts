@@ -115,7 +115,10 @@ export function jsonRecords(text: string): readonly string[] | undefined {
   return lines.slice(0, CONTAINER_RECORDS_MAX).some(isRecord) ? lines : undefined
 }
 
-/** Parses JSON, or returns `undefined` if the text is not valid JSON. */
+/**
+ * Parses JSON. Returns `undefined` if the text is not valid JSON, repeats a name in an object, or contains a number
+ * that parsing would alter.
+ */
 export function parseJson(text: string): unknown {
   try {
     return parseExactJson(text)

@@ -84,10 +84,7 @@ export class Store {
     return tip
   }
 
-  /**
-   * Returns the lowest height above the genesis that has a complete block, and the lowest such height that has a
-   * header.
-   */
+  /** Returns the heights of the oldest complete block and of the oldest header, not counting the genesis block. */
   oldest(): { readonly block: Height; readonly header: Height } {
     const oldest = this.#meta('oldest', (row) => ({ block: heightAt(row, 0), header: heightAt(row, 8) }))
     return oldest ?? { block: 1, header: 1 }

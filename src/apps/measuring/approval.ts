@@ -34,7 +34,10 @@ export function readApproval(light: LightClient, path: string, finding: Finding)
   })
 }
 
-/** Fetches the proven approval from a replica. Returns `undefined` if the replica's state does not have it yet. */
+/**
+ * Fetches the proven approval from a replica. Returns `undefined` if the version is missing or not approved in that
+ * replica's state, or if its code hash differs from the finding's.
+ */
 export async function fetchApproval(client: EtalonClient, finding: Finding): Promise<ProvenApproval | undefined> {
   return approvalIn(await client.state(measuringKeys.software(finding.software, finding.version)), finding)
 }

@@ -19,9 +19,9 @@ import {
 } from '../../contracts/sandbox/sandbox.js'
 
 /**
- * Checks the parameters of a custom algorithm. `measuring` does that only for built-in ones, because proposals and
- * approvals run no code. A version with bad parameters would supersede a working one, and then refuse every
- * measurement.
+ * Checks the parameters of a custom algorithm. The `measuring` contract checks only those of built-in algorithms,
+ * because proposals and approvals run no code. A version with bad parameters would supersede a working one, and then
+ * refuse every measurement.
  */
 
 /**

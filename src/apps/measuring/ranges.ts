@@ -7,8 +7,8 @@ import type { Vector } from './vectors.js'
 /**
  * Runs the program with each device parameter at both ends of its range, on one test vector after another, until the
  * parameter changes the result. Returns warnings for parameters that never change it, and for values that give no
- * result. The check matters because the results of a program that ignores a parameter would still be attested next to
- * the device values, as if those had been applied.
+ * result. If a program ignored a parameter, its attested results would still list the device's value for it, as if that
+ * value had been applied.
  */
 export async function rangeWarnings(
   program: ProgramFile,

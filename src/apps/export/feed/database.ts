@@ -195,8 +195,8 @@ export class Database {
   }
 
   /**
-   * Backfills the next few blocks into the tables added by a newer schema version, which an earlier release did not
-   * write.
+   * Backfills the next few blocks into the tables that a schema upgrade added. Blocks exported before the upgrade have
+   * no rows there.
    * @returns the number of blocks that remain, and the number of rows added to each table
    */
   fill(): Promise<{ readonly unfilled: number; readonly rows: ReadonlyMap<TableName, number> }> {

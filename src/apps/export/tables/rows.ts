@@ -92,7 +92,8 @@ export interface StoredEvent {
 }
 
 /**
- * Returns the same rows as `rowsOf`, but from stored events. It does not need their blocks, which may have been pruned.
+ * Returns the rows that `rowsOf` would produce for one table, but from stored events. It does not need their blocks,
+ * which may have been pruned.
  */
 export function rowsOfStored(table: TableName, events: readonly StoredEvent[]): readonly Row[] {
   const own = events.filter(({ name }) => TABLES[table].events?.includes(name))

@@ -119,7 +119,10 @@ export interface Selection extends Period {
 /** The result of an erasure. If it was interrupted, the counts cover only the last attempt. */
 export interface Erasure {
   readonly records: number
-  /** How many of the erased records were anchored with their full content, which remains on the ledger. */
+  /**
+   * How many of the erased records were submitted in their own transaction. If that transaction was executed, their
+   * full content remains on the ledger.
+   */
   readonly onLedger: number
   /** Number of set-aside entries that were erased. */
   readonly aside: number
@@ -193,7 +196,7 @@ export interface ArchiveStore {
    * @returns the number of deleted records
    */
   expire(sequence: number, held: ReadonlySet<string>, chained?: ReadonlySet<string>): Promise<number>
-  /** Deletes the batches of this closing, and the tree of the previous closing. */
+  /** Deletes the batches and receipts of this closing's records, and the tree of the previous closing. */
   drop(sequence: number): Promise<void>
 }
 
@@ -209,7 +212,10 @@ type Timed = Pick<ArchivedRecord, 'timeMs' | 'receivedMs' | 'record' | 'instrume
 export const timeOf = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
   timeMs || receivedMs
 
-/** Parses a stored record without checking its signature. Like `unpack`, it assumes a P-256 key. */
+/**
+ * Parses a stored record without checking its signature, or returns `undefined` if it cannot be parsed. Like `unpack`,
+ * it assumes a P-256 key.
+ */
 export function signedOf({
   record,
   instrument,
@@ -219,8 +225,9 @@ export function signedOf({
 }
 
 /**
- * Returns the time that determines which series a record belongs to. This is normally its signed time. If the meter's
- * clock was not set, it is the time that the record states, or 0 if that is missing or implausible.
+ * Returns the time that determines which series a record belongs to. This is normally its signed time. If `timeMs` is
+ * 0, for example because the meter's clock was not set, it is the time that the record states, or 0 if that is missing
+ * or implausible.
  */
 export function dateOf(timed: Timed): TimeMs {
   if (timed.timeMs > 0) return timed.timeMs

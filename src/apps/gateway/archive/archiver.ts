@@ -167,7 +167,10 @@ export class Archiver {
     }
   }
 
-  /** Compares the archive with the ledger. Skipped if no archive has been opened and closings are not scheduled. */
+  /**
+   * Compares the archive with the ledger, and submits any closings that the ledger lacks. Skipped if no archive has
+   * been opened and closings are not scheduled.
+   */
   async #check(): Promise<void> {
     const { id } = await this.#store.state()
     if (id !== null || (this.#options.closeEveryMs ?? 0) > 0) await this.#publish(false)

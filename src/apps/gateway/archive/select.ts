@@ -23,8 +23,8 @@ export interface Selected {
   readonly shown: ReadonlySet<ArchivedRecord>
   /**
    * The time range that the selection depends on. The selection is complete only if the entries passed to `select`
-   * include every entry in this range. A bound is infinite if none of them can serve as the boundary record on that
-   * side.
+   * include every entry in this range. A bound is infinite if those entries contain no boundary record for that side of
+   * the period.
    */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -172,8 +172,9 @@ function sessionIn(archived: ArchivedRecord | undefined): string | undefined {
 }
 
 /**
- * Returns the earlier records of a charging transaction that is open at the start of the period and ends within it. The
- * result is empty if there is no such transaction, and `undefined` if its start is not in `stream`.
+ * Returns the earlier records of a charging transaction that is open at the start of the period and ends within it. In
+ * formats with sessions, it need not end within the period. The result is empty if there is no such transaction, and
+ * `undefined` if its start is not in `stream`.
  */
 function beginOfTransaction(
   stream: readonly Counted[],

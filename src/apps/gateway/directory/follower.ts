@@ -135,8 +135,8 @@ export class Follower {
   }
 
   /**
-   * Runs a query and has f + 1 replicas confirm the result. If fewer replica URLs are configured, it trusts a single
-   * replica.
+   * Runs a query and has f + 1 replicas confirm the result. If fewer than f + 1 replica URLs are configured, or only
+   * one, it trusts a single replica.
    */
   async #ask<const Q extends string>(
     query: Q,

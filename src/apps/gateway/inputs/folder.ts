@@ -114,8 +114,8 @@ export class FolderInput implements Input {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
     // A previous run may have left files unread, and those may contain lower counters than the stored records. Records
-    // that are anchored individually must be submitted in counter order, so hold them back until the first scan is
-    // done, by marking files as waiting.
+    // that are anchored individually must be submitted in counter order, so set `waitingFiles`, which holds them back
+    // until the first scan is done.
     modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input

@@ -53,9 +53,9 @@ export interface Refused {
 }
 
 /**
- * The verdict on one record. `objected` has one entry for each key that signed the record but under which the record
- * may not be anchored at present. If the store accepted the record earlier under such a key, the record counts as a
- * duplicate.
+ * The verdict on one record. A key may have signed the record and still be rejected, for example because it was
+ * revoked. `objected` holds the record's stored form for each such key. If the store accepted one of those earlier, the
+ * record counts as a duplicate.
  */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 

@@ -161,7 +161,7 @@ export class Store {
   }
 
   /**
-   * Like `list`, but skips rows after each one that it returns.
+   * Like `list`, but after each row that it returns, it jumps ahead to the key that `skipTo` gives.
    * @param skipTo is given the key of a returned row, and returns the key after which the list continues
    */
   async listSkipping<T>(

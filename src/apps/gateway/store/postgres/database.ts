@@ -141,7 +141,7 @@ export class Database {
     await this.#readers.use((client) => client.query(end), LOCK_MS_MAX).catch(() => undefined)
   }
 
-  /** Vacuums a table, unless autovacuum is working on it. */
+  /** Vacuums a table, unless another session, such as autovacuum, holds a conflicting lock on it. */
   async vacuum(table: string): Promise<void> {
     const vacuum = (client: pg.Client): Promise<void> =>
       queryWithoutTimeouts(client, `VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
