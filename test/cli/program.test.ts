@@ -69,12 +69,12 @@ describe('etalon', () => {
     expect(deaf.stderr).toBe('')
   })
 
-  it('reports a replica that cannot start', async () => {
+  it('reports an error if `start` is given a config file that does not exist', async () => {
     const missing = await inProcess('start', at('config.json'))
     expect([missing.exit, missing.stderr]).toEqual([1, expect.stringContaining('error config/unreadable')])
   })
 
-  it('says which file to use or to copy if a config or its genesis is missing', async () => {
+  it('suggests the config file if given its folder, and says to copy the genesis file if it is missing', async () => {
     const founder = ['--id', 'nmi', '--name', 'Institute', '--roles', 'nmi', '--replica-id', '0']
     await inProcess('init', 'organization', ...founder, '--address', '/ip4/127.0.0.1/tcp/4001', '--out', at('nmi'))
     const config = at('nmi', 'config.json')

@@ -116,7 +116,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(...candidates(), candidate(1)), 'recovery/members')
   })
 
-  it('needs a proven block', async () => {
+  it('fails if no candidate file contains a block with a valid proof', async () => {
     await refused(draft(...[0, 1, 2, 3].map((id) => candidate(id))), 'recovery/no-base')
     const forged = { ...proven, hash: '00'.repeat(32) }
     await refused(draft(candidate(0, { base: forged }), ...candidates().slice(1)), 'recovery/not-proven')
@@ -145,7 +145,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(file('genesis.json')), 'recovery/bad-file')
   })
 
-  it('needs a new key for every replica', async () => {
+  it('fails, and writes nothing, if a replica reuses its old consensus key', async () => {
     const old = candidate(1, { consensusKey: genesis.replicas[1]?.consensusKey })
     const [first, , third, fourth] = candidates() as [string, string, string, string]
     await refused(draft(first, old, third, fourth), 'recovery/not-proven')
@@ -166,7 +166,7 @@ describe('etalon recovery sign and combine', () => {
     expect(lastJson(await withGenesis('show', all))).toMatchObject({ complete: true, reason: 'a test' })
   })
 
-  it('reject a key that may not sign, too few signatures, and a changed statement', async () => {
+  it('reject a non-admin key, too few signatures, an edited recovery file, and signatures on different drafts', async () => {
     const path = await drafted()
     await refused(sign(path, 4, out()), 'recovery/not-admin')
     const signed = out()

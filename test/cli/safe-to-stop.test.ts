@@ -33,7 +33,7 @@ function outcomes(...steps: (readonly [atMs: number, row: Row])[]): string {
 describe('the safe-to-stop check', () => {
   const healthy = rowOf(4)
 
-  it('waits for statuses recent enough to reveal a failed link', () => {
+  it('observes a healthy network for 7 seconds before it reports safe, so that a failed link has time to show', () => {
     expect(outcomes([0, healthy], [6_600, healthy], [7_000, healthy])).toBe('pending pending safe')
   })
 
@@ -42,13 +42,13 @@ describe('the safe-to-stop check', () => {
     expect(outcomes([0, healthy], [8_000, silent(4_000)], [9_500, silent(5_500)])).toBe('pending pending unsafe')
   })
 
-  it('waits longer if the quorum depends on a peer that runs 0.7.0', () => {
+  it('waits longer if the quorum depends on a peer that runs release 0.7.0, which does not report failed links', () => {
     const [needed, spare] = [4, 7].map((n) => rowOf(n, { 3: { unheard: undefined } }))
     expect(outcomes([0, needed], [30_000, needed], [31_000, needed])).toBe('pending pending safe')
     expect(outcomes([0, spare], [7_000, spare])).toBe('pending safe')
   })
 
-  it('reports unsafe if a peer has just started and has no measurements yet', () => {
+  it('reports unsafe if a peer has just started and has not measured any round-trip times yet', () => {
     const started = rowOf(4, { 3: { roundTrips: [] } })
     expect(outcomes([0, started], [7_000, started])).toBe('pending unsafe')
   })
@@ -64,7 +64,7 @@ describe('the safe-to-stop check', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { replica: 1 })])).toBe('pending unsafe')
   })
 
-  it('accepts statuses that lag slightly behind a busy network', () => {
+  it("reports safe even if the heights that peers last reported trail the replica's own height", () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { finalized: 90 })])).toBe('pending safe')
   })
 })
@@ -114,7 +114,7 @@ it.each([{ unheard: ids(7) }, { finalized: 1e9 }, { regency: 1e9 }, { view: 9 }]
   },
 )
 
-it('the safe-to-stop check tolerates eight disjoint missing links among 28 voters, but not nine', () => {
+it('the safe-to-stop check reports safe for 28 voters if eight disjoint pairs of them have no link, but not if nine do', () => {
   const cut = (count: number) => Object.fromEntries(ids(count).map((i) => [2 * i + 1, { unheard: [2 * i + 2] }]))
   expect([8, 9].map((count) => judged(rowOf(28, cut(count))).outcome)).toEqual(['safe', 'unsafe'])
 })

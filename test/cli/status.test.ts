@@ -21,14 +21,14 @@ async function serve(replica: number, changes: Partial<ReplicaState> = {}): Prom
 
 const status = (urls: readonly string[]) => inProcess('status', ...urls.flatMap((url) => ['--url', url]))
 
-it('etalon status reports two processes sharing a key if any replica has noticed them', async () => {
+it("etalon status reports that two processes are using one replica's key, even if only one peer has noticed", async () => {
   const urls = await Promise.all([serve(0), serve(1, { twins: [2] }), serve(2), serve(3)])
   const { exit, stdout } = await status(urls)
   expect(exit).toBe(1)
   expect(stdout).toContain('two processes are using the key of replica 2 of maker: stop both')
 })
 
-it('etalon status counts queued transactions as waiting', async () => {
+it('etalon status includes queued transactions in the number of waiting transactions', async () => {
   const url = await serve(0, { waiting: 1_024, queued: 6 })
   expect((await status([url])).stdout).toMatch(new RegExp(` 1030 +${url}`))
 })
@@ -68,7 +68,7 @@ it('etalon status --wait prints what it is waiting for, once per reason', async 
   ])
 })
 
-it('etalon status reports no stall if any replica sees a quorum, and attributes each hint to its replica', async () => {
+it("etalon status reports no stall if any replica sees a quorum, and prefixes a replica's advice with its organization", async () => {
   const late = { quorum: 'forming', voting: 1, noQuorumSinceMs: 0, advice: 'This replica catches up.' } as const
   const { stdout } = await status(await Promise.all([serve(0), serve(1), serve(3, late)]))
   expect(stdout).not.toContain('been stalled')

@@ -22,7 +22,7 @@ it('a formatted value omits empty fields', () => {
   )
 })
 
-it('valueRows returns card rows, with the label only in the first row', () => {
+it('valueRows returns one label-value row per field, with the label only in the first row', () => {
   expect(valueRows('result', { a: 1, b: 2 })).toEqual([
     ['result', 'a  1'],
     ['', 'b  2'],

@@ -83,7 +83,7 @@ describe('containers of signed records', () => {
     expect(records[0]).toMatchObject({ cryptographic: { verdict: 'good' }, counter: 1 })
   })
 
-  it('fail for an unsupported record format, but only get a note for stating a different public key', async () => {
+  it('fail verification if a record has an unsupported format, but only cause a note if they state a different public key', async () => {
     const unknown = '<value><signedData format="NEW">?</signedData></value>'
     const mixed = await verify(`<values>${value('OCMF')}${unknown}</values>`)
     expect([mixed.exit, mixed.stdout]).toEqual([
@@ -119,7 +119,7 @@ describe('records in formats other than OCMF', () => {
     expect(stdout).toMatch(/reading +2026-03-01T10:30:00.000 local time {2}E/)
   })
 
-  it('are checked against their embedded key if no key is given, with a warning that its owner is unproven', async () => {
+  it("are checked against their embedded key if no key is given, with a warning that the key's owner is not proven", async () => {
     const { exit, stdout } = await offline(pcdfRecord(key))
     const first = /^signature matches the key in the file\n {2}not proven +whose key it is: .* --public-key, or use/
     expect([exit, stdout]).toEqual([0, expect.stringMatching(first)])
@@ -135,7 +135,7 @@ describe('records in formats other than OCMF', () => {
     expect([other.exit, other.stdout]).toEqual([1, expect.stringContaining('states another public key')])
   })
 
-  it('are read but never reported as good if no signature was checked', async () => {
+  it('have their readings shown, but are never reported as good, if no signature could be checked', async () => {
     writeFileSync(at('file.sml'), Buffer.from(householdSml(), 'hex'))
     const unsigned = await offline(at('file.sml'), '--public-key', at('weak'))
     expect([unsigned.exit, unsigned.stdout]).toEqual([1, expect.stringMatching(/^signature not checked\n/)])
@@ -147,7 +147,7 @@ describe('records in formats other than OCMF', () => {
     expect(`${unsigned.stdout}${keyless.stdout}`).not.toMatch(/\b(good|valid)\b/)
   })
 
-  it('are checked against each other if they are in the same container', async () => {
+  it('are checked for decreasing readings if several are in the same container', async () => {
     const [begin, end] = [alfenRecord(weak), alfenRecord(weak, { value: 100_000 })]
     const { stdout } = await offline(`${begin}\n${end}`, '--json')
     const { records } = JSON.parse(stdout) as { records: readonly { quality: { findings: readonly string[] } }[] }
@@ -176,7 +176,7 @@ describe('detached signatures', () => {
     expect([changed.exit, changed.stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
   })
 
-  it('made with RSA keys are verified, both in files and in a JWS', async () => {
+  it('made with RSA keys are verified, and so is an RSA-signed JWS', async () => {
     const pair = generateKeyPairSync('rsa', { modulusLength: 2_048 })
     writeFileSync(at('rsa.pem'), pair.publicKey.export({ type: 'spki', format: 'pem' }))
     writeFileSync(at('text'), 'text')

@@ -47,7 +47,7 @@ async function collect(voters: readonly Behaviour[], independent: readonly numbe
 }
 
 describe('an independent voter', () => {
-  it('is among the f + 1 attesters, wherever its URL is in the list', async () => {
+  it('is chosen as one of the f + 1 attesters, regardless of its position in the URL list', async () => {
     expect(await collect([1, 1, 1], [2])).toMatchObject({ signed: [2], saw: [2] })
     expect(await collect([1, 1, 1, 1], [2, 3])).toMatchObject({ signed: [0, 2], saw: [0, 2] })
     expect(await collect([1, 1, 1], [])).toMatchObject({ signed: [0], saw: [0] })
@@ -93,7 +93,7 @@ describe('an attestation round', () => {
     expect(await collect([SILENT, 1, [BUSY, 1], DOWN], [0, 1])).toMatchObject({ signed: [1, 2], seconds: 32 })
   })
 
-  it('still accepts a late signature', async () => {
+  it('accepts a late signature from a slow voter if the other voters are down', async () => {
     expect(await collect([100, 1, DOWN, DOWN], [0, 1])).toMatchObject({ signed: [0, 1], seconds: 100 })
   })
 })

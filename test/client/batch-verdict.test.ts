@@ -71,7 +71,7 @@ describe('a record whose time zone is not signed', () => {
     expect(judge(suspended, record).legal).toMatchObject({ verdict: 'not-entitled', status: 'suspended' })
   })
 
-  it('is never dated later than its anchoring', () => {
+  it('is assumed to have been signed before it was anchored, so a later suspension does not affect it', () => {
     const suspended = instrumentWith([['suspended', '03-01T12:00']])
     expect(judge(suspended, record).legal.verdict).toBe('undecided')
     const early = judge(suspended, record, utc('03-01T11:59')).legal

@@ -88,7 +88,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(quiet, away).blocks({}), 2)).toEqual([8, 9])
   })
 
-  it('detects that a recovery discarded the previous block', async () => {
+  it('fails if `previousHash` does not match the preceding block, as happens after a recovery', async () => {
     const above = (height: number) =>
       read(clientOf(whole).blocks({ from: 3, to: 3, previousHash: blockAt(height).hash }))
     expect([await above(2), await above(1)]).toEqual([[3], ['block/left-behind']])
@@ -111,7 +111,7 @@ describe('client.blocks', () => {
     },
   )
 
-  it('with positional arguments waits out an outage, unless the other replicas have pruned the block', async () => {
+  it('called with a start height instead of options, retries during an outage unless the other replicas have pruned the block', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

@@ -32,26 +32,29 @@ afterAll(() => network.close())
 it.each<[string, Partial<ClientOptions>]>([
   ['signed', {}],
   ['vouched', { identity: { organization: 'org0', client: TEST_CLIENT }, token: TEST_TOKEN }],
-])('a channel executes %s calls in order, across messages and after a refused call', async (_, options) => {
-  const client = clientOf(options)
-  const REFUSED = 70
-  const calls = Array.from({ length: 200 }, (_, i) =>
-    client.encode('logbook', 'append', entry(`${i}`), i === REFUSED ? -60_000 : 300_000),
-  )
-  const transactions = await Promise.all(calls)
-  const channel = await client.channel()
-  const answers: Promise<Submitted>[] = []
-  for (const [i, transaction] of transactions.entries()) {
-    answers.push(channel.submit(transaction))
-    if (i % 30 === 0) await setImmediate()
-  }
-  const outcomes = await Promise.all(answers)
-  channel.close()
-  expect(outcomes[REFUSED]).toMatchObject({ kind: 'refused', code: 'transaction/expired' })
-  const places = outcomes.flatMap((it) => (it.kind === 'final' ? placeOf(it.proven) : []))
-  expect(places).toHaveLength(199)
-  expect(places).toEqual(places.toSorted((a, b) => a - b))
-})
+])(
+  'a channel executes %s calls in submission order, even if they span several messages and one call is refused',
+  async (_, options) => {
+    const client = clientOf(options)
+    const REFUSED = 70
+    const calls = Array.from({ length: 200 }, (_, i) =>
+      client.encode('logbook', 'append', entry(`${i}`), i === REFUSED ? -60_000 : 300_000),
+    )
+    const transactions = await Promise.all(calls)
+    const channel = await client.channel()
+    const answers: Promise<Submitted>[] = []
+    for (const [i, transaction] of transactions.entries()) {
+      answers.push(channel.submit(transaction))
+      if (i % 30 === 0) await setImmediate()
+    }
+    const outcomes = await Promise.all(answers)
+    channel.close()
+    expect(outcomes[REFUSED]).toMatchObject({ kind: 'refused', code: 'transaction/expired' })
+    const places = outcomes.flatMap((it) => (it.kind === 'final' ? placeOf(it.proven) : []))
+    expect(places).toHaveLength(199)
+    expect(places).toEqual(places.toSorted((a, b) => a - b))
+  },
+)
 
 it('a later call can overtake a retried call, unless the caller waits for the first receipt', async () => {
   let isBusy = (): boolean => false

@@ -116,7 +116,7 @@ describe('the tree of a fleet batch', () => {
 })
 
 describe('anchorRecords', () => {
-  it('anchors a root once per organization, and names the first transaction when it refuses a repeat', async () => {
+  it('anchors a root only once per organization, and refuses a duplicate with the id of the original transaction', async () => {
     const { statement } = treeOf([entryOf(one, 7)])
     const asked = { organization: 'org0', root: statement.root }
     expect((await stranger.submit('pki', 'anchorRecords', statement)).status).toBe('done')
@@ -192,7 +192,7 @@ describe('a fleet record proof', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('is undecided with an outdated state proof, and has its signature unchecked with no state proof', async () => {
+  it('gives an undecided verdict if its state proof is outdated, and leaves the signature unchecked if it has no state proof', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')
@@ -205,7 +205,7 @@ describe('a fleet record proof', () => {
     expect(() => read(unsigned)).toThrow('org2 neither registered nor operates m-2')
   })
 
-  it('is not valid for a revoked key, whatever time the record states', async () => {
+  it('is not valid if the key was revoked, even if the record is dated before the revocation', async () => {
     const [early] = await anchored([entryOf(stolen, 1)])
     const { timeMs } = read(early).anchored
     await maker.submit('pki', 'revoke', { instrument: stolen.id, reason: 'stolen', invalidSinceMs: timeMs })

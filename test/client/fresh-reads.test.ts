@@ -204,7 +204,7 @@ it('a fresh read gives a slow replica a short grace period before aborting its r
   expect(signals.map((it) => it?.aborted)).toEqual([true, true, true])
 })
 
-it('concurrent fresh reads share one round of height requests, but never join a round that is already under way', async () => {
+it('concurrent fresh reads share one round of height requests, but a read that starts during a round waits for the next one', async () => {
   await network.written([0, 1, 2, 3])
   const held = Promise.withResolvers<void>()
   let answered = 0

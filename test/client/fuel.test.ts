@@ -14,7 +14,7 @@ import { commitStatement, readingStatement } from '../../src/metrology/rules/fue
 const READING = { vehicle: 'v', dispenser: 'd', sequence: 3, volumeMicrolitre: 7, samples: 31, stationary: true }
 
 describe('the volume measured by a vehicle', () => {
-  it('is the rise of the median level', () => {
+  it('is calculated from the difference between the median tank levels before and after the refuel', () => {
     const levels = { before: [100_000, 102_000, 101_000], after: [600_000, 602_000, 601_000, 603_000] }
     expect(measuredVolume(levels, 50_000_000)).toEqual({
       volumeMicrolitre: 25_025_000,
@@ -41,7 +41,7 @@ describe('the volume measured by a vehicle', () => {
 })
 
 describe('commitments', () => {
-  it('hide the reading behind a fresh nonce, and can be opened', () => {
+  it('hide the reading behind a fresh nonce, which the reveal arguments disclose together with the reading', () => {
     const one = commitReading(nobleSuite, READING)
     const two = commitReading(nobleSuite, READING)
     expect(one.commitment).not.toBe(two.commitment)
@@ -64,7 +64,7 @@ describe('commitments', () => {
     expect(nobleSuite.verifyEd25519(key as Uint8Array, utf8(text), signature as Uint8Array)).toBe(true)
   })
 
-  it('differ for different readings', () => {
+  it('are computed over a different statement for each distinct reading', () => {
     const id = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._:-]{0,20}$/)
     const reading = fc.record({
       vehicle: id,

@@ -77,7 +77,7 @@ const light = () => new LightClient(genesis, nativeSuite)
 const [SEALED, ...ABOVE] = chain(4)
 const FINALITY: Finality = { headers: ABOVE, certificate: certify(ABOVE.at(-1) ?? expect.fail()) }
 
-describe('the proof of a header', () => {
+describe('the finality proof of a block header', () => {
   it('is the certificate for its height, or a later certificate with the headers in between', () => {
     expect(light().headerProblem(SEALED, { headers: [], certificate: certify(SEALED) })).toBeUndefined()
     expect(light().headerProblem(SEALED, FINALITY)).toBeUndefined()

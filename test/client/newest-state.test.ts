@@ -16,7 +16,7 @@ it('a state read returns the newest response from a quorum, regardless of arriva
   expect(newestOf(light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
 })
 
-it('an anchored record is not checked against a state proof that predates the anchoring', () => {
+it('checking an anchored record fails with proof/too-old if the state proof predates the anchoring', () => {
   const { time, ...receipt } = JSON.parse(recorded('receipts/pki.json'))
   const judge = (state: string) =>
     judgeAnchored(readStateFile(light, sha256, state), { ...receipt, timeMs: Date.parse(time) })

@@ -48,7 +48,7 @@ describe('entitlementOf', () => {
   })
 })
 
-describe('batches', () => {
+describe('record batches', () => {
   const { sha256 } = nobleSuite
   const record = (counter: number) => ({
     format: 'etalon-1' as const,
@@ -83,7 +83,7 @@ describe('batches', () => {
     )
   })
 
-  it('may contain records in formats that only clients can read', () => {
+  it('may contain records in formats that clients can parse but replicas cannot', () => {
     const meters = new MeterChain()
     meters.enliven('meter', key)
     const instrument = JSON.parse(

@@ -79,12 +79,12 @@ describe('after replica 4 has replaced replica 3,', () => {
       expect(await read(clientOf(...oldQuorum(), live(0), live(4)), 'second')).toMatchObject({ name: 'second' })
     })
 
-    it('ignores a response whose replica withholds the view link', async () => {
+    it("fails if the replicas serve the old view's last block but withhold the view link", async () => {
       const silent = [1, 2, 3].map((id) => lagging(endOfFirst, id))
       await expect(read(clientOf(...silent), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
 
-    it('retries while the replicas have ended the old view but do not serve the view link yet', async () => {
+    it("retries if the replicas are at the old view's last block but cannot serve the view link yet", async () => {
       let asked = 0
       const late: Address = (url, init) => (++asked <= 3 ? Response.json({ links: [] }) : live(0)(url, init))
       const entering =

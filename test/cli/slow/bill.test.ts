@@ -48,7 +48,7 @@ describe('etalon verify SERIES', () => {
     expect([outcome.exit, lastJson(outcome)]).toEqual([1, { ...verdict, energy }])
   })
 
-  it('names the network, and adds up several series for one bill', async () => {
+  it("prints the network's name and id, and adds up several series for one bill", async () => {
     writeFileSync(at('next.json'), seriesText(household(4), START_MS + 3 * DAY_MS, START_MS + 4 * DAY_MS))
     const { exit, title, text } = await verify(GOOD, at('next.json'), '--billed', '38.4 kWh')
     expect([exit, title]).toEqual([0, 'valid and complete; the bill matches'])
@@ -85,7 +85,7 @@ describe('etalon verify SERIES', () => {
     expect([exit, title]).toEqual([1, 'NOT VALID; the bill is NOT DECIDED'])
   })
 
-  it("adds up the transactions of a driver, and notes that other drivers' transactions are hidden", async () => {
+  it("adds up one driver's charging transactions, and notes that the series hides other records", async () => {
     const { exit, title, text } = await verify(ofDriver(), '--billed', '19.75 kWh')
     expect([exit, title]).toEqual([0, 'valid, but INCOMPLETE; the bill matches'])
     expect(text).toMatch(/it hides other records.* 2 transactions with an end in the period/)
@@ -146,7 +146,7 @@ describe('etalon verify SERIES', () => {
   })
 })
 
-describe('the page for a series', () => {
+describe('the verification report for a series', () => {
   let pages = 0
   async function pageOf(file: string, ...more: readonly string[]): Promise<string> {
     await verify(file, '--page', at(`page-${++pages}`), ...more)
@@ -175,7 +175,7 @@ describe('the page for a series', () => {
       expect(others.map(names)).toEqual([names(english), names(english)])
   })
 
-  it('contains the verdict, but no scripts or URLs', async () => {
+  it('is saved as an HTML page with the verdict, but no scripts or URLs', async () => {
     const page = await pageOf(GOOD, '--billed', '30 kWh')
     expect(page.replaceAll(/<\/?span>/g, '')).toContain(
       '<h1>The bill differs: it states 30 kWh, but the signed readings add up to 28.8 kWh.</h1>',
@@ -184,13 +184,13 @@ describe('the page for a series', () => {
     expect((await verify(GOOD, '--page', at(`page-${pages}`))).exit).toBe(2)
   })
 
-  it("shows a charge's signed energy before the card id", async () => {
+  it('shows the signed energy of a charging session before the card id', async () => {
     const meter = new Meter().charge(START_MS + DAY_MS / 3, START_MS + DAY_MS / 2, 18_432, '04A1A1A1A1')
     const page = await pageOf(seriesText(meter, START_MS, START_MS + DAY_MS), '--session')
     expect(page).toMatch(/class="energy"><dl><dt>[^<]*<\/dt><dd>[^<]*<\/dd><dt>[^<]*<\/dt><dd>18.432 kWh<.*04A1A1A1A1/)
   })
 
-  it('counts days in its time zone, where a day may have 23 hours', async () => {
+  it('groups energy by day in the given time zone, including a 23-hour day when summer time starts', async () => {
     const days = ['--from', '2026-03-28', '--to', '2026-03-30', '--zone', 'Europe/Berlin']
     expect(barsOf(await pageOf(firstDays(household(31), 31), ...days))).toEqual([
       ['28 Mar 2026', '9.6'],

@@ -79,7 +79,7 @@ describe('etalon code run with an algorithm', () => {
     expect(stderr).toMatch(/at netOf \(code file:\d+.*copy.js.map is missing or from another build/s)
   })
 
-  it('refuses raw data that a replica would refuse', async () => {
+  it('refuses missing parameters, and input that is unreadable, too large or contains a fractional number', async () => {
     const codeOf = async (...args: string[]) =>
       lastJson(await inProcess('code', 'run', at('out/net.js'), ...args, '--json')).error
     expect(await codeOf('{"gram":1}')).toMatchObject({
@@ -118,7 +118,7 @@ describe('etalon code run with a program', () => {
     expect([ran.stderr, lastJson(ran)]).toMatchObject([expect.stringContaining(': nan}'), { stdout: '{"value": nan}' }])
   })
 
-  it('applies profile 1 unless --no-profile is given', async () => {
+  it('enforces execution profile 1 on a WebAssembly program unless --no-profile is given', async () => {
     const handler = commandPrinting([], '', 'try nop catch_all end')
     expect(lastJson(await runModule(handler, '1'))).toMatchObject({ error: { code: 'code/invalid' } })
     const nan = commandPrinting([], '', '(drop (f64.sqrt (f64.const -1)))')
@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('drops the profile for a module with tail calls, but rejects one with further excluded features', async () => {
+  it('runs a module with tail calls without an execution profile, but requires --no-profile if it also uses exception handling', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({

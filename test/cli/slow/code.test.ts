@@ -57,14 +57,14 @@ afterAll(async () => {
   await cluster?.stop()
 })
 
-it('the CLI proposes a file whose line endings git has changed, and warns about a method whose cost exceeds the block limit', async () => {
+it('the CLI proposes a code file with Windows line endings under its original hash, and warns if a method costs more than the block limit', async () => {
   writeFileSync(at('windows.js'), `\ufeff${readFileSync(at('notes.js'), 'utf8').replaceAll('\n', '\r\n')}`)
   const outcome = await by('maker', 'org', 'propose', 'code', at('windows.js'), '--json')
   expect(lastJson(outcome)).toMatchObject({ hash, result: { proposal: 0 } })
   expect(outcome.stderr).toContain('warning: sweep costs 400, but the block limit is 300')
 })
 
-it('the CLI shows voters the hash, the callers and the costs, and can save the code for review', async () => {
+it("the CLI shows voters the hash of proposed code and each method's cost and permitted callers, and can save the code for review", async () => {
   const sweep = 'sweep: cost 400, called by an organization with the role nmi, by its admin'
   expect((await inProcess('org', 'proposals')).stdout).toMatch(new RegExp(`${hash}.*${sweep}`, 's'))
   expect(lastJson(await inProcess('org', 'proposals', '--json')).code).toMatchObject([{ hash, name: 'notes' }])
@@ -85,7 +85,7 @@ it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])(
   },
 )
 
-it('the CLI treats deployed code like any other contract, and escapes its strings', async () => {
+it("the CLI's commands work with a deployed contract, and escape control characters in its output", async () => {
   const added = await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"aa"}', '--out', at('receipt.json'))
   transaction = /^transaction (\w+)/.exec(added.stdout)?.[1] ?? ''
   const expected: readonly (readonly [Outcome, string])[] = [

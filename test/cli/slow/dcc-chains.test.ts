@@ -152,7 +152,7 @@ describe('the certificate chain search', () => {
 })
 
 describe('a revocation list', () => {
-  it('also covers an earlier signature, unless the certificate expired before the list was issued', () => {
+  it('also applies to a signature made before the list was issued, unless the certificate had expired by then and may have been dropped from the list', () => {
     const plan = planOf(3)
     const earlierMs = AT_MS - 50 * DAY_MS
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')
@@ -172,7 +172,7 @@ describe('a revocation list', () => {
     expect(verdictOf(judge(filesOf(plan)))).toBe('revoked')
   })
 
-  it('is not consulted for a signer that is an anchor, and the report says so', () => {
+  it('is not consulted if the signer is itself a trust anchor, and the report says so', () => {
     const files = filesOf(planOf(5))
     const trust = judge({ ...files, anchor: files.signer })
     const signature = {

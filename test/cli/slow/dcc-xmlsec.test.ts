@@ -130,7 +130,7 @@ describe.skipIf(!hasXmlsec)('certificates that xmlsec1 signed', () => {
     },
   )
 
-  it('are invalid if values are placed inside the signature, although xmlsec1 accepts this', () => {
+  it('are invalid if measurement values are inserted into the Signature element, although xmlsec1 accepts them', () => {
     const forged = '<ds:Object><si:real><si:value>0.05</si:value></si:real></ds:Object></ds:Signature>'
     const file = Buffer.from(xmlsec.sign(template(new Random(1))).replace('</ds:Signature>', forged))
     expect(xmlsec.accepts(file)).toBe(true)

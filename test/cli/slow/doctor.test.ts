@@ -64,7 +64,7 @@ it('etalon doctor accepts the configs that `up` writes, which omit peers that ha
   expect(await up()).toEqual(['0', '2'])
 })
 
-it('etalon doctor finds missing prerequisites for a stopped replica', async () => {
+it('etalon doctor reports unreachable peers, wrong keys, low disk space and a port in use for a stopped replica', async () => {
   const ports = await freePorts(8)
   const pairs = [0, 1, 2, 3].map((id) => ({ p2p: ports[id] ?? 0, api: ports[id + 4] ?? 0 }))
   await createDevelopmentNetwork({ folder: at('network'), replicas: 4, ports: pairs, createdMs: Date.now() })
@@ -173,7 +173,7 @@ it('etalon doctor detects a wrong genesis file by comparing it with both the pee
   }
 })
 
-it('etalon doctor counts the members of the current view, not those of the genesis', async () => {
+it('etalon doctor counts reachable peers against the current view, not against the genesis file', async () => {
   const ports = await freePorts(10)
   const pairs = [0, 1, 2, 3, 4].map((id) => ({ p2p: ports[id] ?? 0, api: ports[id + 5] ?? 0 }))
   await createDevelopmentNetwork({ folder: at('five'), replicas: 5, ports: pairs, createdMs: Date.now() })

@@ -121,7 +121,7 @@ describe('the ETALON_SIGNER command', () => {
     expect(stdout + stderr).not.toContain('secret')
   })
 
-  it('is not run again by the same process after a failure', async () => {
+  it('is not run again by the same CLI process once it has failed', async () => {
     for (let i = 0; i < 2; i++) expect((await submit(`echo tried >> '${at('attempts')}'; exit 1`)).exit).toBe(1)
     expect(readFileSync(at('attempts'), 'utf8')).toBe('tried\n')
   })

@@ -112,7 +112,7 @@ describe('`etalon fuel pool`', () => {
     ])
   })
 
-  it('writes a statement that includes flags and tank levels, but nothing that identifies the driver', async () => {
+  it('writes a statement with tank levels and flags for round volumes and missed refuels, but nothing that identifies the driver', async () => {
     const { out, text } = await pool({
       'surname/export.csv': fuelio(ROWS),
       'surname/obd/2026-01-15 07-55-00.csv': trip(8),
@@ -151,7 +151,7 @@ describe('`etalon fuel pool`', () => {
     expect([rows[0].station, stdout]).toEqual(["'=Falcon", expect.stringContaining('x\\u001b[2J')])
   })
 
-  it('takes a corrected refuel from the newer export', async () => {
+  it('uses the newer export if two exports give different volumes for the same refuel', async () => {
     const { rows } = await pool({ 'a/1.csv': fuelio(ROWS.slice(1)).replace('17.31', '71.31'), 'a/2.csv': fuelio(ROWS) })
     expect(rows.map(({ litres }) => litres)).toEqual(['40', '17.31', '41.53'])
   })
@@ -246,7 +246,7 @@ describe('`etalon fuel pool`', () => {
     expect([outcome.exit, outcome.rows.length > 1, lacksOf(outcome)]).toEqual([0, true, expect.stringMatching(lacks)])
   })
 
-  it('reads a ZIP backup with one table, but skips a backup with two tables and a folder with two cars', async () => {
+  it("reads a ZIP backup with one CSV file, but skips a backup with two CSV files and a member's folder with two cars", async () => {
     const { rows, stderr } = await pool({
       'a/backup.zip': zipOf({ 'sync.csv': fuelio(ROWS), 'pictures.data': 'x', 'info.txt': 'x' }),
       'b/backup.zip': zipOf({ '1.csv': AUTUMN, '2.csv': AUTUMN }),
@@ -308,12 +308,12 @@ describe("a club's survey", () => {
       before: 90 - (it.litres / 4) * (it.station.id === SHORT ? 1 - shortage : 1),
     }))
 
-  it('needs six members', async () => {
+  it('gives no result for a station until six members have refuelled there', async () => {
     expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 4, isPool: true, stations: [] })
     expect(await resultOf(members(6, 0.1))).toMatchObject({ verdict: 'lead', vehicles: 6, refuels: 24 })
   })
 
-  it('counts at most four refuels per member, and assumes 4 % noise', async () => {
+  it('uses at most four refuels per member at a station, and assumes at least 4 % noise per refuel', async () => {
     const many = trips({ days: 800 }).filter(({ vehicle }) => vehicle <= '106')
     // Four members remain, so the uncertainty is at least 4 % / sqrt(4 * 4).
     expect((await resultOf(many)).uncertaintyPpm).toSatisfy((ppm) => ppm > 10_000 && ppm < 14_000)
@@ -351,7 +351,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it('requires a pool file, not just a member column, and accepts no additional files', async () => {
+  it('is not triggered by a member column in an ordinary statement, and refuses to combine a pool file with other files', async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

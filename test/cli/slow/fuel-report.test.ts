@@ -122,7 +122,7 @@ describe('a station that under-delivers by 10 %', () => {
 })
 
 describe('etalon fuel import', () => {
-  it('sends only changes, and closes missing stations only on request', async () => {
+  it('submits only the changed stations, and closes stations missing from the file only with --close-missing', async () => {
     const text = 'id;name;address\n007;A;Road 1\n8;B;Road 2\n9;C;Road 3\n'
     expect(await list('it', text, '--dry-run')).toMatchObject({ added: 3, dryRun: true })
     expect(await list('it', text)).toMatchObject({ added: 3 })
@@ -239,7 +239,7 @@ describe('etalon fuel report', () => {
     expect(readFileSync(at('e-matches.csv'), 'utf8').match(/Lone Lane|Comet Airport"/g)).toEqual(['Comet Airport"'])
   })
 
-  it('does not overwrite an unrelated table, and explains why a period cannot be reported', async () => {
+  it('does not overwrite an unrelated file given as --matches, and explains why a period that is too old or too short is refused', async () => {
     const path = file(statement())
     expect((await report('nmi', 'b', path, '--matches', path)).stderr).toContain(
       'this is not a table of station matches',
@@ -253,7 +253,7 @@ describe('etalon fuel report', () => {
 })
 
 describe('etalon fuel repeat', () => {
-  it('confirms a report until a newer one replaces it, and rejects a changed file', async () => {
+  it('confirms a report until a newer one replaces it, and rejects a different statement or an edited report file', async () => {
     await list('c')
     const path = file(statement())
     await report('nmi', 'c', path, '--submit')

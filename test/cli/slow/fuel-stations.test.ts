@@ -62,7 +62,7 @@ it.each([
 })
 
 describe('etalon fuel ranking', () => {
-  it('shows where to inspect, with address, evidence and coverage', async () => {
+  it('ranks the stations to inspect with their addresses and evidence, and says how many stations were surveyed', async () => {
     const { exit, stdout } = await fuel('ranking', 'sp')
     expect(exit).toBe(0)
     expect(stdout.match(/sp\/\w+/g)).toEqual(RANKED)
@@ -97,7 +97,7 @@ describe('etalon fuel ranking', () => {
     expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
   })
 
-  it("shows a region's dispensers, and lists any stations before them", async () => {
+  it("shows a region's dispensers, preceded by its station ranking if the region has a station list", async () => {
     const dispensers = (await fuel('ranking', 'north')).stdout
     expect(dispensers).toMatch(/^north: 0 suspect of \d/)
     expect((await fuel('ranking', 'north', '--place', 'Rio')).stderr).toContain('fuel/unknown-register')
@@ -150,7 +150,7 @@ describe('the evidence on a station', () => {
     },
   )
 
-  it('gives no verdict and no page if it was changed', async () => {
+  it('yields no verdict and no HTML page if the evidence file was tampered with', async () => {
     const file = JSON.parse(readFileSync(await evidenceOn('sp/fair'), 'utf8'))
     file.answer.value = btoa(atob(file.answer.value).replace('Posto fair', 'Posto else'))
     writeFileSync(at('changed.json'), JSON.stringify(file))
@@ -161,7 +161,7 @@ describe('the evidence on a station', () => {
     expect(existsSync(at('changed.html'))).toBe(false)
   })
 
-  it("is not confused with a proof of the region's station list, for which --page is refused", async () => {
+  it("is not confused with a state proof of the region's station list, so --page is refused for that proof", async () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])

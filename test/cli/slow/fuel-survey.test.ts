@@ -109,7 +109,7 @@ describe('a survey', () => {
     expect(winterOnly?.deviationPpm).toBeGreaterThan(-50_000)
   })
 
-  it('gives ethanol its own baseline', async () => {
+  it('compares ethanol refuels only with each other, so that their higher volume does not look like a shortage', async () => {
     const text = withRows(statement({ ...ODOMETER, ...HONEST }), (cells) =>
       ['1001', '1002', '1003'].includes(cells[3] ?? '')
         ? cells.with(7, 'ETANOL').with(8, (1.4 * Number(cells[8])).toFixed(2))
@@ -289,7 +289,7 @@ describe('a survey of several files', () => {
     })
   })
 
-  it('accepts a required column, or one named by --column, from any one of the files', async () => {
+  it('needs a required column, or one named by --column, in only one of the files', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
@@ -298,7 +298,7 @@ describe('a survey of several files', () => {
     expect(await problem(levels, levels, '--column', 'vehicle=Who')).toContain('no column for volume')
   })
 
-  it('can read them from a single ZIP archive', async () => {
+  it('can read all of the files from a single ZIP archive', async () => {
     const path = file(zipSync({ 'card.csv': strToU8(card()), 'levels.csv': strToU8(telematics(() => 3)) }))
     const found = lastJson(
       await inProcess('fuel', 'survey', path, '--part', 'card.csv', '--part', 'levels.csv', '--json'),
@@ -374,7 +374,7 @@ describe('a file that cannot be surveyed', () => {
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], 'invalid --product "water"'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], 'invalid --from "2026-13"'],
     [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
-  ])('gets a message that names the cause (case %#)', async (content, options, cause) => {
+  ])('is rejected with a message that states the cause (case %#)', async (content, options, cause) => {
     const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)
     expect([exit, stderr]).toEqual([2, expect.stringContaining(cause)])
   })
@@ -382,7 +382,7 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     [3, 'is larger than 2 GiB'],
     [1.9, 'the file is not text'],
-  ])('gets a specific error even if it is %s GiB of mostly binary data', async (size, cause) => {
+  ])('is rejected with a specific error even if it is %s GiB of mostly binary data', async (size, cause) => {
     const path = file(HEADER)
     truncateSync(path, Math.round(size * 2 ** 30))
     expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)

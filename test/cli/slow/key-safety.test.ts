@@ -46,7 +46,7 @@ it.skipIf(!hasScript)('the CLI asks for every new passphrase twice, and changes 
   expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
 })
 
-it("the CLI encrypts only a stopped replica's keys, and later writes cannot restore an old passphrase", async () => {
+it("the CLI encrypts a replica's keys only while it is stopped, and a process with the old passphrase cannot overwrite them", async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ data: at('elsewhere') })

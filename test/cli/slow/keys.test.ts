@@ -20,7 +20,7 @@ function expectNoSecrets(text: string, path: string): void {
 }
 
 describe('etalon keys encrypt', () => {
-  it('protects the keys with the passphrase, even after the replica has rotated them', async () => {
+  it("keeps a replica's keys encrypted with the passphrase, even after a key rotation", async () => {
     await inProcess('keys', 'replica', '--out', at('secret.json'))
     const before = readReplicaKeys(at('secret.json'))
     writeFileSync(at('passphrase'), 'correct horse\n')

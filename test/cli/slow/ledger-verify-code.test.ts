@@ -44,12 +44,12 @@ describe('a ledger with upgraded and retired contracts', () => {
   })
   afterAll(() => files.close())
 
-  it('is valid with and without a replay', async () => {
+  it('passes verification with and without --replay', async () => {
     expect(await verify(files)).toMatchObject({ exit: 0, holds: true, replayed: false })
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true, replayed: true })
   })
 
-  it('gets no verdict from a replay that cannot run the sandbox', async () => {
+  it('is reported with a self-test error, not as invalid, if the sandbox cannot run during --replay', async () => {
     const begin = vi.spyOn(Machine.prototype, 'begin').mockImplementation(() => {
       throw new RangeError('no memory')
     })
@@ -57,7 +57,7 @@ describe('a ledger with upgraded and retired contracts', () => {
     expect(await verify(files, '--replay')).toMatchObject({ error: { code: 'system/self-test' } })
   })
 
-  it('is valid when it starts from a snapshot', async () => {
+  it('passes verification after it is restored from a snapshot', async () => {
     const snapshot = files.path('snapshot')
     expect((await inProcess('snapshot', 'export', snapshot, ...configOf(files))).exit).toBe(0)
     rmSync(files.path('data'), { recursive: true })
@@ -65,7 +65,7 @@ describe('a ledger with upgraded and retired contracts', () => {
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true })
   })
 
-  it('is valid after the blocks with the first upload and vote were pruned', async () => {
+  it('passes verification after the blocks with the first code upload and its vote are pruned', async () => {
     // The command would keep them, because they are so recent.
     await withLedger(readConfig(files.path('config.json')), (ledger) => ledger.prune(5))
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true, oldest: 5, replayed: false })

@@ -90,7 +90,7 @@ describe('etalon log append', () => {
     })
   })
 
-  it('describes the entry in plain language, as the verifier does', async () => {
+  it("prints the entry's sequence numbers in plain language, and `etalon verify` describes the entry in its receipt", async () => {
     const first = await log('append', 'sealing', 'pump-1', 'abc', '--key', key)
     expect(first.stdout).toMatch(/entry +number 1 about this subject\n +number 1 in this category\n/)
     const [, id] = /transaction (\w+)/.exec(first.stdout) ?? []
@@ -205,7 +205,7 @@ describe('etalon log export', () => {
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('error log/not-proven')])
   })
 
-  it('is checked with verify-export, which rejects files that are not exports', async () => {
+  it('has a companion command, verify-export, that rejects files that are not exports', async () => {
     for (const text of ['', '[]', '{}', '{"format":"etalon-log-export-1","chain":{},"filter":{}}']) {
       expect((await verify(text)).stderr).toContain('error log/not-proven')
     }
@@ -240,7 +240,7 @@ describe('etalon log dcc', () => {
     expect((await log('dcc', 'check', broken)).stdout).toContain('INVALID: ')
   })
 
-  it('registers a certificate with an invalid signature only on request, and records that it is invalid', async () => {
+  it('registers a certificate with an invalid signature only with --unverified, and records that the signature is invalid', async () => {
     const laboratory = await newSigner('Laboratory')
     const genuine = at('genuine.xml')
     const broken = at('not-genuine.xml')

@@ -143,7 +143,7 @@ describe('a measuring result', () => {
   const verify = (receipt: string, ...more: readonly string[]) => inProcess('verify', at(receipt), '--up', up, ...more)
   const expired = "scale 1.0.0: none, but the instrument's verification had expired"
 
-  it("is flagged in the output, the receipt, the log and a reevaluation if its instrument's verification had expired", async () => {
+  it("is flagged in the output, the receipt, the log and a reevaluation if the instrument's legal verification had expired", async () => {
     const period = ['--since', '2024-01-01T00:00:00Z', '--until', '2025-01-01T00:00:00Z']
     await done('notified', 'meter', 'set-verification', 's-1', ...period)
     const signed = ['--counter', '11', '--instrument-key', at('s.pem'), '--out', at('net-11.json')]
@@ -246,7 +246,7 @@ describe('a measuring program', () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('without a profile gets a warning that a NaN may be the cause if a recomputation differs', async () => {
+  it('without an execution profile causes a warning that a NaN may explain why its recomputed result differs', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)
@@ -264,7 +264,7 @@ describe('a measuring program', () => {
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/a NaN arose.*may explain.*\nDIFFERENT/)])
   })
 
-  it('cannot be made to recompute under another profile by editing or deleting the saved approval', async () => {
+  it('cannot be recomputed under a different execution profile by editing or deleting the saved approval file', async () => {
     const path = at('2.0.0.json.data', 'approval.json')
     const own = readFileSync(path, 'utf8')
     const other = readFileSync(at('3.0.0.json.data', 'approval.json'), 'utf8')
@@ -301,7 +301,7 @@ describe('the withdrawal of a program version', () => {
   })
 })
 
-describe('on measuring 1.2.0', () => {
+describe('on a network that runs version 1.2.0 of the measuring contract', () => {
   it('a program is proposed without a profile, and device parameters are refused', async () => {
     const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', '1.2.0', '--json'))
     for (const voter of ['nmi', 'notified', 'maker']) await as(voter, 'org', 'vote', `${result.proposal}`, '--approve')

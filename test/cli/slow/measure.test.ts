@@ -51,7 +51,7 @@ describe('etalon measure', () => {
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('there is no algorithm brake-9')])
   })
 
-  it("records the certificate's hash, and refuses an unauthorized approver", async () => {
+  it('records the hash of the certificate file in a proposal, and refuses an unauthorized approver', async () => {
     const file = at('certificate.pdf')
     writeFileSync(file, 'abc')
     const proposed = await measure(...PROPOSE, '--certificate-file', file, '--key', key)
@@ -107,7 +107,7 @@ describe('etalon measure', () => {
     expect([other.exit, other.stderr]).toEqual([1, expect.stringContaining('error receipt/not-proven')])
   })
 
-  it('computes a bill from a table, and recomputes the result from both the table and its JSON form', async () => {
+  it('computes a bill from a CSV load profile, and recomputes the same result from the CSV file and from its JSON conversion', async () => {
     const parameters = JSON.stringify({ energy: ENERGY_PARAMETERS })
     await measure('propose', 'bill', '1.0.0', parameters, '--algorithm', 'energy-1', '--certificate', 'X', '--key', key)
     await measure('approve', 'bill', '1.0.0', '--key', cluster.adminKeyFile('notified'))
@@ -128,7 +128,7 @@ describe('etalon measure', () => {
     expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('require a table')
   })
 
-  it('approves only the file that was examined, and recomputes only with the recorded code and parameters', async () => {
+  it('approves a version only if --code matches the proposed code, and recomputes only with the recorded code and parameters', async () => {
     const [file, other, saved, parameters, receipt] = [
       at('net.js'),
       at('other.js'),

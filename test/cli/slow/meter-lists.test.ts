@@ -69,7 +69,7 @@ const codesOf = (result: object) =>
   )
 
 describe('meter import', () => {
-  it('supports a dry run, registration, resuming and attestation, and sends no row twice', async () => {
+  it('supports a dry run, resumes a partial import, lets an authority attest the keys, and submits no row twice', async () => {
     const all = meters('a', 150)
     const list = listOf(all)
     const before = net.submissions()
@@ -175,7 +175,7 @@ describe('meter import', () => {
     })
   })
 
-  it('holds back a row whose id also appears in an unreadable row', async () => {
+  it('refuses a valid row as a duplicate if a malformed row has the same instrument id', async () => {
     const list = file('instrument,public-key', rowOf(makeMeter('u-1')), 'u-1,04ab')
     expect(codesOf(await net.json('maker', 'import', list, ...TYPE))).toEqual({
       2: 'list/duplicate',
@@ -209,7 +209,7 @@ describe('meter import', () => {
     expect(parse(readFileSync(at('again.csv')), { bom: true, delimiter: ';' })[0]).toEqual(rows[0])
   })
 
-  it('attests only the key given in the row, and only if the authority requests attestation', async () => {
+  it('attests a key only if it matches the registered key, and uses the attest column only if --column selects it', async () => {
     const [one, two] = meters('e', 2) as [Meter, Meter]
     await net.json('maker', 'import', listOf([one, two]), ...TYPE)
     const list = file('instrument,public-key,attest', `${rowOf(one)},register`, `${rowOf(makeMeter(two.id))},register`)

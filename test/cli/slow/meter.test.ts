@@ -311,7 +311,7 @@ describe('records', () => {
     expect((await meter('readings', 'm-3', '--register', 'energy')).exit).toBe(2)
   })
 
-  it('in a batch are extracted with their proof', async () => {
+  it('can be extracted from an anchored batch with a proof, which fails if it is edited', async () => {
     const key = instrumentKey('many', 'P-256')
     await alive('m-4', key)
     const lines: string[] = []
@@ -428,7 +428,7 @@ describe('records', () => {
       expect.objectContaining({ valid: false, legal: expect.objectContaining({ status: 'revoked' }) }),
     ])
   })
-  it('get no decision from a state proof that predates their anchoring', async () => {
+  it("are reported as undecided if the instrument's state proof predates their anchoring", async () => {
     const key = instrumentKey('tampered', 'P-256')
     await alive('m-8', key)
     const [old, receipt, honest] = [at('m-8.old'), at('m-8.receipt'), at('m-8.honest')]
@@ -557,7 +557,7 @@ describe('for meters that are already installed, etalon meter', () => {
     expect((await meter('readings', 'edl')).stdout).toContain('NOT DECIDED')
   })
 
-  it("anchors a container's records in counter order, and skips one that is already anchored", async () => {
+  it('anchors the new record in an XML container of signed records, and skips the one that is already anchored', async () => {
     const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
     const values = [end, begin, end].map((it) => `<value><signedData>${it}</signedData></value>`)
     writeFileSync(at('bill.xml'), `<values>${values.join('')}</values>`)

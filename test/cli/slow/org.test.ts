@@ -151,7 +151,7 @@ describe('organizations', () => {
     ])
   })
 
-  it('are proposed together with their replica', async () => {
+  it('can be proposed for admission together with their replica', async () => {
     const { public: path } = await founder('both', ...REPLICA)
     const { result } = await done('utility', 'propose', 'admit', path, '--with-replica', '--title', 'a new one')
     expect(result).toMatchObject({ replicas: [expect.any(Number)] })
@@ -206,7 +206,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it('cannot be the subject of invalid proposals, such as removing the last one or reusing a key', async () => {
+  it("cannot be removed if only one is left, or be rotated to another replica's key file or a key that is already in use", async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -276,29 +276,32 @@ describe('etalon org', () => {
     { kind: 'hand-over', organization: 'utility' },
     { kind: 'constructor' },
     { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
-  ])('displays the unknown change %j in a proposal, and approves it only with --unseen', async (change) => {
-    const [first, second] = [
-      await proposed('maker', 'roles', 'maker', 'manufacturer'),
-      await proposed('maker', 'bounds', '--bytes-max', '2097152'),
-    ]
-    const { query } = ConfirmingClient.prototype
-    const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
-    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
-      const answer = await query.apply(this, args)
-      if (args[1] === 'proposals') return answer.map(ofLaterVersion)
-      return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
-    })
-    onTestFinished(() => spy.mockRestore())
-    const shown = `unknown to this release: ${JSON.stringify(change)}`
-    expect((await org('proposals', '--open')).stdout).toContain(shown)
-    const refused = await by('nmi', 'vote', first, '--approve')
-    for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
-    expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
-    expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
-      stdout: expect.stringContaining('is approved'),
-      stderr: expect.stringContaining(shown),
-    })
-  })
+  ])(
+    'displays a proposed change that this release does not recognize (%j), and approves it only with --unseen',
+    async (change) => {
+      const [first, second] = [
+        await proposed('maker', 'roles', 'maker', 'manufacturer'),
+        await proposed('maker', 'bounds', '--bytes-max', '2097152'),
+      ]
+      const { query } = ConfirmingClient.prototype
+      const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
+      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
+        const answer = await query.apply(this, args)
+        if (args[1] === 'proposals') return answer.map(ofLaterVersion)
+        return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
+      })
+      onTestFinished(() => spy.mockRestore())
+      const shown = `unknown to this release: ${JSON.stringify(change)}`
+      expect((await org('proposals', '--open')).stdout).toContain(shown)
+      const refused = await by('nmi', 'vote', first, '--approve')
+      for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
+      expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
+      expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
+        stdout: expect.stringContaining('is approved'),
+        stderr: expect.stringContaining(shown),
+      })
+    },
+  )
 
   it('requires --unseen to approve a contract version that this release lacks', async () => {
     const unseen = ['contract', 'privacy', '9.0.0', '--from', '99999999', '--code', '0'.repeat(64)]
@@ -310,7 +313,7 @@ describe('etalon org', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('warns of a pending version switch that would stop the network, and can cancel the switch', async () => {
+  it('warns of a pending contract version switch that would stop the network, and can cancel the switch', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)

@@ -37,7 +37,7 @@ const privacy = (...args: readonly string[]) => inProcess('privacy', ...args, '-
 const fails = (code: string, exit = 1) => ({ exit, stderr: expect.stringContaining(`error ${code}`) })
 
 describe('for encrypted sums, etalon privacy', () => {
-  it('creates a full-length key with mode 0600', async () => {
+  it('creates a 2048-bit key in a file with mode 0600', async () => {
     const out = at('new.key.json')
     const made = await inProcess('privacy', 'keygen', '--out', out, '--json')
     const { n } = lastJson(made) as { n: string }
@@ -46,7 +46,7 @@ describe('for encrypted sums, etalon privacy', () => {
     expect(await inProcess('privacy', 'keygen', '--out', out)).toMatchObject(fails('keys/exists', 2))
   })
 
-  it('registers a key with its proof, and reports when no sum has been published yet', async () => {
+  it('registers an encryption key, and reports that an open cohort has no sum yet', async () => {
     const registered = await privacy('register-key', 'sums', '--secret', secret, '--key', key, '--json')
     expect(lastJson(registered)).toMatchObject({ result: { outcome: 'registered' } })
     const cohort = { cohort: 'c-1', key: 'sums', minimum: 5, valueMax: 100, unit: '\\watt\\hour' }

@@ -93,7 +93,7 @@ describe('etalon start', () => {
     expect([refused.exit, lastJson(refused)]).toMatchObject([2, { error: { code: 'cli/usage' } }])
   })
 
-  it('refuses to start with a key that has already voted if the write-ahead log is missing', async () => {
+  it("refuses to start if the replica's key has already voted but its write-ahead log is missing", async () => {
     cpSync(at('up', 'nmi'), at('up', 'amnesia'), { recursive: true })
     rmSync(at('up', 'amnesia', 'data'), { recursive: true })
     const wiped = await spawned(['start', at('up', 'amnesia', 'config.json')])

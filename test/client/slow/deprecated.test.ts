@@ -84,7 +84,7 @@ describe('a transaction stored as only its id and bytes', () => {
   })
 })
 
-describe('an error with its remedy as the third argument', () => {
+describe('an EtalonError constructed with its remedy as the third argument', () => {
   it('keeps its custom code, remedy and cause', () => {
     const error = new etalon.EtalonError('scale/empty', 'no load', 'put it on', { cause: 7 })
     expect(error).toMatchObject({ code: 'scale/empty', message: 'no load', remedy: 'put it on', cause: 7 })

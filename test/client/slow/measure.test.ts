@@ -113,7 +113,7 @@ it('the client records a result even if a recalibration happens during the compu
   expect([codes, receipt.result.calibration.values]).toEqual([['measuring/not-attested', ''], { gain: 3 }])
 })
 
-it('the client retries with the same voters, and reports no dissent, if a recalibration happens between their runs', async () => {
+it('the client retries with the same voters, and reports no disagreement, if a recalibration happens between their attestations', async () => {
   let recalibrated: () => void
   const between = new Promise<void>((resolve) => {
     recalibrated = resolve

@@ -49,17 +49,20 @@ async function expired(client: EtalonClient) {
 }
 
 describe('the outcome of an expired transaction', () => {
-  it.each([1, 4])('is proven by a new empty block if the network is idle (%i addresses)', async (count) => {
-    const client = clientOf({ urls: urls.slice(0, count) })
-    const transaction = await expired(client)
-    expect(await client.outcome(transaction)).toBeUndefined()
-    const { time, transactions } = await client.block(await client.height())
-    expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
-    expect(transactions).toEqual([])
-    await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
-  })
+  it.each([1, 4])(
+    'is proven to be "never executed" by a new empty block if the network is idle (%i replica URLs)',
+    async (count) => {
+      const client = clientOf({ urls: urls.slice(0, count) })
+      const transaction = await expired(client)
+      expect(await client.outcome(transaction)).toBeUndefined()
+      const { time, transactions } = await client.block(await client.height())
+      expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
+      expect(transactions).toEqual([])
+      await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
+    },
+  )
 
-  it('stays unknown while no later block is proven, whatever the replica claims', async () => {
+  it('stays unknown until a block after the expiry is proven, even if a replica claims that the transaction has expired', async () => {
     const refusing: Lie = (path, honest) => (path.includes('settle') ? refusal('transaction/expired') : honest())
     const client = clientOf({ urls: [urls[0]], fetch: firstLies(refusing) })
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -79,7 +82,7 @@ describe('the outcome of an expired transaction', () => {
   })
 })
 
-describe('a refusal', () => {
+describe('the refusal of a transaction', () => {
   const refusing =
     (code: string): Lie =>
     (path, honest) =>
@@ -93,7 +96,7 @@ describe('a refusal', () => {
     },
   )
 
-  it('leaves the outcome unknown if no other replica can confirm it', async () => {
+  it("leaves the transaction's outcome unknown if no other replica can confirm the refusal", async () => {
     const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: firstLies(refusing('identity/unknown')) })
     await expect(client.submit('logbook', 'append', entry())).rejects.toMatchObject({
       code: 'transaction/outcome-unknown',
@@ -102,7 +105,7 @@ describe('a refusal', () => {
     })
   })
 
-  it('is not assumed after an api/request-timeout response, and the client tries another replica', async () => {
+  it('is not inferred from an api/request-timeout response, so the client tries another replica', async () => {
     const slow: ClientOptions['fetch'] = async (url, init) =>
       init.method === 'POST' && !url.startsWith(urls[3]) ? refusal('api/request-timeout', 408) : fetch(url, init)
     expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
@@ -136,7 +139,7 @@ describe('the client', () => {
   })
 
   it.each([1, 1e9])(
-    'takes the newest height from proofs, even if the first replica claims height %i',
+    'determines the latest height from proofs, even if the first replica claims height %i',
     async (finalized) => {
       const { height } = await clientOf().submit('logbook', 'append', entry())
       await until(
@@ -204,14 +207,14 @@ describe('the client', () => {
 describe('the network time', () => {
   const MINUTE_MS = 60_000
 
-  it('cannot be decided by a single replica', async () => {
+  it('is not skewed by a single replica that reports a wrong time', async () => {
     const client = clientOf({ fetch: firstLies(forging('/v1/status', { timeMs: Date.now() + 60 * MINUTE_MS })) })
     const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
     expect(Math.abs(validUntilMs - Date.now())).toBeLessThan(MINUTE_MS)
   })
 
   it.each([-60, 60])(
-    'is the earliest available clock reading if too few replicas respond (replica clock off by %i min)',
+    "is the earlier of the local time and a replica's time if too few replicas respond (replica clock off by %i min)",
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
