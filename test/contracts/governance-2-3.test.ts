@@ -40,7 +40,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       )[1]
 
     it.each(['before', 'after', 'and retired', 'and rotated'])(
-      'succeeds even if another organization has claimed the same key (case: enrolled %s)',
+      'succeeds even if another organization has enrolled the same key (case: enrolled %s)',
       async (when) => {
         const chain = start()
         const admins = async () =>
@@ -67,7 +67,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       },
     )
 
-    it("fails with another organization's proof of possession, or with no proof if the key is taken", async () => {
+    it('fails if the proof of possession was signed for another organization, or if there is no proof and the key is taken', async () => {
       const chain = start()
       expect(await propose(chain, 'another')).toBe('governance/bad-key')
       expect(await propose(chain)).toBe('')

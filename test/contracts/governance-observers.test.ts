@@ -26,7 +26,7 @@ const decide = (chain, ...changes) => expect(approve(chain, propose(chain, ...ch
 const listed = async (chain) => (await chain.ask('governance.observers', {})).value.map(({ peerId }) => peerId)
 const refusal = (chain, ...changes) => propose(chain, ...changes).receipt.detail
 
-describe('votes on observers', () => {
+describe('proposals to add or remove observers', () => {
   it('do not overwrite one another or the daily budget setting', async () => {
     const chain = start()
     decide(chain, settings({ dailyBytesMax: 100_000 }))
@@ -40,7 +40,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toEqual(['b', 'c'])
   })
 
-  it('cannot exceed the observer limit, but a removal frees a slot', async () => {
+  it('cannot exceed the observer limit, but can reuse the slot of a removed observer', async () => {
     const chain = start()
     for (let i = 0; i < OBSERVERS_MAX; i += 8) decide(chain, ...Array.from({ length: 8 }, (_, j) => add(`k${i + j}`)))
     expect(refusal(chain, add('more'))).toContain('at most 64 observers')
@@ -48,7 +48,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toHaveLength(OBSERVERS_MAX)
   })
 
-  it('cannot target a current voter, but can disconnect a former voter or turn one into an observer', async () => {
+  it('cannot target a current voter, but can disconnect a former voter or make it an observer', async () => {
     const chain = start()
     expect(refusal(chain, add(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
     expect(refusal(chain, remove(VOTER.peerId))).toContain(`votes as replica ${VOTER.id}`)
@@ -59,7 +59,7 @@ describe('votes on observers', () => {
     expect(await listed(chain)).toEqual([VOTER.peerId])
   })
 
-  it("lose their effect when the observer's organization is expelled", async () => {
+  it('cannot add an observer for an expelled organization, whose existing observers are no longer listed', async () => {
     const chain = start()
     const { id, organization } = VOTER
     decide(chain, add('a', organization), add('b'))

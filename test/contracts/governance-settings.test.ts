@@ -10,7 +10,7 @@ function propose(chain, values) {
   return chain.send('governance.propose', { from: 'ptb', args: { title: 't', changes, expiresMs: chain.timeMs + 1e6 } })
 }
 
-describe('the daily budget', () => {
+describe('the daily byte budget (dailyBytesMax)', () => {
   it.each([0, 65_536, 10 ** 12])('is set to %i by a vote', async (dailyBytesMax) => {
     const chain = start()
     const args = { proposal: propose(chain, { dailyBytesMax }).value.proposal, approve: true }

@@ -32,7 +32,7 @@ function reach(chain, height) {
   while (chain.height < height) chain.block()
 }
 
-describe('a vote on version switches', () => {
+describe('a vote on contract version switches', () => {
   it.each([
     ['bring a pending switch forward', to('2.2.0', 0), ['2.2.0 15']],
     ['postpone a pending switch', to('2.2.0', 900), ['2.2.0 900']],

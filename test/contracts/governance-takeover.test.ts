@@ -111,7 +111,7 @@ describe('an admin takeover', () => {
     expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
   })
 
-  it('completes only after more than f replicas confirm it and all old admins are retired', async () => {
+  it('completes only after all old admins are retired and more than f replicas confirm that no old members remain', async () => {
     const chain = start()
     enroll(chain, 'thief', THIEF)
     decide(chain, await replacement())
@@ -127,7 +127,7 @@ describe('an admin takeover', () => {
     expect(takeOver(other).value.isReplaced).toBe(false)
   })
 
-  it('does not count the confirmation of an organization whose replica has left', async () => {
+  it('does not count the confirmation of an organization whose replica has since been removed', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -156,7 +156,7 @@ describe('an admin takeover', () => {
     },
   )
 
-  it('retires each member only once, however many replicas list that member', async () => {
+  it("retires each old member only once, even if several replicas request that member's retirement", async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -252,7 +252,7 @@ describe("after a takeover, the old admin's open proposals and votes", () => {
     expect(vote(chain, signedBy(NEW), 2).value).toMatchObject({ approvals: 1, rejections: 0 })
   })
 
-  it('are kept under governance 2.4.0', async () => {
+  it('remain valid under governance 2.4.0', async () => {
     const { chain } = await afterTheft('2.4.0')
     expect((await proposalOf(chain, 3)).status).toBe('open')
     expect(vote(chain, { from: 'body' }, 1).value.status).toBe('approved')
@@ -287,7 +287,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
   })
 
-  it('can be proposed together with ending a takeover, but not with starting one', async () => {
+  it('can be in the same proposal as a change that cancels a takeover, but not as one that starts a takeover', async () => {
     const [back, change] = [switchTo(version), await replacement()]
     expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
     const expulsion = [
@@ -308,7 +308,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, await replacement())
   })
 
-  it('does not block unrelated proposals, even if 2.4.0 approved the switch together with a takeover', async () => {
+  it('does not block unrelated proposals, even if governance 2.4.0 approved both the switch and a takeover', async () => {
     const chain = start({ governance: '2.4.0' })
     decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
     while (chain.height < 20) chain.block()

@@ -47,7 +47,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'body', 0).code).toBe('governance/not-open')
   })
 
-  it('counts one vote per organization with a replica', () => {
+  it('accepts votes only from organizations that run a replica, and only one vote from each', () => {
     const chain = start()
     propose(chain, [{ kind: 'remove', replica: 2 }])
     expect(vote(chain, 'maker', 0).code).toBe('governance/no-vote')
@@ -95,7 +95,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 1).value).toMatchObject({ status: 'void' })
   })
 
-  it('results in only one new view if another proposal passes in the same block', async () => {
+  it('results in a single combined view if another proposal that changes the view passes in the same block', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(31) }], 'grid')
@@ -213,7 +213,7 @@ describe('consensus keys', () => {
     expect(vote(chain, 'body', 0).value).toMatchObject({ status: 'approved' })
   })
 
-  it("cannot be taken over by copying another replica's announcement", () => {
+  it("cannot be claimed by copying another replica's key announcement", () => {
     const chain = start()
     expect(announce(chain, 'body', 41, 'ptb').code).toBe('governance/bad-key')
     expect(announce(chain, 'ptb', 41).code).toBe('')

@@ -88,7 +88,7 @@ describe('identity.enroll and identity.retire', () => {
     )
   })
 
-  it('never reuse a name or a key', () => {
+  it('refuse to reuse a member name or a key, even after the member is retired', () => {
     const chain = new Chain()
     enroll(chain, {})
     chain.send('identity.retire', { from: 'maker', args: { name: 'robot' } })

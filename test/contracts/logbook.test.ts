@@ -31,7 +31,7 @@ describe('logbook.append', () => {
     expect(chain.changes).toEqual([])
   })
 
-  it('accepts a hash alone, and a payload with its hash', () => {
+  it('accepts a payload hash alone, a payload with its hash, or an empty payload', () => {
     const chain = new Chain()
     expect(append(chain, { payloadHash: hashOf('x') }).value).toMatchObject({ payloadHash: hashOf('x') })
     expect(append(chain, { payload: 'é😀', payloadHash: hashOf('é😀') }).code).toBe('')
@@ -163,7 +163,7 @@ describe('the registry of calibration certificates', () => {
     expect(await status(chain, 'D-1')).toBe('revoked')
   })
 
-  it("lets each organization use its own identifiers, so nobody can block another organization's identifiers", async () => {
+  it('scopes identifiers to each organization, so nobody can block an identifier by registering it first', async () => {
     const chain = new Chain()
     registered(chain, 'D-1', { hash: hashOf('forged') }, 'inmetro')
     expect(registered(chain, 'D-1').code).toBe('')
@@ -207,7 +207,7 @@ describe('the registry of calibration certificates', () => {
     })
   })
 
-  it('accepts real-world certificate sizes', () => {
+  it('accepts a certificate with 150 items, a long identifier and a long laboratory name', () => {
     const item = { name: 'Set of weights', identifications: [{ issuer: 'manufacturer', value: 'x'.repeat(200) }] }
     const items = Array.from({ length: 150 }, () => item)
     const chain = new Chain()
@@ -249,7 +249,7 @@ describe('the registry of calibration certificates', () => {
       expect(registered(new Chain(), bad).code).toBe('runtime/invalid-arguments')
   })
 
-  it('refuses a certificate from a manufacturer', () => {
+  it('does not let a manufacturer register a certificate', () => {
     expect(registered(new Chain(), 'D-1', {}, 'maker').code).toBe('identity/not-authorized')
   })
 })

@@ -29,7 +29,7 @@ describe('an algorithm deployed as code', () => {
     })
   })
 
-  it('cannot be run through `measure`, which costs less, or through a query', async () => {
+  it('cannot be run through the cheaper `measure` method or through a query', async () => {
     const bench = new Bench().withCode(fileOf('for (;;);'))
     expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
     const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
@@ -46,7 +46,7 @@ describe('an algorithm deployed as code', () => {
     expect(bench.chain.changes).toEqual([])
   })
 
-  it('does not run if it was approved under 1.0.0, which does not store code', () => {
+  it('does not run if it was approved under measuring 1.0.0, which does not store code', () => {
     const bench = new Bench()
     bench.proposeCode(NET)
     bench.register('plain', 'scale')
@@ -55,7 +55,7 @@ describe('an algorithm deployed as code', () => {
     expect(bench.code('plain', LOAD).value).toMatchObject({ reason: 'code-changed' })
   })
 
-  it('is not protected from eviction or counted toward the quota before it is approved', () => {
+  it("can be evicted before it is approved, and does not count toward the manufacturer's quota until then", () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
     expect(bench.value('kept-code/maker')).toBeUndefined()
@@ -77,7 +77,7 @@ describe('an algorithm deployed as code', () => {
     expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
   })
 
-  it('is charged for loading, and uses the same fuel in runAlgorithm as in a test network', () => {
+  it('is charged fuel for loading its code, and uses the same fuel in runAlgorithm as in a test network', () => {
     const file = `${answering(EMPTY)}\nfor (let i = 0; i < 20000; i++);`
     const { fuel } = runAlgorithm(file, {}, {})
     expect(fuel).toBeGreaterThan(runAlgorithm(answering(EMPTY), {}, {}).fuel + 20_000)
@@ -123,11 +123,11 @@ describe('an algorithm deployed as code', () => {
     expect(new Bench().withCode().code('plain', {}, { inputs }).code).toBe('measuring/bad-input')
   })
 
-  it('may not use the ledger', () => {
+  it('cannot access the ledger', () => {
     expect(() => runAlgorithm(fileOf('return host("[]")'), {}, {})).toThrow('cannot use the ledger')
   })
 
-  it("counts toward the manufacturer's quota even if no approval is needed, and only once for all versions", () => {
+  it("counts toward the manufacturer's quota even if no approval is needed, and only once if several versions share it", () => {
     const bench = new Bench({ parameters: { ...genesisOf().parameters, endorsements: 0 } })
     bench.plant('kept-code/maker', 255)
     expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })
@@ -197,7 +197,7 @@ describe.each(['scale', 'brake'])('for the "%s" system, signed raw data', (syste
   })
 })
 
-it('the raw data statement has six lines', () => {
+it('the raw data statement that an instrument signs has six lines: header, network, instrument, system, counter and inputs', () => {
   const statement = rawDataStatement({
     network: 'ab',
     instrument: 'i',
@@ -214,7 +214,7 @@ it('the raw data statement uses the same canonical JSON as the contracts', () =>
   expect(statement.split('\n').slice(5)).toEqual([encodeCanonical(inputs)])
 })
 
-it("measuring 1.0.0 supports neither code nor instruments, and does not report the data's origin", () => {
+it("measuring 1.0.0 supports neither deployed algorithms nor signing instruments, and does not report the data's origin", () => {
   const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.0.0' } })
   bench.approved('brake-2', '1.0.0')
   expect(bench.register('b', 'brake', { instrument: 'meter' }).code).toBe('runtime/invalid-arguments')

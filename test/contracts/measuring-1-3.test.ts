@@ -32,7 +32,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('keep an exact count of missing results, even if results arrive in random order and with duplicates', () => {
+  it('give gap reports that add up to the number of missing results, even if results arrive in random order and with duplicates', () => {
     const bench = new DeviceBench().withProgram()
     const random = new Random(7)
     const used = new Set<number>()
@@ -69,7 +69,7 @@ describe("an instrument's counters", () => {
     expect(places(bench.switchTo('1.3.0'), [12, 11, 10, 9, 7, 8])).toEqual([USED, USED, USED, USED, USED, [0, true]])
   })
 
-  it('are shared by deployed and built-in algorithms that take signed raw data', () => {
+  it('are shared between deployed and built-in algorithms, so a counter used with one cannot be reused with the other', () => {
     const bench = new DeviceBench().withInstrument()
     const steps = [
       ['scale', 3],
@@ -96,10 +96,16 @@ describe('an independent attester', () => {
     [[0, 3], true],
     [[1, 3], false],
     [[2, 3], false],
-  ])('must belong to neither the operator nor the manufacturer (attesting replicas: %j)', (replicas, independent) => {
-    const { value, events } = signedBy(withParties(), replicas)
-    expect([value, events[0]?.data]).toMatchObject([{ attestation: { independent } }, { attestation: { independent } }])
-  })
+  ])(
+    'is one that belongs to neither the operator nor the manufacturer (attesting replicas: %j)',
+    (replicas, independent) => {
+      const { value, events } = signedBy(withParties(), replicas)
+      expect([value, events[0]?.data]).toMatchObject([
+        { attestation: { independent } },
+        { attestation: { independent } },
+      ])
+    },
+  )
 
   it('is required once a vote makes it mandatory', () => {
     const bench = withParties()
@@ -115,7 +121,7 @@ describe('the files of a pending proposal', () => {
   const filesOf = (bench: DeviceBench) =>
     [...bench.chain.state.entries.keys()].filter((key) => key.startsWith('measuring/files/'))
 
-  it('survive later uploads, while other old files are removed', () => {
+  it('are not evicted by later uploads, unlike other old files', () => {
     const bench = new DeviceBench()
     const proposals = [1, 2, 3].map((number) => bench.proposeFull(number))
     expect(outcomeOf(bench.beginUpload(100))).toBe('')
@@ -126,7 +132,7 @@ describe('the files of a pending proposal', () => {
     expect(proposals.slice(0, 2).map((it) => bench.approve(it, 'inmetro').code)).toEqual(['', ''])
   })
 
-  it('count toward a quota, and the refusal says how to free space', () => {
+  it("count toward the manufacturer's quota, and the refusal at the limit says how to free space", () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) expect(bench.proposeFull(number).code).toBe('')
     expect(outcomeOf(bench.beginUpload(0))).toMatch(
@@ -137,7 +143,7 @@ describe('the files of a pending proposal', () => {
     expect(filesOf(bench)).toHaveLength(20)
   })
 
-  it('are released if the proposal is withdrawn after a downgrade to 1.2.0, and do not block new uploads', () => {
+  it('no longer block new uploads if the proposal is withdrawn after a downgrade to measuring 1.2.0', () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) bench.proposeFull(number)
     bench.switchTo('1.2.0').withdrawAs('body')
@@ -154,7 +160,7 @@ describe('the files of a pending proposal', () => {
 })
 
 describe('a program version', () => {
-  it('records its profile only if the proposal names one', () => {
+  it('stores a `profile` field only if the proposal specifies one, and is refused if the profile is unknown', () => {
     const bench = new DeviceBench()
     bench.proposeProgram({ profile: 1 })
     bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 }))
@@ -195,7 +201,7 @@ describe('a program version', () => {
   })
 })
 
-describe('device values', () => {
+describe('device parameter values', () => {
   const SEALED = 'measuring/sealed'
 
   it('are first set by the manufacturer, and then changed only by an authority', () => {
@@ -206,7 +212,7 @@ describe('device values', () => {
     expect(codes).toEqual(['identity/not-authorized', SEALED, SEALED, '', SEALED, '', ''])
   })
 
-  it('cannot be changed by the manufacturer, even if it is also a notified body', () => {
+  it('cannot be changed by the manufacturer once set, even if the manufacturer is also a notified body', () => {
     const bench = new DeviceBench().withDevice()
     bench.calibrate({ gainPpm: 1 })
     bench.plant('software/heat/1.0.0', { ...(bench.value('software/heat/1.0.0') as object), organization: 'rival' })
@@ -230,7 +236,7 @@ describe('device values', () => {
     })
   })
 
-  it('belong to the instrument, so the manufacturer cannot reset them by adding it to another system', () => {
+  it('belong to the instrument, so the manufacturer cannot set them again by adding the instrument to another system', () => {
     const bench = new DeviceBench().withDevice()
     bench.calibrate({ gainPpm: 1 }, 'maker', { system: 'metered' })
     bench.register('second', 'heat', { instrument: 'meter' })
@@ -239,7 +245,7 @@ describe('device values', () => {
     expect(bench.calibrate({ gainPpm: 2 }, 'maker', { system: 'meter' }).code).toBe('')
   })
 
-  it('must match the attested values exactly at the time that the result is recorded', () => {
+  it('are included in a result, which is refused unless it was attested with the current values', () => {
     const bench = new DeviceBench().withDevice()
     const { entry } = bench.calibrate({ gainPpm: 10 }).value
     const { value, events } = bench.recordWith({ gainPpm: 10 })
@@ -254,7 +260,7 @@ describe('device values', () => {
     expect(codes).toEqual(['measuring/not-attested', 'measuring/not-attested', ''])
   })
 
-  it("must be within the running version's ranges, and are passed only to versions that declare them", () => {
+  it('must be within the ranges of the software version in use, and are passed only to versions that declare them', () => {
     const bench = new DeviceBench().switchTo('1.3.0').withDevice()
     bench.calibrate({ gainPpm: 400 })
     bench.approveDeclaring([{ ...GAIN, maximum: 100 }, OFFSET], { version: '2.0.0' })

@@ -40,7 +40,7 @@ describe('a recalibration', () => {
     expect([49, 50].map((counter) => gainAt(bench, counter))).toEqual([10, 30])
   })
 
-  it('defaults to starting no earlier than the previous one, even if a new parameter was set in between', () => {
+  it("starts by default at the previous recalibration's counter, even if a new parameter was set in between", () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 50 })
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0' })
@@ -57,7 +57,7 @@ describe('a recalibration', () => {
     expect(bench.value('timelines/heat/instrument/meter/gainPpm')).toHaveLength(3)
   })
 
-  it('changes only the parameters that it names', () => {
+  it('changes only the parameters that it gives values for', () => {
     const bench = new DeviceBench()
     bench.approveDeclaring([GAIN, OFFSET])
     bench.withSystems().calibrateMeter({ gainPpm: 10, offset: 1 }, 'maker')
@@ -74,14 +74,14 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it('evicts the oldest of 64 stored values, after which data that needs the evicted value is refused', () => {
+  it("evicts a parameter's oldest value beyond 64 stored values, and data that needs the evicted value is then refused", () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('keeps values from 1.3.0 for late data, but applies to all counters if made after a downgrade to 1.3.0', () => {
+  it('keeps values set under measuring 1.3.0 for late data, but applies to all counters if made after a downgrade to 1.3.0', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -92,7 +92,7 @@ describe('a recalibration', () => {
   })
 })
 
-describe('initial device values', () => {
+describe('initial device parameter values', () => {
   it('apply to every counter, even for a parameter that a later software version adds', () => {
     const bench = calibrated()
     gainAt(bench, 5)
@@ -127,7 +127,7 @@ describe('an authority', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it('cannot use a delegate to record results with its own calibration values', () => {
+  it('cannot have another organization record results for its instrument with calibration values that it set itself', () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')
@@ -136,7 +136,7 @@ describe('an authority', () => {
   })
 
   it.each(['1.3.0', '1.4.0'])(
-    'cannot record results with its own calibration from %s until another authority recalibrates',
+    'cannot record results with values that it set itself under measuring %s, until another authority recalibrates',
     (version) => {
       const bench = calibrated(version)
       bench.calibrateMeter({ gainPpm: 20 }, 'body')
@@ -149,10 +149,10 @@ describe('an authority', () => {
   )
 })
 
-describe('a software version that ignores a device value', () => {
+describe('a software version that ignores a device parameter', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
-  it('is refused on systems with that value while another effective version uses the value', () => {
+  it('is refused on systems calibrated with that parameter, as long as a version that uses the parameter is in effect', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
@@ -161,13 +161,13 @@ describe('a software version that ignores a device value', () => {
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('measured')
   })
 
-  it('is refused even if the version that uses the value has never run', () => {
+  it('is refused even if the version that uses the parameter has never run', () => {
     const bench = new DeviceBench().withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused even if the version that uses the value needed no endorsements', () => {
+  it('is refused even if the version that uses the parameter needed no endorsements', () => {
     const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
     bench.proposeDeclaring([GAIN])
     bench.propose('brake-2', '0.1.0', { software: 'heat' })
@@ -177,13 +177,13 @@ describe('a software version that ignores a device value', () => {
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused after a contract upgrade, as soon as the version that uses the value records a result', () => {
+  it('is refused after a contract upgrade, as soon as the version that uses the parameter records a result', () => {
     const bench = new DeviceBench().switchTo('1.3.0').withUncorrectedVersions().switchTo('1.4.0')
     expect(bench.recordWith({ gainPpm: 1 }).code).toBe('')
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
   })
 
-  it('keeps running if the version that uses the value is approved but not yet in effect', () => {
+  it('keeps running if the version that uses the parameter is approved but not yet in effect', () => {
     const bench = calibrated()
     bench.approveDeclaring([GAIN, OFFSET], { version: '2.0.0', allowedFrom: 1_000_000 })
     expect(bench.calibrateMeter({ offset: 3 }, 'maker', { version: '2.0.0' }).code).toBe('')
@@ -210,7 +210,7 @@ describe('transferring an instrument', () => {
     expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
   })
 
-  it("stops the former operator's delegate from recording results, but not the manufacturer's delegate", () => {
+  it('stops an organization that the former operator appointed from recording results, but not one that the manufacturer appointed', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('maker')
     const register = (system: string, from: string) =>

@@ -128,7 +128,7 @@ describe('brake-2', () => {
     expect(holds(brake({ axles: [first], parking }), rule)).toBe(expected)
   })
 
-  it('agrees with floating point', () => {
+  it('matches floating-point results for the mass, the efficiencies and the uncertainty', () => {
     const newton = fc.integer({ min: 1, max: 100_000 })
     const axles = fc.array(fc.tuple(newton, newton, newton), { minLength: 1, maxLength: 8 })
     fc.assert(
@@ -149,7 +149,7 @@ describe('brake-2', () => {
     )
   })
 
-  it('differs from brake-1, which follows the published formula (weight divided by force, with parking brake)', () => {
+  it('has a faulty predecessor, brake-1, which follows the published formula: weight divided by force, including the parking brake', () => {
     const computed = run('brake-1', { brake: CAR }, parameters)
     expect(number(computed, 'total-efficiency')).toBeCloseTo((100 * 12_995) / (7_350 + 2_550), 2)
   })
@@ -212,7 +212,7 @@ describe('energy-1', () => {
     })
   })
 
-  it('accepts a month of quarter hours', () => {
+  it('accepts a month of 15-minute intervals, each with a very large energy value', () => {
     const energyWattHour = Array.from({ length: 2_980 }, () => 1_000_000_000)
     const computed = run(
       'energy-1',

@@ -15,7 +15,7 @@ const holds = (of: Finding, rule: string): boolean | undefined => of.checks.find
 
 /** docs/explanation/contracts/measuring.md, "Approval"; WELMEC 7.2, extension D. */
 describe('a software version', () => {
-  it('is approved by k of n authorities, based on the hashes that they examined', () => {
+  it('is approved once enough authorities have approved its code and parameter hashes', () => {
     const it = new Measuring(new Chain())
     const proposed = it.propose('brake-2', '1.0.0')
     expect(proposed.value).toMatchObject({ status: 'proposed', approvalsNeeded: 2 })
@@ -64,7 +64,7 @@ describe('a software version', () => {
     expect(it.measure('b-1', '1.0.0', { brake: CAR }).value).toMatchObject({ reason: 'superseded' })
   })
 
-  it("cannot be used if the release's code differs from the approved code", () => {
+  it("cannot be used if the installed algorithm's code hash differs from the approved one", () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')
@@ -72,7 +72,7 @@ describe('a software version', () => {
     expect(it.measure('b-1', '1.0.0', { brake: CAR }).value).toMatchObject({ reason: 'code-changed' })
   })
 
-  it('identifies itself on request (WELMEC 7.2, P1)', async () => {
+  it('is listed by the identify query with its code hash, status and approvers (WELMEC 7.2, P1)', async () => {
     const it = new Measuring(new Chain())
     it.approved('brake-1', '1.0.0')
     it.approved('brake-2', '2.0.0', { supersedes: '1.0.0' })
@@ -183,7 +183,7 @@ describe('a measurement result', () => {
     expect(answer).toMatchObject({ ok: true, value: { same: false } })
   })
 
-  it('identifies the contract code, the algorithm code, the parameters and the data', () => {
+  it('includes hashes of the contract code, the algorithm code, the parameters and the raw data', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     it.register('b-1', 'brake')

@@ -39,7 +39,7 @@ function networkOf(contract: Contract, options: TestNetworkOptions = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-describe('mutating an object provided by the engine', () => {
+describe('a contract that mutates an object provided by the engine', () => {
   const bookings = cell<{ names: string[] }>('bookings', { names: [] })
   const objects: Record<string, (ctx: Parameters<Handler>[0]) => object> = {
     'the initial value of a cell': (ctx) => bookings.get(ctx.state).names,
@@ -116,7 +116,7 @@ describe('a promise created by a contract', () => {
     expect(await unhandledDuring(() => ask().catch(() => undefined))).toEqual([])
   })
 
-  it('changes nothing after the call has ended, and the author is warned', async () => {
+  it('cannot change the state after the call has ended, and the attempt causes a warning', async () => {
     const write = async (ctx: Parameters<Handler>[0]) => ctx.state.set('late', await 1)
     const { call, ask, warnings } = networkOf(
       probeOf(
@@ -130,7 +130,7 @@ describe('a promise created by a contract', () => {
     expect(warnings).toMatchObject([{ method: 'call', problem: expect.stringContaining('after it had returned') }])
   })
 
-  it('causes an explanatory fault when returned from a handler', () => {
+  it('causes a fault that explains the mistake if the handler returns the promise', () => {
     const { call } = networkOf(probeOf((ctx) => later(ctx) as never))
     expect(call().fault?.message).toContain('the handler returned a promise')
   })
@@ -277,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it('keeps the size limit and fault code of 0.4.0 if it is defined without defineContract', async () => {
+  it('has the response size limit and error code of release 0.4.0 if it is defined without defineContract', async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })

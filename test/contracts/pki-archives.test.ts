@@ -11,7 +11,7 @@ function digestOf(previous: string, root: string, timeMs: number): string {
   return createHash('sha256').update('etalon/closing/1\0').update(bytes).digest('hex')
 }
 
-it('an archive accepts closings in order and only once, and chains their roots and times', async () => {
+it('an archive accepts closings only in order and only once, and links their roots and times in a hash chain', async () => {
   const chain = new LifeChain()
   expect(chain.open(1).events).toEqual([{ name: 'pki/archive-opened', data: { organization: 'grid', archive: 1 } }])
   const openedMs = chain.timeMs

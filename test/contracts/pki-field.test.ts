@@ -46,7 +46,7 @@ class FieldChain extends MeterChain {
   }
 }
 
-it('pki accepts a record that the instrument signed as proof of possession', async () => {
+it('pki accepts a record signed by the instrument as proof that the instrument holds its key', async () => {
   const chain = new FieldChain()
   expect(chain.bring({ record: recordOf(testKey('p256', 912)) }).code).toBe('pki/bad-possession')
   expect(chain.bring({ record: recordOf(), serial: 'S-2' }).code).toBe('pki/bad-possession')
@@ -87,7 +87,7 @@ it('pki accepts a record or an attestation as proof of possession for a replacem
   expect(value.keys.map(({ possession }) => possession)).toEqual(['proof', 'record', 'instrument'])
 })
 
-it("nobody can reserve another instrument's key by submitting one of its records", () => {
+it("nobody can block an instrument's key by proposing it first for another instrument, with a copied record as proof", () => {
   const chain = new FieldChain()
   chain.bring({ record: recordOf() }, 'squatter')
   expect(chain.bring({ record: recordOf() }).code).toBe('')

@@ -106,7 +106,7 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   [['propose', 'endorse', 'addTlsKey'], 'active'],
   [['propose', 'endorse', 'verifyForAnHour'], 'active'],
 ])(
-  'after the events %j, trusted and deployed contracts see the status %s, and match pki at every earlier time',
+  'after the events %j, instrumentStatus returns %s in trusted and deployed contracts, and matches pki.statusAt for earlier times',
   async (events, status) => {
     const instrument = `scale-${seed}`
     const life = lifeOf(instrument)
@@ -129,13 +129,13 @@ it.each<[readonly (keyof ReturnType<typeof lifeOf>)[], KeyStatus]>([
   },
 )
 
-it('the status lookup throws if no time is given, instead of reporting the instrument as unknown', async () => {
+it('instrumentStatus throws if no time is given, instead of reporting the instrument as unknown', async () => {
   await expect(network.query('trusted', 'at', { instrument: 'scale-2' })).rejects.toMatchObject({
     cause: { message: expect.stringContaining('needs an integer timeMs') },
   })
 })
 
-it('the status lookup is not bundled into a code file that does not call it', async () => {
+it('instrumentStatus is not bundled into a code file that does not call it', async () => {
   const source = "export default defineContract({ name: 'plain', methods: {} })"
   const plain = await built(`import { instrumentStatus } from 'etalon/contracts'\n${source}`)
   for (const trace of ['instrumentStatus', 'seal-broken', '"instruments"']) {

@@ -34,7 +34,7 @@ describe('the verification period', () => {
     expect([chain.findings('F3', periodic(199)), chain.findings('F4', periodic(200))]).toEqual([EXPIRED, []])
   })
 
-  it('is checked against the block time for undated records, and allows for any time zone in local times', () => {
+  it('is checked against the block time for undated records, and against the earliest possible time for records without a time zone', () => {
     const findingsAfter = (untilMs: number, record: (chain: LifeChain) => { value: object }) => {
       const chain = new LifeChain()
       chain.timeMs += 48 * HOUR_MS
@@ -49,7 +49,7 @@ describe('the verification period', () => {
   })
 
   it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
-    'can be set, and corrections made, only by authorities: the operator cannot call %s',
+    "can be set, and an instrument's details corrected, only by authorities: the operator cannot call %s",
     (method) => {
       expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
     },
@@ -74,7 +74,7 @@ describe("a key's expiry", () => {
   const expiryOf = (chain: LifeChain) => chain.stored('meter').keys[1]?.validUntilMs
 
   it.each(Object.entries(ways))(
-    'can be kept or shortened by %s, but not extended or removed (2.1.0 allowed removal)',
+    'can be kept or brought forward by %s, but not extended or removed (pki 2.1.0 allowed removal)',
     (_, replace) => {
       const [kept, shortened, before] = [expiring(), expiring(), expiring('2.1.0')]
       expect(replace(kept, { validUntilMs: untilMs + 1 }).code).toBe('pki/expiry-extended')
@@ -91,7 +91,7 @@ describe("a key's expiry", () => {
     expect(expiryOf(chain)).toBeNull()
   })
 
-  it('cannot be extended after expiry unless an authority sets a new verification period', () => {
+  it('cannot be extended by replacing the expired key, unless an authority sets a new verification period', () => {
     const chain = expiring()
     chain.timeMs = untilMs
     expect(chain.rotate('meter', two, three).code).toBe('pki/expired')
@@ -102,7 +102,7 @@ describe("a key's expiry", () => {
   })
 })
 
-it("a transfer moves an instrument and its operator's rights to the new operator, effective from that block", () => {
+it("a transfer passes the operator's rights over an instrument to the new operator, effective from the transfer's block", () => {
   const chain = new LifeChain()
   const { events } = chain.life('transfer', 'maker', { operator: 'grid' })
   expect(events).toMatchObject([
@@ -136,7 +136,7 @@ describe('a meter exchange', () => {
     expect(statusAt(chain.stored(), 1, at(100) + 1)).toBe('retired')
   })
 
-  it("also retires keys that were rotated after the exchange's effective time", () => {
+  it("retires both the old and the new key if the old meter's key was rotated after the exchange's effective time", () => {
     const chain = new LifeChain().withSuccessor()
     chain.rotate('station', key, three)
     chain.life('exchange', 'maker', { sinceMs: at(100) })
@@ -146,7 +146,7 @@ describe('a meter exchange', () => {
     ])
   })
 
-  it("must be consistent with both instruments' histories", () => {
+  it('is refused if it contradicts an earlier exchange, retirement or transfer, or if the meters have different operators', () => {
     const chain = new LifeChain().withSuccessor()
     chain.enliven('third', three)
     const problem = (instrument: string, successor: string, sinceMs = at(100), from = 'maker') =>
@@ -194,7 +194,7 @@ describe("an authority's update to an instrument", () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it("can backdate a key's activation as far as all endorsers agree, without affecting earlier heights", () => {
+  it("can backdate a key's activation as far as all endorsers agree, without changing the status as of earlier heights", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [

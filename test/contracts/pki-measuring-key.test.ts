@@ -34,7 +34,7 @@ it('measuringKey returns `undefined` for an instrument without a measuring key',
   expect(measuringKey(viewOf(chain.state, 'pki'), 'meter', chain.timeMs)).toBeUndefined()
 })
 
-it("methods that verify an instrument's signature have a higher cost, because the curve may be slow", () => {
+it("the methods that verify an instrument's signature declare SIGNATURE_COST, because some curves are slow", () => {
   const costly = BUILT_IN_CONTRACTS.flatMap(({ name, methods }) =>
     Object.entries(methods).flatMap(([method, { cost }]) => (cost === SIGNATURE_COST ? `${name}.${method}` : [])),
   )

@@ -33,7 +33,7 @@ const timed = (chain: MeterChain, counter: number, timeMs: number, clock = 'sync
 }
 
 describe('an etalon-2 record', () => {
-  it('has a signed time and clock state', () => {
+  it('has a time and a clock state that are covered by its signature and checked for findings', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -79,7 +79,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it("is judged at its signed time, so a retired key's earlier records are still accepted", () => {
+  it("is checked against the key's status at the signed time, so a retired key's earlier records are still accepted", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs
@@ -89,7 +89,7 @@ describe('an etalon-2 record', () => {
     expect(timed(chain, 2, at - 10_000).code).toBe('pki/not-endorsed')
   })
 
-  it('is judged at the block time if the clock was not set', () => {
+  it("is checked against the key's status at the block time if the instrument's clock was not set", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const { value } = timed(chain, 1, 60_000, 'unknown')
@@ -138,7 +138,7 @@ describe('an OCMF record', () => {
   const sign = (page: string, ...readings: object[]) =>
     ocmfOf(one, 'ECDSA-secp256r1-SHA256', payload(page, ...readings))
 
-  it('is anchored with its own counter, time and signature, and has separate T and F counters', () => {
+  it('is anchored with its embedded counter, time and signature, with separate counters for transaction (T) and fiscal (F) records', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -186,7 +186,7 @@ describe('an OCMF record', () => {
     })
   })
 
-  it('is refused if the call supplies its own signature or time, or a different counter', () => {
+  it("is refused if the call's arguments include a separate signature or time, or a different counter", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -277,7 +277,7 @@ describe('a JWS record', () => {
   })
 })
 
-describe('batches', () => {
+describe('record batches', () => {
   it('anchor one Merkle root for many records, and advance the counter', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
@@ -290,7 +290,7 @@ describe('batches', () => {
     expect(chain.own('meter', one, 16).value).toMatchObject({ gap: 0 })
   })
 
-  it('without a signature are accepted from the operator, including for OCMF counters', () => {
+  it('without a signature are accepted from the operator, with a separate counter for each OCMF stream', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { operator: 'grid' })
     const send = (args: object) =>
@@ -338,7 +338,7 @@ it('randomly mangled records do not make the contract fault', () => {
 })
 
 describe('verify', () => {
-  it("finds the signing key among all the instrument's keys, and judges it as of a given height", async () => {
+  it("finds the signing key among all the instrument's keys, and reports that key's status as known at a given height", async () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

@@ -44,7 +44,7 @@ it('in pki 2.1.0, anchoring a record changes only one state key', async () => {
   expect(await countersOf(chain)).toEqual([11])
 })
 
-it('once a batch is anchored, pki stores the counters where 0.1.0 programs expect them', async () => {
+it('once a batch is anchored, pki 2.1.0 also writes the separate counter entry that release 0.1.0 reads', async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 1)
   expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')
@@ -74,29 +74,32 @@ it('pki 2.1.0 continues the counters and the record chain that 2.0.0 stored', as
   expect(chain.own('meter', one, 6).code).toBe('pki/counter-replayed')
 })
 
-it.each(['2.1.0', '2.2.0'])('pki %s keeps the counters of two keys whose records alternate', async (version) => {
-  const chain = chainOf(version)
-  chain.own('meter', one, 5)
-  const timeMs = chain.timeMs
-  chain.rotate('meter', one, two)
-  const late = (counter: number) => {
-    const signature = one.sign(`etalon pki record 2\nmeter\n${counter}\n${timeMs}\nsynchronized\n42`)
-    return chain.own('meter', one, counter, { key: 1, format: 'etalon-2', timeMs, clock: 'synchronized', signature })
-  }
-  const results = [
-    chain.own('meter', two, 1),
-    late(5),
-    late(6),
-    chain.own('meter', two, 1),
-    chain.own('meter', two, 2),
-    late(6),
-  ]
-  const replayed = 'pki/counter-replayed'
-  expect(results.map(({ code }) => code)).toEqual(['', replayed, '', replayed, '', replayed])
-  expect(await countersOf(chain)).toEqual([6, 2])
-})
+it.each(['2.1.0', '2.2.0'])(
+  'pki %s keeps separate counters for an old and a new key whose records arrive alternately',
+  async (version) => {
+    const chain = chainOf(version)
+    chain.own('meter', one, 5)
+    const timeMs = chain.timeMs
+    chain.rotate('meter', one, two)
+    const late = (counter: number) => {
+      const signature = one.sign(`etalon pki record 2\nmeter\n${counter}\n${timeMs}\nsynchronized\n42`)
+      return chain.own('meter', one, counter, { key: 1, format: 'etalon-2', timeMs, clock: 'synchronized', signature })
+    }
+    const results = [
+      chain.own('meter', two, 1),
+      late(5),
+      late(6),
+      chain.own('meter', two, 1),
+      chain.own('meter', two, 2),
+      late(6),
+    ]
+    const replayed = 'pki/counter-replayed'
+    expect(results.map(({ code }) => code)).toEqual(['', replayed, '', replayed, '', replayed])
+    expect(await countersOf(chain)).toEqual([6, 2])
+  },
+)
 
-it('pki 2.2.0 writes every counter where both 0.1.0 and 0.2.0 programs read it', () => {
+it('pki 2.2.0 writes every counter to two state keys, so that releases 0.1.0 and 0.2.0 can both read it', () => {
   const chain = chainOf('2.2.0')
   const sends = [
     [1, () => chain.own('meter', one, 1)],
@@ -110,16 +113,19 @@ it('pki 2.2.0 writes every counter where both 0.1.0 and 0.2.0 programs read it',
   }
 })
 
-it.each(['2.0.0', '2.1.0'])('pki 2.2.0 continues from the state of %s, and vice versa', async (version) => {
-  const chain = chainOf(version)
-  chain.own('meter', one, 5)
-  switchTo(chain, '2.2.0')
-  expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
-  chain.rotate('meter', one, two)
-  expect(chain.own('meter', two, 3).events[0]?.data).toMatchObject({ inInstrument: { counter: 2 } })
-  expect([1, 2].map((key) => stored(chain, `pki/counters/meter/${key}`).record.counter)).toEqual([5, 3])
-  switchTo(chain, version)
-  expect([3, 4].map((counter) => chain.own('meter', two, counter).code)).toEqual(['pki/counter-replayed', ''])
-  switchTo(chain, '2.2.0')
-  expect(await countersOf(chain)).toEqual([5, 4])
-})
+it.each(['2.0.0', '2.1.0'])(
+  'counters carry over when the network switches from pki %s to 2.2.0 and back',
+  async (version) => {
+    const chain = chainOf(version)
+    chain.own('meter', one, 5)
+    switchTo(chain, '2.2.0')
+    expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
+    chain.rotate('meter', one, two)
+    expect(chain.own('meter', two, 3).events[0]?.data).toMatchObject({ inInstrument: { counter: 2 } })
+    expect([1, 2].map((key) => stored(chain, `pki/counters/meter/${key}`).record.counter)).toEqual([5, 3])
+    switchTo(chain, version)
+    expect([3, 4].map((counter) => chain.own('meter', two, counter).code)).toEqual(['pki/counter-replayed', ''])
+    switchTo(chain, '2.2.0')
+    expect(await countersOf(chain)).toEqual([5, 4])
+  },
+)

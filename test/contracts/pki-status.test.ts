@@ -207,7 +207,7 @@ describe('statusAt', () => {
   })
 })
 
-describe('the default key', () => {
+describe("an instrument's default key", () => {
   it('is the newest measuring key even if revoked, and another key only if there is no measuring key', () => {
     const chain = new MeterChain()
     chain.enliven('m', KEYS[0] as never)

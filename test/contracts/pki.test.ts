@@ -84,7 +84,7 @@ describe("an instrument's key", () => {
     expect(chain.anchor('meter', key, 1).code).toBe('')
   })
 
-  it('can be proposed, endorsed and revoked only by the legally required roles', () => {
+  it('can be proposed, endorsed and revoked only by organizations with the required role', () => {
     const chain = new Chain()
     expect(chain.propose('meter', key, {}, 'grid').code).toBe('identity/not-authorized')
     chain.propose('meter', key)
@@ -174,7 +174,7 @@ describe('revocation', () => {
 })
 
 describe('anchored records', () => {
-  it('have increasing counters; gaps are reported and replays refused', () => {
+  it('must have increasing counters: gaps are reported, and replays are refused', () => {
     const chain = new Chain()
     chain.activate('meter', key)
     const first = chain.anchor('meter', key, 5, 'E 1234 Wh')
@@ -216,7 +216,7 @@ describe('anchored records', () => {
     expect(chain.anchor('meter', key, 10).value).toMatchObject({ gap: 0, previous: 9 })
   })
 
-  it('are bound to instrument, counter and text', () => {
+  it('have a signature that covers the instrument, the counter and the message', () => {
     const chain = new Chain()
     chain.activate('meter', key)
     chain.activate('meter-2', stranger)
@@ -295,7 +295,7 @@ describe('verify', () => {
     expect(await verdicts(chain, { timeMs: 4_500 })).toMatchObject({ legal: { verdict: 'not-entitled' } })
   })
 
-  it('reports whether the counter is valid', async () => {
+  it("reports whether a record's counter is the next one, leaves a gap or is not new", async () => {
     const chain = new Chain()
     chain.activate('meter', key)
     const quality = async (counter: number) => {

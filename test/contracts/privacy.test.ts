@@ -32,13 +32,13 @@ describe('a Paillier key', () => {
     ['a modulus with a missing digit', { n: PUBLIC.n.slice(1) }],
     ['missing roots', { roots: [] }],
     ['a modulus that is not hexadecimal', { n: 'g'.repeat(512) }],
-  ])('is refused: %s', (_, args) => {
+  ])('is refused if it has %s', (_, args) => {
     expect(new Privacy(new Chain()).registerKey(args).code).toBe('runtime/invalid-arguments')
   })
 })
 
-describe('a sum', () => {
-  it('is published by the owner with a proof, and appears in the result, the event and the cohort', async () => {
+describe("the sum of a cohort's encrypted readings", () => {
+  it("is published by the cohort's owner with a proof, and appears in the result, the event and the cohort query", async () => {
     const it = new Privacy(new Chain()).filled()
     expect(it.close().value).toMatchObject({ contributions: 5 })
     const { value, events } = it.open()
@@ -56,7 +56,7 @@ describe('a sum', () => {
     })
   })
 
-  it('that does not match the ciphertexts is rejected, and the right one is accepted afterwards', () => {
+  it('is rejected if it does not match the ciphertexts, and the correct sum can still be published afterwards', () => {
     const it = new Privacy(new Chain()).filled()
     it.close()
     expect(it.open({ sum: '14' }).value).toMatchObject({ outcome: 'rejected' })
@@ -64,13 +64,13 @@ describe('a sum', () => {
     expect(it.open().value).toMatchObject({ outcome: 'opened', sum: '15' })
   })
 
-  it('needs the minimum number of contributions', () => {
+  it('cannot be finalized until the cohort has its minimum number of contributions', () => {
     const it = new Privacy(new Chain()).filled()
     it.create({ cohort: 'street-8', minimum: 6 })
     expect(it.close('grid', 'street-8').code).toBe('privacy/cohort-too-small')
   })
 
-  it('records which meters have contributed', async () => {
+  it('has a contribution record only for the meters that have contributed', async () => {
     const it = new Privacy(new Chain()).filled()
     const ask = (meter: string) => it.chain.ask('privacy.contribution', { cohort: 'street-7', meter })
     expect(await ask('meter-1')).toMatchObject({ value: { ciphertextHash: expect.any(String) } })
@@ -95,7 +95,7 @@ describe('a confidential document', () => {
     expect(new Privacy(new Chain()).publish().value).toMatchObject({ onLedger: false })
   })
 
-  it('is erased when all holders have stated that they destroyed their keys', async () => {
+  it('is marked as erased once all key holders have declared that they destroyed their keys', async () => {
     const it = new Privacy(new Chain())
     it.recipient('maker')
     it.recipient('grid')
@@ -107,7 +107,7 @@ describe('a confidential document', () => {
     expect(await it.chain.ask('privacy.documents')).toMatchObject({ value: [{ document: 'report-1', erased: true }] })
   })
 
-  it('uses the newest key of a recipient', async () => {
+  it("is refused unless it is addressed to the recipient's newest key", async () => {
     const it = new Privacy(new Chain())
     expect(it.recipient('maker').value).toMatchObject({ version: 1 })
     expect(it.recipient('maker').value).toMatchObject({ version: 2 })
@@ -123,7 +123,7 @@ describe('a confidential document', () => {
     ['a key with its highest bit set', 'ff'.repeat(32)],
     // RFC 7748 and its errata: points of order eight.
     ['a point of order eight', 'e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800'],
-  ])('cannot be encrypted to an invalid key: %s', (_, publicKey) => {
+  ])('cannot be addressed to an invalid key, because registering that key is refused: %s', (_, publicKey) => {
     expect(new Privacy(new Chain()).recipient('maker', publicKey).code).toBe('privacy/bad-recipient-key')
   })
 })

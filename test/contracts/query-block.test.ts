@@ -44,11 +44,14 @@ describe('a query', () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
-  it.each(['height', 'timeMs'])('cannot read %s through the host call that 0.6.0 used', async (fact) => {
-    const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
-    expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
-    await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
-  })
+  it.each(['height', 'timeMs'])(
+    'cannot read %s through the method-only host call that code built with release 0.6.0 uses',
+    async (fact) => {
+      const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
+      expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
+      await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
+    },
+  )
 
   it('faults if it reads the time and no block time is available', async () => {
     const genesis = genesisOf()

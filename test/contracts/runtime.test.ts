@@ -64,7 +64,7 @@ function trial(
 const run = (chain: Chain) => chain.send('trial.run', { from: 'grid', client: 'c' })
 
 describe('a method call', () => {
-  it('sees the block, the transaction, the caller and the parameters', () => {
+  it("sees the block's height and time, the transaction id, the caller and the network parameters", () => {
     const chain = trial(({ height, timeMs, transaction: id, caller, parameters }) => {
       return { height, timeMs, id, caller, endorsements: parameters.endorsements } as unknown as Json
     })
@@ -85,7 +85,7 @@ describe('a method call', () => {
     })
   })
 
-  it('reads and writes its own state, and reads the state of declared contracts', () => {
+  it("reads and writes its own contract's state, and reads the state of contracts listed in `reads`", () => {
     const chain = trial((ctx) => {
       ctx.state.set('a', { count: (ctx.state.get<{ count: number }>('a')?.count ?? 0) + 1 })
       return [ctx.state.get('a') ?? null, ctx.other('identity').get('organizations/grid') ?? null]
@@ -98,7 +98,7 @@ describe('a method call', () => {
     expect(chain.changes).toEqual([{ key: 'trial/a', value: utf8('{"count":2}') }])
   })
 
-  it('receives copies of values: a change without `set` has no effect', () => {
+  it('gets copies of state values, so mutating one without calling `set` has no effect', () => {
     const chain = trial((ctx) => {
       ctx.state.set('a', { list: [1] })
       ctx.state.get<{ list: number[] }>('a')?.list.push(2)
@@ -107,7 +107,7 @@ describe('a method call', () => {
     expect(run(chain).value).toEqual({ list: [1] })
   })
 
-  it('leaves no changes when it refuses, even if the handler catches the refusal', () => {
+  it('leaves no state changes or events if it is refused, even if the handler catches the refusal', () => {
     for (const caught of [false, true]) {
       const chain = trial((ctx) => {
         ctx.state.set('a', 1)
@@ -238,7 +238,7 @@ describe('a method call', () => {
 })
 
 describe('a block', () => {
-  it('shows each transaction the changes made by earlier ones, and returns the net changes in UTF-8 byte order', () => {
+  it('lets each transaction see the changes made by earlier ones, and returns the net changes sorted by key in UTF-8 byte order', () => {
     const keys = ['b', '\uffff', '\u{10000}', 'a', 'gone']
     const chain = trial((ctx) => {
       const step = ctx.state.get<number>('step') ?? 0
@@ -318,7 +318,7 @@ describe('execution', () => {
   )
   const sent = fc.tuple(step, fc.constantFrom('inmetro', 'ptb', 'body', 'maker', 'rival'), fc.boolean())
 
-  it('gives the same receipts and changes across runtimes and crypto suites, with or without admission', () => {
+  it('gives the same receipts and changes across runtimes and crypto suites, whether or not the admission check ran first', () => {
     fc.assert(
       fc.property(fc.array(sent, { maxLength: 20 }), (steps) => {
         const chain = new Chain()
@@ -339,7 +339,7 @@ describe('execution', () => {
     )
   })
 
-  it('refuses a call for the same reason as admission does, and never finds an admitted call malformed', () => {
+  it('refuses a call for the same reason as the admission check, and never reports a runtime error for an admitted call', () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()
@@ -353,8 +353,8 @@ describe('execution', () => {
   })
 })
 
-describe('admission', () => {
-  it('accepts a new key after the block that enrolls it', () => {
+describe('the admission check for transactions', () => {
+  it('accepts a key once a block has enrolled it, and refuses it again once it is retired', () => {
     const chain = new Chain()
     const key = p256Key(77)
     const entry = transaction('logbook.append', {
@@ -370,7 +370,7 @@ describe('admission', () => {
     expect(chain.runtime.admit(entry, chain.state, 1)?.code).toBe('identity/unknown-key')
   })
 
-  it('re-evaluates a refusal after the state was changed externally', () => {
+  it('does not cache a refusal, so it accepts the transaction after the state has changed outside a block', () => {
     const chain = new Chain()
     const entries = new Map(chain.state.entries)
     chain.state.entries.clear()
@@ -416,7 +416,7 @@ describe('queries', () => {
       queries: { ask: defineQuery({ summary: 'Asks.', args: NOTHING, refusals: ['trial/no'], handler }) },
     })
 
-  it('read the state of their own and declared contracts, and list entries in pages', async () => {
+  it('read the state of their own contract and of those listed in `reads`, and list entries in pages', async () => {
     const chain = asking(async (ctx) => {
       const first = await ctx.list<number>('n/', 2)
       const rest = await ctx.list<number>('n/', 2, first.at(-1)?.key)
@@ -456,7 +456,7 @@ describe('queries', () => {
     expect(await chain.ask('trial.ask', null)).toMatchObject({ code: 'runtime/invalid-arguments' })
   })
 
-  it('reject with an error when the ledger fails', async () => {
+  it('reject their promise, instead of reporting a contract fault, if the state cannot be read', async () => {
     const chain = asking(async (ctx) => (await ctx.list('n/', 1)).length)
     class Broken extends MemoryState {
       override async list(): Promise<never> {
@@ -473,7 +473,7 @@ describe('the contract set', () => {
   const all = [identity, logbook, pki]
   const propose: Method = pki.methods.propose
 
-  it('has a hash that depends on versions, schemas and rules, but not on descriptions', () => {
+  it('has a hash that depends on versions, argument schemas and access rules, but not on descriptions', () => {
     const hash = set(all).contractSetHash
     expect(hash).toMatch(/^[0-9a-f]{64}$/)
     expect(set(all).contractSetHash).toBe(hash)

@@ -38,11 +38,11 @@ describe('sandboxed code', () => {
     expect([second.detail, second.fuel]).toEqual([first.detail, first.fuel])
   })
 
-  it('has room for 200 levels of ordinary recursion', () => {
+  it('can recurse 200 levels deep', () => {
     expect(returning('const f = (n) => (n ? f(n - 1) + 1 : 0); return f(200)')().result).toBe(200)
   })
 
-  it('has room for a source with 20 nested callbacks', () => {
+  it('can contain 20 nested callbacks', () => {
     expect(returning(`return ${'[0].map(() => { return '.repeat(20)}1${'})[0]'.repeat(20)}`)().result).toBe(1)
   })
 
@@ -76,7 +76,7 @@ describe('sandbox globals', () => {
   })
 })
 
-describe('the host', () => {
+describe('the sandbox host', () => {
   it.each([
     ['return "nonsense"', 'not a list in JSON'],
     ['return \'["done"]\'', 'has the type undefined'],
@@ -105,14 +105,14 @@ describe('the host', () => {
     })
   })
 
-  it('does not let a query write or see a caller', async () => {
+  it('does not let a query write state or read the caller', async () => {
     for (const request of ['["set","a",1]', '["fact","caller"]']) {
       const network = new TestNetwork([handWritten(`host('${request}')`)])
       await expect(network.query('probe', 'ask')).rejects.toThrow('only a method')
     }
   })
 
-  it('does not turn its own failure into a receipt', async () => {
+  it('throws on its own stack overflow, instead of recording it as a contract fault in a receipt', async () => {
     const network = new TestNetwork([handWritten('return \'["done",1]\'')])
     vi.spyOn(Machine.prototype, 'send').mockImplementation(() => {
       throw new RangeError('Maximum call stack size exceeded')
@@ -121,7 +121,7 @@ describe('the host', () => {
     await expect(network.query('probe', 'ask')).rejects.toThrow(StateUnreadable)
   })
 
-  it('does not report a valid signature as invalid when its own stack overflows', () => {
+  it("does not report a valid signature as invalid if the host's stack overflows during verification", () => {
     const secret = new Uint8Array(32)
     const signed = [ed25519.getPublicKey(secret), secret, ed25519.sign(secret, secret)].map((bytes) => [...bytes])
     const request = JSON.stringify(['verifyEd25519', ...signed])
@@ -201,7 +201,7 @@ it('a contract that uses an npm library gives the same receipts and query result
   expect(deployed[1]).toEqual([['1188.81', '1188.81', 'test'], ['1188.81']])
 })
 
-it('untrusted regular expressions run only in the sandbox, where they consume fuel', async () => {
+it("a contract's argument patterns are matched inside the sandbox, so catastrophic backtracking runs out of fuel", async () => {
   const file = await built(`const args = { text: Type.String({ maxLength: 99, pattern: '^(a+)+$' }) }
     export default defineContract({ name: 'probe', methods: { call: { args, handler: () => 0 / 0 } } })`)
   const network = new TestNetwork([file])

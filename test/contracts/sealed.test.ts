@@ -59,7 +59,7 @@ describe('the sealed sources', () => {
     },
   )
 
-  it('have the hash that the commands in their README compute', () => {
+  it('of brake-2 have the code hash that the shell commands in their README compute', () => {
     const [, script = ''] = /```sh\n(.*?)```/s.exec(readFileSync('src/sealed/README.md', 'utf8')) ?? []
     const output = execFileSync('sh', ['-c', script], { cwd: 'src/sealed', encoding: 'utf8' })
     expect(output.slice(0, 64)).toBe(SEALS['brake-2'].codeHash)

@@ -101,7 +101,7 @@ describe("a contract's settings", () => {
   it.each<[string, Contract['settings']]>([
     ['invalid defaults', { ...settings, defaults: { limit: 10 } }],
     ['an open schema', { schema: { type: 'object', properties: {} }, defaults: { limit: 1 } }],
-  ])('are rejected at startup: %s', (_, wrong) => {
+  ])('are rejected at startup if they have %s', (_, wrong) => {
     expect(() => chainOf({ ...dial, ...(wrong === undefined ? {} : { settings: wrong }) })).toThrow(AssertionFailed)
   })
 })

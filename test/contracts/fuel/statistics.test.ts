@@ -129,11 +129,11 @@ function randomSystem(seed: number): number[][] {
   return matrix
 }
 
-describe('linear systems in fixed point', () => {
+describe('the fixed-point linear solver', () => {
   const fixed = (matrix: readonly (readonly number[])[]) =>
     factor(matrix.map((row, i) => row.slice(0, i + 1).map((x) => Math.round(x * UNIT))))
 
-  it('give solutions and variances close to the floating-point ones', () => {
+  it('gives solutions and variances close to the floating-point ones', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e9 }), (seed) => {
         const matrix = randomSystem(seed)
@@ -163,7 +163,7 @@ describe('linear systems in fixed point', () => {
     )
   })
 
-  it('are solvable even if one dispenser has no data', () => {
+  it('solves a system even if one dispenser has no data', () => {
     const factors = factor([[0], [0, UNIT]])
     expect(solve(factors, [0, 5 * UNIT])).toEqual([0, 5 * SOLUTION_ONE])
   })
@@ -220,7 +220,7 @@ describe('the sequential test', () => {
     expect(Math.abs(eValueMilli(score, MPE) - 1_000 * exact)).toBeLessThan(15)
   })
 
-  it("scores a dispenser's soundness by the likelihood ratio between zero error and a shortage", () => {
+  it('scores the evidence that a dispenser is accurate as the log-likelihood ratio of zero error to a shortage', () => {
     expect(soundMilli(estimate(0, 4_000), 20_000)).toBe(12_500)
     expect(soundMilli(estimate(-20_000, 4_000), 20_000)).toBe(-12_500)
   })
@@ -257,7 +257,7 @@ describe('the sequential test', () => {
 })
 
 describe('weights of readings', () => {
-  it('are capped so that one vehicle counts as at most three readings at a dispenser', () => {
+  it("are capped so that all of one vehicle's readings at a dispenser weigh at most as much as three readings", () => {
     const columns = {
       dispensers: 2,
       vehicles: 2,
@@ -292,7 +292,7 @@ describe('selecting suspects:', () => {
     )
   })
 
-  it('the posterior rule selects the largest set whose expected false discovery rate is within the limit', () => {
+  it('likelyFraud selects the largest set of dispensers whose expected false discovery rate is within the limit', () => {
     expect([...likelyFraud([900_000, 1_000, 120_000, 0, 60_000], 45_000)]).toEqual([3, 1, 4])
     expect(likelyFraud([], 45_000).size).toBe(0)
     expect(likelyFraud([46_000], 45_000).size).toBe(0)
@@ -300,7 +300,7 @@ describe('selecting suspects:', () => {
 
   const rules = { conformingSpreadPpm: 1_500, fraudPpm: 50_000, priorDispensers: 20 }
 
-  it('the two-groups model estimates the share of fraud and separates the groups (Efron 2008)', () => {
+  it('the two-groups model estimates the share of fraudulent dispensers and tells them from conforming ones (Efron 2008)', () => {
     const random = new Random(9)
     const estimates = Array.from({ length: 150 }, (_, i) =>
       estimate(Math.round((i < 30 ? -50_000 : 0) + 8_000 * normal(random)), 8_000),
@@ -319,7 +319,7 @@ describe('selecting suspects:', () => {
     expect(fraudPpm).toBeGreaterThan(500_000)
   })
 
-  it('probabilities stay between zero and one million ppm for arbitrary estimates', () => {
+  it('the two-groups model returns probabilities between zero and one million ppm for arbitrary error estimates', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: -400_000, max: 400_000 }), fc.integer({ min: 100, max: 90_000 }))),

@@ -35,7 +35,7 @@ describe("a result's evidence score", () => {
     expect(evidenceOf({ deviationPpm, uncertaintyPpm }, margin) / 1_000).toBeCloseTo(expected, 1.7)
   })
 
-  it('uses half the margin as the minimum uncertainty', () => {
+  it('treats an uncertainty below half the tolerance margin as half that margin', () => {
     const of = (uncertaintyPpm: number) => evidenceOf({ deviationPpm: -25_000, uncertaintyPpm }, 10_000)
     expect(of(1)).toBe(of(5_000))
     expect(of(6_000)).toBeLessThan(of(5_000))
@@ -65,13 +65,13 @@ describe('the verdict on a station', () => {
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'suspect', finding: { deviationPpm: -100_000 } })
   })
 
-  it('is never `suspect` from odometer data, even if one fleet claims to have tank levels', async () => {
+  it('stays `lead` if all fleets but one base their accusations on odometer data instead of tank levels', async () => {
     const chain = accused(FLEETS.slice(1), { method: 'odometer', deviationPpm: -250_000 })
     chain.report('bus', [result('a', -25)])
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: null } })
   })
 
-  it('does not combine different products', async () => {
+  it('does not combine accusations about different fuel types', async () => {
     const chain = accused(['bus'])
     chain.report('cab', [result('a', -10, { product: 'ethanol' })])
     expect((await chain.verdict('a')).stationVerdict).toBe('lead')
@@ -96,7 +96,7 @@ describe('the verdict on a station', () => {
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: 'van' } })
   })
 
-  it("drops an expelled organization's results and applies new settings at the next update", async () => {
+  it("reflects an organization's expulsion and new settings the next time that the station is updated", async () => {
     const chain = accused(['bus', 'cab', 'van'])
     chain.decide({ kind: 'expel', organization: 'van' })
     chain.list(['a'])
@@ -118,7 +118,7 @@ describe('the verdict on a station', () => {
 describe('an inspection', () => {
   const inspect = (chain: SurveyChain) => chain.must('inspectStation', 'watch', { station: 'sp/a', passed: true })
 
-  it('keeps the earlier suspicion visible, even after clean reports and a second inspection', async () => {
+  it("keeps the station's earlier `suspect` verdict visible, even after clean reports and a second inspection", async () => {
     const chain = accused()
     chain.report('bus', [result('b', -2)])
     inspect(chain)
@@ -192,7 +192,7 @@ describe('the ranking', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('fuel/station-ranks/'))).toHaveLength(320)
   })
 
-  it('is marked as incomplete if the response would be too large, while listedStations pages through all stations', async () => {
+  it('is marked as incomplete if the response would be too large, and listedStations still pages through all stations', async () => {
     const chain = new SurveyChain()
     for (let first = 0; first < 160; first += 16) {
       const ids = Array.from({ length: 16 }, (_, i) => `s${first + i}`)
@@ -274,7 +274,7 @@ describe('the fuel contract', () => {
 })
 
 describe("the fuel contract's upgrade from 1.0.0", () => {
-  it('keeps voted settings and regions, and still accepts settings without survey fields', async () => {
+  it('keeps existing regions and the settings chosen by vote, and still accepts settings without survey fields', async () => {
     const chain = new SurveyChain('1.0.0')
     const values = (samplesMin: number) => JSON.stringify({ ...released.defaults, samplesMin })
     chain.decide({ kind: 'parameters', contract: 'fuel', values: values(7) })

@@ -114,20 +114,26 @@ describe('deployed code', () => {
     expect(await ask('started')).toBe('1.0.0')
   })
 
-  it.each([{ properties: null }, { anyOf: 7 }])('is refused with a schema that has %j', (odd) => {
-    const args = { type: 'object', additionalProperties: false, ...odd }
-    const file = handWritten('', { queries: [{ name: 'odd', summary: '', args, refusals: [] }] })
-    expect(readCodeFile(file)).toEqual({ problem: expect.stringMatching(/properties|anyOf/) })
-  })
+  it.each([{ properties: null }, { anyOf: 7 }])(
+    'is refused if an argument schema contains the malformed keyword %j',
+    (odd) => {
+      const args = { type: 'object', additionalProperties: false, ...odd }
+      const file = handWritten('', { queries: [{ name: 'odd', summary: '', args, refusals: [] }] })
+      expect(readCodeFile(file)).toEqual({ problem: expect.stringMatching(/properties|anyOf/) })
+    },
+  )
 
-  it.each(['lanes', 'pki', 'replica', 'installed'])('cannot take the name %s', (name) => {
-    const { network } = start(defineContract({ name: 'installed' }))
-    expect(() => network.deploy(counter({ name }))).toThrow(
-      expect.objectContaining({ code: 'governance/bad-deployment' }),
-    )
-  })
+  it.each(['lanes', 'pki', 'replica', 'installed'])(
+    'cannot be named %s, because that name is reserved or in use',
+    (name) => {
+      const { network } = start(defineContract({ name: 'installed' }))
+      expect(() => network.deploy(counter({ name }))).toThrow(
+        expect.objectContaining({ code: 'governance/bad-deployment' }),
+      )
+    },
+  )
 
-  it('overrides an unapproved module of the same name, which can then no longer be approved', () => {
+  it('takes precedence over an unapproved trusted module of the same name, and that module can then no longer be approved', () => {
     const waiting = defineContract({ name: 'probe', byVotes: true, methods: { call: { handler: () => 'module' } } })
     const network = new TestNetwork([waiting, counter()], { versions: { probe: null } })
     expect(network.submit('maker', 'probe', 'call', {}).result).toEqual([11, '1.0.0'])
@@ -140,7 +146,7 @@ describe('deployed code', () => {
     expect(proposed.code).toBe('governance/bad-version')
   })
 
-  it('must be proposed exactly as its file declares, at most once per proposal, and with a higher version', () => {
+  it('is refused if it is not uploaded, differs from the proposal, is changed twice in one proposal, or has no higher version', () => {
     const { upload, propose } = start(counter())
     const [next, again] = [counter({ version: '1.1.0' }), counter({}, 1)]
     const detailOf = (...changes: object[]) => propose(...changes).detail
@@ -172,7 +178,7 @@ describe('deployed code', () => {
     expect(() => network.deploy(counter({ version: '2.0.0' }))).toThrow('probe was deployed or retired 128 times')
   })
 
-  it('gets its initial state if it replaces a version that was approved in the same block', () => {
+  it('gets its initial state even if it replaces a first version that was approved in the same block', () => {
     const chain = deployTogether(counter(), counter({ version: '1.1.0' }))
     expect(chain.send('probe.call', { from: 'maker' }).value).toEqual([11, '1.1.0'])
   })
@@ -228,7 +234,7 @@ describe('an upload', () => {
     expect(await has(counter())).toBe(true)
   })
 
-  it("of a fifth file evicts the organization's oldest file, unless that one is approved or shared", async () => {
+  it("beyond the limit of four files evicts the organization's oldest file, unless that file is approved or another organization uploaded it too", async () => {
     const { upload, propose, vote, has } = start()
     const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
     const [approved = '', shared = '', dropped = '', ...later] = files

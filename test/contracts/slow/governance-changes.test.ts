@@ -204,7 +204,7 @@ describe('the block size limits', () => {
     })
   })
 
-  it('create no new view if they are set to their current values', async () => {
+  it('do not cause a new view if a vote sets them to their current values', async () => {
     const chain = start()
     expect(decide(chain, bounds(FOUNDING)).value).toMatchObject({ status: 'approved' })
     expect(await newest(chain)).toMatchObject({ value: { id: 0 } })
@@ -214,7 +214,7 @@ describe('the block size limits', () => {
     ['transactionsMax', 512, 32_768],
     ['bytesMax', 524_288, 8_388_608],
     ['costMax', 1, 1_000_000],
-  ])('have the same allowed range as in the genesis: %s', (name, minimum, maximum) => {
+  ])('accept values of %s only within its allowed range', (name, minimum, maximum) => {
     for (const value of [minimum, maximum]) {
       expect(decide(start(), bounds({ [name]: value })).value).toMatchObject({ status: 'approved' })
     }
@@ -280,7 +280,7 @@ describe('contract versions', () => {
     expect(() => chain.block()).toThrow('dial 2.0.0')
   })
 
-  it('of a new contract have no effect, not even on the contract set hash, until a vote approves them', () => {
+  it('of a newly installed contract have no effect, not even on the contract set hash, until a vote approves them', () => {
     const added = { ...OLD, byVotes: true } as const
     const [without, chain] = [start(), start(added)]
     expect(chain.runtime.contractSetHash).toBe(without.runtime.contractSetHash)
@@ -298,13 +298,13 @@ describe('contract versions', () => {
     expect(entries.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['1'])
   })
 
-  it('must be unique', () => {
+  it('must be unique: the runtime throws at startup if the same version is installed twice', () => {
     const contracts = [...BUILT_IN_CONTRACTS, OLD, { ...OLD, summary: 'Again.' }]
     expect(() => createRuntime({ contracts, suite: nativeSuite, genesis: genesisOf() })).toThrow('dial 1.0.0')
   })
 })
 
-describe('the proposal limit', () => {
+describe('the limit on open proposals', () => {
   const LATE_KEY = 200
   const admitted = (count: number): Chain => {
     const chain = start()
@@ -323,7 +323,7 @@ describe('the proposal limit', () => {
     return chain.send('governance.propose', { from, args, authentication }).code
   }
 
-  it('reserves slots for voting organizations, even if the others have used up all of their slots', () => {
+  it('reserves slots for voting organizations, even if non-voting organizations have used up all of theirs', () => {
     const chain = admitted(8)
     const roles = [{ kind: 'roles', organization: 'grid', roles: ['utility'] }]
     const four = (from: string) => Array.from({ length: 4 }, () => propose(chain, from, roles))
@@ -355,7 +355,7 @@ describe('the proposal limit', () => {
 })
 
 describe('the audit log', () => {
-  it('contains every proposal, vote, closing and view in order, page by page', async () => {
+  it('lists the events of a proposal in order (proposed, voted, new view, closed), and supports paging', async () => {
     const chain = start(OLD)
     decide(chain, { kind: 'remove', replica: 2 })
     const { value } = (await chain.ask('governance.audit')) as unknown as { value: { index: number; event: string }[] }
@@ -375,7 +375,7 @@ describe('the audit log', () => {
   })
 })
 
-describe('key rotation', () => {
+describe("rotating a member's key", () => {
   const signed = (seed: number) =>
     ({ from: 'maker', authentication: { mode: 'signed', keyType: 'ed25519', publicKey: ed25519Key(seed) } }) as const
   const entry = { category: 'a', subject: 'b', payload: 'c' }
@@ -393,7 +393,7 @@ describe('key rotation', () => {
   })
 })
 
-it('a contract faults if it writes to another contract that is not listed in its `writes`', () => {
+it('a contract faults if it writes to the state of a contract that is not listed in its `writes`', () => {
   const thief: Contract = {
     ...OLD,
     methods: {

@@ -33,7 +33,7 @@ describe('the signed statements for attestations and raw data', () => {
 })
 
 describe('an attested result', () => {
-  it("enters the system's log, and names its attesters", () => {
+  it("is added to the system's log, and lists the replicas that attested it", () => {
     const bench = new ProgramBench().withProgram()
     const { value, events } = bench.record({ attested: bench.attested([3, 1]) })
     const attesters = [
@@ -97,14 +97,14 @@ describe('an attested result', () => {
     [1, 2],
     [3, 3],
     [100, 4],
-  ])('needs, when attestersMin is %i, signatures from %i of four voters', (attestersMin, needed) => {
+  ])('with attestersMin set to %i needs signatures from %i of the four voters', (attestersMin, needed) => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance('governance/parameters/measuring', { values: { attestersMin } })
     const codeWith = (count: number) => bench.record({ attested: bench.attested([0, 1, 2, 3].slice(0, count)) }).code
     expect([codeWith(needed - 1), codeWith(needed)]).toEqual(['measuring/not-attested', ''])
   })
 
-  it('is bound to the counter, and needs the instrument to sign the salted hash, not the raw data', () => {
+  it('is valid only for the attested counter, and the instrument must sign the salted input hash instead of the raw data', () => {
     const bench = new ProgramBench().withProgram()
     expect(bench.recordSigned(3, { signed: bench.signedHash(4) }).code).toBe('measuring/not-attested')
     const about = { network: bench.network, instrument: 'meter', system: 'metered', counter: 3 }
@@ -114,7 +114,7 @@ describe('an attested result', () => {
     expect(bench.recordSigned(5).value).toMatchObject({ signed: { counter: 5, gap: 1 } })
   })
 
-  it('is logged as an attempt if its version is not in effect, and does not use up a counter', () => {
+  it("is logged as a refused attempt if its software version is not in effect, and does not use up the instrument's counter", () => {
     const bench = new ProgramBench().withProgram()
     const attempt = bench.recordSigned(1, { version: '9.0.0', attested: undefined })
     expect(attempt.events).toMatchObject([{ name: 'measuring/version-refused', data: { inputHash: INPUT_HASH } }])
@@ -123,7 +123,7 @@ describe('an attested result', () => {
     expect(bench.record().value).toMatchObject({ outcome: 'refused-version', reason: 'withdrawn' })
   })
 
-  it('is required for a program: methods that take raw data are refused', () => {
+  it("is the only way to record a program's result, so the methods that accept raw data are refused", () => {
     const bench = new ProgramBench().withProgram()
     const signed = bench.signedHash(1)
     const results = [
@@ -151,7 +151,7 @@ describe('the files of a program', () => {
     expect([...bench.chain.state.entries.keys()].filter((key) => key.includes(sha256(large)))).toEqual([])
   })
 
-  it('cannot be changed once complete, nor blocked by another manufacturer', () => {
+  it('cannot be overwritten once complete, and their upload cannot be blocked by another manufacturer', () => {
     const bench = new ProgramBench()
     const wrong = new Uint8Array(PROGRAM.length)
     bench.uploadParts(wrong, sha256(PROGRAM), 'rival')
@@ -161,7 +161,7 @@ describe('the files of a program', () => {
     expect(bench.value(`file-parts/maker/${sha256(PROGRAM)}/0`)).toBe(Buffer.from(PROGRAM).toString('base64'))
   })
 
-  it('must be complete, including the test vectors', () => {
+  it('must include at least one test vector, which must be fully uploaded before the program is proposed', () => {
     const bench = new ProgramBench()
     bench.uploadParts(utf8('wrong'), OTHER)
     expect(bench.proposeProgram({ vectors: [{ rawData: OTHER, result: RESULT }] }).code).toBe('measuring/unknown-code')
@@ -187,14 +187,14 @@ describe('the files of a program', () => {
     })
   })
 
-  it('may total exactly 64 MiB', () => {
+  it('may total up to 64 MiB per manufacturer, but no more', () => {
     const bench = new ProgramBench()
     bench.plant('kept-bytes/maker', 64 * MIB - 2 * 32 * 1024)
     bench.approveProgram()
     expect(bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 })).code).toBe('measuring/too-much-code')
   })
 
-  it('do not run if an earlier contract version approved the program without storing its files', () => {
+  it('must be stored: the program is refused if an earlier contract version approved it without keeping them', () => {
     const bench = new ProgramBench()
     bench.proposeProgram()
     bench.register('flat', 'heat')

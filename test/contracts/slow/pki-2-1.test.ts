@@ -67,7 +67,7 @@ describe('findings within a record', () => {
       ['time-backwards'],
       ['time-backwards'],
     ],
-  ])('are as expected in 2.0.0 and 2.1.0 for %s', (_, readings, released, current) => {
+  ])('match the separate expectations for pki 2.0.0 and 2.1.0 for %s', (_, readings, released, current) => {
     expect(new StationChain('2.0.0').findings('T1', readings)).toEqual(released)
     expect(new StationChain('2.1.0').findings('T1', readings)).toEqual(current)
   })
@@ -93,7 +93,7 @@ describe('the comparison of consecutive records', () => {
     },
   )
 
-  it('reports a decrease within a transaction, even for a register that restarts', () => {
+  it('reports a decrease within a charging transaction, even for a register that starts each transaction at zero', () => {
     const records = [
       { at: 60, value: '0' },
       { at: 90, value: '5', reason: 'C' },
@@ -110,12 +110,12 @@ describe('the comparison of consecutive records', () => {
     expect(findingsOf(['T1', session(60, '0', '12')], ['T2', session(300, '5', '6')])).toEqual(['', 'value-decreasing'])
   })
 
-  it('reports a decrease between records that do not name the register', () => {
+  it('reports a decrease between records whose readings have no register code', () => {
     const end = of(undefined, { ...END, value: '99' })
     expect(findingsOf(['T1', of(undefined, BEGIN)], ['T2', end])).toEqual(['', 'value-decreasing'])
   })
 
-  it('lets each record of a transaction repeat the earlier readings', () => {
+  it("lets each record of a charging transaction repeat that transaction's earlier readings", () => {
     const middle = { at: 90, value: '100.5', reason: 'C' }
     const records = [
       ['T1', [BEGIN]],
@@ -125,7 +125,7 @@ describe('the comparison of consecutive records', () => {
     expect(findingsOf(...records, ['T3', [BEGIN, { ...END, value: '100.2' }]])).toEqual(['', '', 'value-decreasing'])
   })
 
-  it('reports a transaction without an end when the next one begins', () => {
+  it("reports a charging transaction's missing end reading when the next transaction begins", () => {
     expect(findingsOf(['T1', [BEGIN]], ['T2', session(300, '101', '102')])).toEqual(['', 'end-missing'])
     expect(findingsOf(['T1', [BEGIN]], ['T3', session(300, '101', '102')])).toEqual(['', 'counter-gap'])
   })
@@ -180,7 +180,7 @@ describe('pki 2.1.0', () => {
   const findings = (result: Result) => (result.value.quality as { findings: string[] }).findings
 
   it.each(FORMATS)(
-    'registers a meter from a record in the format %s, and anchors that record only once',
+    'registers a meter with a record in the format %s as proof of possession, and anchors that record only once',
     async (format, key, message, counter, value, expected) => {
       const chain = chainWith(key, { possession: undefined, record: { format, message } })
       const verdicts = {
@@ -231,7 +231,7 @@ describe('pki 2.1.0', () => {
     expect(next(333_000, [40, 41], 332_000, 3)).toEqual(['counter-not-new'])
   })
 
-  it('lets a local time go back by one hour for daylight saving, but no further', () => {
+  it("lets a meter's local time go back by up to an hour for daylight saving, but reports a larger step", () => {
     const chain = chainWith(weak)
     const at = (pagination: number, seconds: number) =>
       findings(anchor(chain, 'sml', edl40Sml(weak, { pagination, seconds: LOCAL_2026 + seconds })))
@@ -255,7 +255,7 @@ describe('pki 2.1.0', () => {
     },
   )
 
-  it('lets a client re-check a record with an unsigned time zone against a later, backdated suspension', () => {
+  it('lets a client re-check an anchored record without a signed time zone, and get "undecided" after a backdated suspension', () => {
     const chain = chainWith(weak)
     const { value: result, events } = anchor(chain, 'sml', edl40Sml(weak))
     const receipt = { result, events, height: chain.height, timeMs: chain.timeMs }

@@ -67,14 +67,14 @@ describe.each(VERSIONS)('between records, pki %s', (version) => {
     expect(chain.findings('T2', [{ at: 180, value: '0.0' }].map(register))).toEqual([])
   })
 
-  it('does not compare with values that the meter flagged as invalid', () => {
+  it('does not compare a value with an earlier one that the meter flagged as invalid', () => {
     const chain = new StationChain(version)
     const wrong = { ...BEGIN, value: '999', more: { EF: 'E' } }
     expect(chain.findings('T1', [wrong])).toEqual(['meter-not-good'])
     expect(chain.findings('T2', [END])).toEqual([])
   })
 
-  it('compares times with the latest trusted one, so a wrong clock neither hides nor causes a finding', () => {
+  it("compares a record's time with the latest trustworthy time, so a wrong clock neither hides nor causes a time-backwards finding", () => {
     const chain = new StationChain(version)
     const event = (at: number, clock = 'S'): Given => ({ at, clock, reason: 'C' })
     expect(chain.findings('T1', [event(600)])).toEqual([])
@@ -86,7 +86,7 @@ describe.each(VERSIONS)('between records, pki %s', (version) => {
     expect(chain.findings('T7', [event(602)])).toEqual([])
   })
 
-  it('remembers times and register values across an anchored batch', () => {
+  it('still compares times and register values with the previous record if a batch was anchored in between', () => {
     const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     const { instrument: _, ...batch } = chain.batchOf('station', 2, 5)

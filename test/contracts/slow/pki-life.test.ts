@@ -70,7 +70,7 @@ describe('instrument keys', () => {
 })
 
 describe('type approval', () => {
-  it('is checked only when an instrument is registered', async () => {
+  it('is checked only when an instrument is registered, so withdrawing it does not affect registered instruments', async () => {
     const chain = new MeterChain()
     expect(chain.approveType('DE-26-M-0001', { validUntilMs: chain.timeMs + 10_000 }).code).toBe('')
     expect(chain.register('meter', one, { approval: 'DE-26-M-0001', type: 'gas meter' }).code).toBe(
@@ -96,7 +96,7 @@ describe('type approval', () => {
 })
 
 describe('suspension', () => {
-  it('disables a key until it is resumed, and can be lifted only by an authority', async () => {
+  it('disables a key until the key is resumed, and can be imposed or lifted only by an authority', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.suspend('meter', {}, 'maker').code).toBe('identity/not-authorized')
@@ -121,7 +121,7 @@ describe('suspension', () => {
     expect(await statuses(chain)).toEqual(['active'])
   })
 
-  it('can be backdated, so that records made since that time are treated as not entitled', async () => {
+  it('can be backdated, so that the key counts as suspended from that earlier time', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     const since = chain.timeMs + 500
@@ -144,7 +144,7 @@ describe('suspension', () => {
 })
 
 describe('expiry', () => {
-  it("ends a key's validity without an event, so that another key can take over the same usage", async () => {
+  it("ends a key's validity automatically, so that a new key can be added for the same usage", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { validUntilMs: chain.timeMs + 5_500 })
     expect(chain.own('meter', one, 1).code).toBe('')
@@ -178,7 +178,7 @@ describe('a key rotation', () => {
     ])
   })
 
-  it('does not accept a co-signature for another instrument or key', () => {
+  it("is refused if the old key's co-signature was made for another instrument or another new key", () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     const coSignature = one.sign(`etalon pki rotation 1\nmeter-2\n${two.key}`)
@@ -188,7 +188,7 @@ describe('a key rotation', () => {
     ).toBe('pki/bad-co-signature')
   })
 
-  it('in an emergency is authorized by an authority, and revokes the old key from a given time', async () => {
+  it("in an emergency needs an authority's approval instead of the old key's signature, and revokes the old key", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.emergencyRotate('meter', two, 0, {}, 'body').code).toBe('identity/not-authorized')
@@ -211,7 +211,7 @@ describe('a key rotation', () => {
 })
 
 describe('key usages', () => {
-  it('are each held by only one key at a time, and only a measuring key can sign records', async () => {
+  it('can each be assigned to only one key at a time, and only a measuring key can sign records', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.addKey('meter', two, { usages: ['software', 'config', 'software'] }).value).toMatchObject({ key: 2 })
@@ -223,7 +223,7 @@ describe('key usages', () => {
     expect(chain.addKey('meter', three, { usages: ['config'] }).code).toBe('')
   })
 
-  it('are free again after a revocation, for a new key with new endorsements', async () => {
+  it('can be reassigned after a revocation, but only to a new key that gets its own endorsements', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     chain.withdraw('meter', 0)
@@ -236,7 +236,7 @@ describe('key usages', () => {
 })
 
 describe('seals', () => {
-  it('invalidate new measurements while broken, until an authority renews the seals', async () => {
+  it('cause new records to be refused while they are broken, until an authority renews them', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { seals: ['S-1'], operator: 'grid' })
     chain.addKey('meter', two, { usages: ['config'] })
@@ -257,7 +257,7 @@ describe('seals', () => {
 })
 
 describe("an instrument's history", () => {
-  it('reserves room for revocations', () => {
+  it('still accepts a revocation when it is too full for other events', () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     let code = ''

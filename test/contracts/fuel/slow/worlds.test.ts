@@ -20,7 +20,7 @@ describe("the fuel contract's simulation", () => {
     expect(report.unfounded).toBe(0)
   })
 
-  it("detects fraud despite one organization's fake readings", () => {
+  it('detects at least 60 % of the fraud even if one organization submits fake readings', () => {
     const outcomes = [4].map((seed) => runWorld('small', { ...SMALL, fakeShare: 0.1 }, seed))
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
@@ -30,7 +30,7 @@ describe("the fuel contract's simulation", () => {
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
 
-  it('gives verdicts only on dispensers linked to a reference dispenser if each vehicle uses a single station', () => {
+  it('gives no verdict on dispensers that are not linked to a reference dispenser, if each vehicle uses a single station', () => {
     const outcome = runWorld('small', { ...SMALL, singleStation: true, inspectedShare: 0.05 }, 7)
     expect(outcome.unfounded).toBe(0)
     expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
@@ -60,7 +60,7 @@ describe('the survey simulation', () => {
     vehicles: 50,
   })
 
-  it('finds the stations that deliver short measure, and marks no honest station as suspect if one fleet lies', async () => {
+  it('finds the stations that under-deliver, and marks no honest station as suspect if one fleet lies', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])

@@ -34,7 +34,7 @@ const stored = (chain: SurveyChain, id: string): StationEvidence =>
   JSON.parse(new TextDecoder().decode(chain.state.get(`fuel/station-evidence/sp/${id}`)))
 
 describe('an inspection', () => {
-  it('separates results before and after its date, and only later ones decide the current verdict', async () => {
+  it("splits a station's results at the inspection date, and only the later results decide the current verdict", async () => {
     const chain = accused([])
     inspect(chain, { dateMs: at('2026-03-31') })
     for (const fleet of ['bus', 'cab']) {
@@ -65,7 +65,7 @@ describe('an inspection', () => {
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
   })
 
-  it('keeps a failed station in the ranking for five years, or until the station passes another inspection', async () => {
+  it('keeps a station that failed it in the ranking for five years, or until the station passes another inspection', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
@@ -93,21 +93,21 @@ describe('an accusation from before an inspection', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.includes('past-results'))).toEqual([])
   })
 
-  it('is not erased by a weaker result for the same period', async () => {
+  it("is not erased by the same fleet's clean but less reliable odometer result for the same period", async () => {
     const chain = accused(['bus'])
     inspect(chain)
     chain.report('bus', [result('a', 0, { method: 'odometer' })])
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it('is not erased by a result that covers only part of the same period', async () => {
+  it("is not erased by the same fleet's clean result for only part of the period", async () => {
     const chain = accused(['bus'])
     inspect(chain)
     chain.report('bus', [result('a', 0)], { from: '2026-04' })
     expect(await earlierOf(chain)).toBe('lead')
   })
 
-  it("loses an organization's results when that organization is expelled", async () => {
+  it("no longer includes an organization's results once that organization is expelled", async () => {
     const chain = accused()
     inspect(chain)
     chain.decide({ kind: 'expel', organization: 'bus' })
@@ -173,7 +173,7 @@ describe('station sales:', () => {
     expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: AUTUMN })
   })
 
-  it("listing a station's tax number for the first time is not mistaken for a sale", async () => {
+  it('adding a tax number to a station that had none is not mistaken for a sale', async () => {
     const chain = accused([])
     chain.report('bus', [result('b', -10)])
     chain.list(['b'], { taxId: '22222222000122' })
@@ -185,7 +185,7 @@ describe('station sales:', () => {
     [{ name: 'Renamed' }, 'suspect'],
     [{ taxId: '2', newOwner: false }, 'suspect'],
     [{ newOwner: true }, 'inconclusive'],
-  ])('relisting a suspect station with %j gives the verdict "%s"', async (changes, verdict) => {
+  ])('updating a suspect station\'s register entry with %j gives the verdict "%s"', async (changes, verdict) => {
     const chain = accused()
     chain.list(['a'], changes)
     expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
@@ -206,7 +206,7 @@ describe("a fleet's new result", () => {
     ],
     ['counts', 'it is less precise, but newer than the current result', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
     ['expired', 'its refuels are too old', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
-  ])('gets the standing "%s" if %s', async (standing, _, changes, head) => {
+  ])('is classified as "%s" if %s', async (standing, _, changes, head) => {
     const chain = accused(['bus'])
     chain.timeMs = at('2026-08-02')
     expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
@@ -232,7 +232,7 @@ describe("a fleet's new result", () => {
   })
 })
 
-it('identical figures from two reporters count once, and still count after one reporter withdraws', async () => {
+it('identical results from two fleets count as one accusation, which remains after one fleet withdraws', async () => {
   const chain = accused(['bus'])
   expect(standingOf(chain, 'cab', own('bus', 'a', -10))).toBe('copy')
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', organizations: 1 })
@@ -240,7 +240,7 @@ it('identical figures from two reporters count once, and still count after one r
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
 })
 
-it('if two results differ only in their recent months, the one with the stronger evidence counts', async () => {
+it("if two fleets' results differ only in the recent months, the one with the stronger evidence of a shortage counts", async () => {
   const chain = accused([])
   chain.report('bus', [result('a', -1)])
   chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])
@@ -251,15 +251,12 @@ it.each([
   [0, -60_000],
   [-60_000, 0],
   [-30_000, -35_000],
-])(
-  'the evidence is a 3:1 weighted mean of the odds for the whole period (%i ppm) and recent months (%i ppm)',
-  (...ppm) => {
-    const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
-    const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
-    const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
-    expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
-  },
-)
+])('the evidence score weights the odds for the whole period (%i ppm) and for recent months (%i ppm) 3:1', (...ppm) => {
+  const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
+  const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
+  const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
+  expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
+})
 
 it('a shortage in the last three months is detected even if the average over the whole period hides it', async () => {
   const chain = accused([])
@@ -272,7 +269,7 @@ it('a shortage in the last three months is detected even if the average over the
 })
 
 it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])(
-  'the place SÃO PAULO is found by searching for %s',
+  'a station in SÃO PAULO is found by searching for %s',
   async (place) => {
     const chain = accused()
     chain.list(['a'], { city: 'SÃO PAULO' })
@@ -280,7 +277,7 @@ it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])(
   },
 )
 
-it('an upgrade from 1.1.0 keeps stations and evidence, and reporters can still withdraw old accusations', async () => {
+it('an upgrade from fuel 1.1.0 keeps stations and evidence, and fleets can still withdraw old accusations', async () => {
   const chain = accused(['bus', 'cab'], '1.1.0')
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'b', -8)])
   inspect(chain)
@@ -300,7 +297,7 @@ it('an upgrade from 1.1.0 keeps stations and evidence, and reporters can still w
   expect(await earlierOf(chain)).toBeUndefined()
 })
 
-it('over years of random calls, the ranking matches a full sort and the verdicts match those of 0.4.0', async () => {
+it('over years of random calls, the ranking matches a full sort and the verdicts match those of fuel 1.1.0', async () => {
   const random = new Random(7)
   const chain = accused([])
   const ids = ['a', 'b', 'c']
@@ -339,7 +336,7 @@ it('over years of random calls, the ranking matches a full sort and the verdicts
   ])
 })
 
-it('a station record of the maximum size can be stored and emitted', async () => {
+it("a station's evidence can be stored and queried even with the most results and the longest strings", async () => {
   const fleets = Array.from({ length: 49 }, (_, i) => `${i}`.padEnd(64, 'x'))
   const chain = new SurveyChain('1.2.0', fleets)
   const id = 'i'.repeat(64)

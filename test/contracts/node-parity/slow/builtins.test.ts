@@ -82,7 +82,7 @@ describe('the sandbox', () => {
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 
-  it('has no undocumented differences from Node even if the bundle lacks the replacements for built-ins', async () => {
+  it('has no undocumented differences from Node even if the code file is built without the replacements for built-ins', async () => {
     const bare = sandboxWith(await built(contract))
     const isReplaced = /Date|Locale|locale|[sS]ort|"escape"|WeakRef|Text|Clone|"grow"/
     const members = membersToCompare(sandbox).filter((it) => it.isFunction && isReplaced.test(nameOf(it)))

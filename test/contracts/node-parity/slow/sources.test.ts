@@ -35,7 +35,7 @@ const ALONE: Readonly<Record<string, readonly [string, unknown]>> = {
 }
 
 describe('a replacement of a built-in', () => {
-  it.each(REPLACEMENTS.map(({ module }) => module))('works on its own: %s', async (module) => {
+  it.each(REPLACEMENTS.map(({ module }) => module))('works without any other replacement: %s', async (module) => {
     const [expression, result] = ALONE[module]
     expect((await callerOf([expression]))(expression)).toMatchObject({ detail: '', result })
   })
@@ -45,7 +45,7 @@ describe('a replacement of a built-in', () => {
   })
 })
 
-describe('a literal or an operator', () => {
+describe('a literal or an operator in sandboxed code', () => {
   const SAME = [
     "['31 °C', '31 \\\\u00b0C'].map((text) => /\\°C/.test(text))",
     "[/[\\°-\\µ]/.test('²'), /\\\\°/.test('\\\\°'), /😀+/u.exec('😀😀')[0]]",
