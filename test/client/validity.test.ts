@@ -20,7 +20,7 @@ async function validForMs(dedupWindowMs: number): Promise<number> {
   return forMs
 }
 
-it('the client refuses numbers that JSON would replace with null', async () => {
+it('the client refuses call arguments that contain NaN or Infinity, which JSON would replace with null', async () => {
   const identity = { organization: 'org0', signer: testSigner('client 0') }
   const client = new EtalonClient({ genesis: testGenesis(4), urls: [], identity, suite: nativeSuite })
   const call = (args: unknown) => async () => client.encode('fuel' as string, 'refuel' as string, args as object)
@@ -30,7 +30,7 @@ it('the client refuses numbers that JSON would replace with null', async () => {
   await expect(call({ litres: null, other: undefined })()).resolves.toHaveProperty('id')
 })
 
-describe('a call without an explicit validity', () => {
+describe('a call without an explicit validity period', () => {
   it('is valid for 45 s, long enough to resend it to other replicas', async () => {
     expect(await validForMs(60_000)).toBe(45_000)
   })

@@ -75,7 +75,7 @@ describe('a client learns the newest view', () => {
       3_000,
     ],
     ['although two replicas claim a view that they do not prove', [liar, { links: [] }, { links: [{}] }, far], 3_000],
-    ['after a second, if the first replica withholds the links', [{ linksMs: NEVER }, {}, {}, {}], 1_000],
+    ['after a second, if the first replica withholds the view links', [{ linksMs: NEVER }, {}, {}, {}], 1_000],
     ['after the timeout, if too many replicas are silent', [{}, {}, silent, silent], TIMEOUT_MS],
   ])('%s', async (_, replicas, ms) => {
     expect(await discoveryAt(replicas).refresh()).toEqual({ view: 1, ms })
@@ -86,7 +86,7 @@ it('view discovery keeps the known view if every address fails', async () => {
   expect(await discoveryAt([refusing, silent]).refresh()).toEqual({ view: 0, ms: TIMEOUT_MS })
 })
 
-it('view discovery downloads the links once, and concurrent callers share one request per replica', async () => {
+it('view discovery downloads the view links once, and concurrent callers share one request per replica', async () => {
   const { refresh, asked } = discoveryAt(Array(28).fill({ ms: 100 }))
   expect(await refresh(50)).toEqual({ view: 1, ms: 200 })
   expect(asked).toEqual({ views: 28, links: 1 })

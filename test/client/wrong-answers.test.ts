@@ -57,7 +57,7 @@ describe('a proven receipt', () => {
     await expect(client.receipt(idAt(3))).rejects.toMatchObject(UNPROVEN)
   })
 
-  it("leaves a submission's outcome unknown if it belongs to another transaction", async () => {
+  it('for another transaction makes a submission fail with OutcomeUnknownError', async () => {
     await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 })
@@ -70,7 +70,7 @@ describe('the client distrusts a claim that an expired transaction never ran', (
     await expect(client.outcome(validFrom(timeAt(20)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('if only one replica says so, and the transaction is in the first block of its validity period', async () => {
+  it('if only one replica claims it, and the transaction actually ran in the first block of its validity period', async () => {
     const client = clientOf({})
     expect(await client.outcome(validFrom(timeAt(2)))).toBeUndefined()
     await expect(client.outcome(validFrom(timeAt(2), idAt(2)))).rejects.toBeInstanceOf(OutcomeUnknownError)

@@ -45,7 +45,7 @@ describe('N4: speculative execution', () => {
     expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
   })
 
-  it('is not repeated after a regency change that binds the same values', () => {
+  it('is not repeated after a leader change that keeps the same values', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
@@ -81,7 +81,7 @@ describe('N4: speculative execution', () => {
     expect(all(second, 'execute').map(({ height }) => height)).toEqual([2])
   })
 
-  it('ignores the result of a superseded request', () => {
+  it('ignores a late result for a value that a new leader has replaced', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     one.prepare(1)
@@ -131,7 +131,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.giveBatch(1), 'accept')).toHaveLength(1)
   })
 
-  it('waits for every open height below it', () => {
+  it('waits until all lower open heights are prepared', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.propose(1)
@@ -147,7 +147,7 @@ describe('N5: ACCEPT', () => {
     expect(logged).toEqual([1, 2, 3])
   })
 
-  it('is resent separately for a lower height if that height is stuck', () => {
+  it('is resent for each open height, not only the highest, if no block becomes final', () => {
     const one = new OneReplica(SELF)
     one.prepare(2)
     one.prepare(1)
@@ -174,7 +174,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ height: 1, regency: 3, digest }])
   })
 
-  it('stays within one window of the durable height, even if later blocks are final in memory', () => {
+  it('is sent at most one window above the last block on disk, even if later blocks are final in memory', () => {
     const one = new OneReplica(2, { window: 2 })
     one.decide(1)
     one.decide(2)
@@ -182,7 +182,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.write(), 'accept')).toMatchObject([{ height: 3 }])
   })
 
-  it('never contradicts a known certificate', () => {
+  it('is not sent if a known certificate has a different header for that height', () => {
     const one = new OneReplica(SELF)
     one.learn(finality(1, 1, one.value(1).digest, digestOf('another header')))
     expect(sent(one.prepare(1), 'accept')).toEqual([])
@@ -221,7 +221,7 @@ describe('N6: a certificate', () => {
     expect(all(one.step({ kind: 'value', value }), 'final')).toMatchObject([{ certificate }])
   })
 
-  it('rolls back an executed block that has a different value', () => {
+  it('for a different value makes the replica discard its executed block and execute the certified value', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1, 3)
     one.prepare(1)
@@ -243,7 +243,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('restores the regency after a restart, even if the log has no record of that regency', () => {
+  it("for the ledger's last block restores the regency after a restart, even if the log has no record of that regency", () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     one.log = []

@@ -19,7 +19,7 @@ function install(one: OneReplica, from: number, to: number) {
   return one.step({ kind: 'adopted', blocks, certificate: markVerified(certificate), kept: true })
 }
 
-it('a lagging replica requests blocks again as soon as it receives a response or adopts blocks', () => {
+it('a lagging replica requests blocks again as soon as a peer finishes responding or fetched blocks are added to its ledger', () => {
   const one = new OneReplica(2)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([{ from: 1, to: 200 }])
   expect(blocksAsked(one.step({ kind: 'sent-blocks' }))).toEqual([{ from: 1, to: 200 }])

@@ -51,9 +51,9 @@ function enter(one: OneReplica, regency: number): Effect[] {
 const support = (one: OneReplica, sender: number, header = NEW, regency = 3) =>
   one.give(sender, { kind: 'accept', height: 1, regency, digest: one.value(1).digest, header })
 
-describe('D3: a replica whose execution changed', () => {
+describe('D3: a replica that computes a different block header after a restart', () => {
   it.each(['restart', 'stopAndRestart'] as const)(
-    'sends WRITE after %s(), but sends ACCEPT only once others support the new header',
+    'sends WRITE after %s(), but sends ACCEPT only once two peers have sent ACCEPT for the new header',
     (how) => {
       const one = changed({ how })
       expect(one.core.status().silent).toBeUndefined()
@@ -67,14 +67,14 @@ describe('D3: a replica whose execution changed', () => {
     },
   )
 
-  it('reports the change once', () => {
+  it('reports the changed header only once', () => {
     const one = acceptedOld()
     one.restart()
     const effects = [...one.giveBatches(), ...enter(one, 3), ...one.wait(1_000)]
     expect(all(effects, 'execution-changed')).toMatchObject([{ change: { height: 1, accepted: OLD, executed: NEW } }])
   })
 
-  it('ignores ACCEPTs from an older regency or for a different header', () => {
+  it('does not count ACCEPTs from an older regency, or for another header, as support for the new header', () => {
     const one = changed()
     for (const sender of [0, 1]) support(one, sender, NEW, 1)
     support(one, 0, OLD)
@@ -91,7 +91,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(sent(effects, 'stop')).toEqual([])
   })
 
-  it('remembers the old header after restarts and in a compacted log', () => {
+  it('remembers the header that it accepted earlier, even after log compaction and another restart', () => {
     const one = changed()
     one.log = [...one.core.durableRecords()]
     one.restart()
@@ -124,7 +124,7 @@ describe('D3: a replica whose execution changed', () => {
   })
 })
 
-describe('D3: if execution changes across a graceful restart, a replica', () => {
+describe("D3: if a block's header changes across a graceful restart, a replica", () => {
   function restarted(): OneReplica {
     const one = acceptedOld()
     one.stopAndRestart()

@@ -22,7 +22,7 @@ const fail = (one: OneReplica, regency: number): void => {
   one.changeTo(regency, NONE)
 }
 
-describe('L4: the turn clock', () => {
+describe("L4: the turn clock, which times the leader's next proposal,", () => {
   it('runs only while a batch is waiting to be proposed', () => {
     const one = new OneReplica(2)
     expect(sent(one.wait(60_000), 'stop')).toEqual([])
@@ -67,7 +67,7 @@ describe('L4: the turn clock', () => {
   })
 })
 
-describe('L4: the finish clock', () => {
+describe('L4: the finish clock, which times a block from proposal to finality,', () => {
   it('runs while the lowest open height is proposed but not final, even on the leader', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
@@ -94,7 +94,7 @@ describe('L4: the finish clock', () => {
     isAbout(one.waitFor('stop', 5_000), 200)
   })
 
-  it('allows for round trips and for the cost of a full proposal', () => {
+  it('allows extra time for round trips and for processing a full-size proposal', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 300, proposalMs: 400 })
     for (const id of one.others) one.hear(id, { roundTripMs: 300 })
@@ -175,7 +175,7 @@ describe('L4: timeouts', () => {
 })
 
 describe('L4: a follower', () => {
-  it('does not blame the leader when its own process is paused', () => {
+  it('does not request a leader change after its own process was paused', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.wait(tickMs)
@@ -186,7 +186,7 @@ describe('L4: a follower', () => {
     expect(sent(one.wait(tickMs), 'stop')).toEqual([])
   })
 
-  it('does not blame the leader when the monotonic clock appears to run backwards', () => {
+  it('does not request a leader change early if the monotonic clock appears to run backwards', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.wait(500)
@@ -195,7 +195,7 @@ describe('L4: a follower', () => {
     expect(one.waitFor('stop', 2_000)).toBeLessThanOrEqual(700)
   })
 
-  it('does not blame the leader when the wall clock jumps in either direction', () => {
+  it('does not request a leader change early if the wall clock jumps in either direction', () => {
     for (const jumpMs of [-86_400_000, 86_400_000]) {
       const one = new OneReplica(2)
       one.giveBatch(1)
@@ -205,19 +205,22 @@ describe('L4: a follower', () => {
     }
   })
 
-  it.each([500, 1_000, 2_000])('still times out an idle leader if ticks are %i ms apart', (everyMs) => {
-    const one = new OneReplica(2)
-    one.giveBatch(1)
-    let waitedMs = 0
-    while (sent(one.wait(everyMs, everyMs), 'stop').length === 0) {
-      waitedMs += everyMs
-      if (waitedMs > 60_000) expect.fail('never')
-    }
-    // A step counts at most half a second.
-    expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
-  })
+  it.each([500, 1_000, 2_000])(
+    'still times out a leader that proposes nothing, even if timer ticks are %i ms apart',
+    (everyMs) => {
+      const one = new OneReplica(2)
+      one.giveBatch(1)
+      let waitedMs = 0
+      while (sent(one.wait(everyMs, everyMs), 'stop').length === 0) {
+        waitedMs += everyMs
+        if (waitedMs > 60_000) expect.fail('never')
+      }
+      // A step counts at most half a second.
+      expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
+    },
+  )
 
-  it('still helps to replace a crashed leader if ticks are slow on all replicas', () => {
+  it('still helps to replace a crashed leader if timer ticks are late on all replicas', () => {
     const cluster = new Cluster(4, 14)
     cluster.tickDelayMs = () => 600
     cluster.run(2_000)

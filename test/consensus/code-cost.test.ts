@@ -13,7 +13,7 @@ const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
 describe('the cost of deployed code', () => {
-  it("limits a leader's proposal by an estimate, which voters do not enforce (N1)", () => {
+  it('is estimated by the leader to keep a proposal within the cost limit, but voters do not check that estimate (N1)', () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)
     leader.take(testBatch(0, 1), 1, { expectedCost: 2_500 })
@@ -26,7 +26,7 @@ describe('the cost of deployed code', () => {
     expect(sent(voter.propose(1, voter.valueOf(batches.map(({ digest }) => digest))), 'write')).toHaveLength(1)
   })
 
-  it("delays the next proposal while open heights use more than half of a block's cost limit (L4)", () => {
+  it("delays the next proposal while unfinalized blocks use more than half of a block's cost limit (L4)", () => {
     const leader = new OneReplica(1, { bounds })
     const [first] = sent(leader.take(testBatch(0, 1), 1, ofCode(2_001)), 'propose')
     expect(batchesOf([...leader.giveBatch(2), ...leader.wait(300)])).toEqual({ 1: 1 })
@@ -34,7 +34,7 @@ describe('the cost of deployed code', () => {
     expect(batchesOf([...leader.accepts(1, first?.value), ...leader.wait(100)])).toEqual({ 2: 1 })
   })
 
-  it('pauses the turn clock while the leader must wait, and extends the finish timeout by 1 ms per cost unit (L4)', () => {
+  it('suspends the proposal timeout while the leader must wait for costly blocks, and extends the finality timeout by 1 ms per cost unit (L4)', () => {
     const waitedMs = (cost: number, hasMoreWork: boolean): number => {
       const one = new OneReplica(2, { bounds: { ...bounds, costMax: 400 } })
       one.take(testBatch(0, 1), 1, ofCode(cost))

@@ -55,7 +55,7 @@ describe('D1: the log', () => {
     expect([...one.core.liveBatches()]).toEqual([...one.value(2).batches])
   })
 
-  it('keeps the lock for a block that is final only in memory, so that the lock still binds after a power loss', () => {
+  it('keeps the lock for a block that is final only in memory, so that a STOPDATA still reports the lock after a power loss', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.restart(0)
@@ -81,7 +81,7 @@ describe('D3: after a crash, a replica', () => {
     expect(one.core.status()).toMatchObject({ silent: 'barred', regency: 1 })
   })
 
-  it('does not repeat a proposal or a SYNC as the leader of the logged regency', () => {
+  it('does not send another proposal or SYNC if it is the leader of the logged regency', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.restart()
@@ -147,7 +147,7 @@ describe('D4: a graceful shutdown', () => {
     expect(sent(one.propose(2, one.value(1, 1)), 'write')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('makes the restarted leader refetch its last proposal instead of proposing that height again', () => {
+  it('makes the restarted leader fetch its last proposal from peers instead of proposing that height again', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.stopAndRestart()
@@ -311,7 +311,7 @@ describe('D5: a compacted log', () => {
     expect(said?.status.requested).toBeGreaterThanOrEqual(4)
   })
 
-  it('keeps a STOP that did not lead to a leader change (T2)', () => {
+  it('keeps the record of a STOP that did not lead to a leader change (T2)', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     expect(one.waitFor('stop', 5_000)).toBeLessThan(5_000)

@@ -33,7 +33,7 @@ describe('N3: WRITEs from a later regency', () => {
     expect(sent(one.stops(one.others, 2), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
-  it("form a lock only after their regency's SYNC has arrived", () => {
+  it("lead to a lock and an ACCEPT only after that regency's SYNC has arrived", () => {
     const one = follower()
     const { digest } = one.value(1)
     one.stops(one.others, 2)

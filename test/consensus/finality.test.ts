@@ -61,7 +61,7 @@ describe('N6: a decided block', () => {
 })
 
 describe('N7: a slow disk', () => {
-  it('throttles the replica instead of filling its memory', () => {
+  it("pauses execution and block downloads, so that unwritten blocks cannot fill the replica's memory", () => {
     const one = new OneReplica(2, { window: 4 })
     const ahead = 4 + UNWRITTEN_MAX
     for (let height = 1; height <= ahead + 20; height++) one.decide(height)

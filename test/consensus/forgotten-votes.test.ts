@@ -34,14 +34,14 @@ describe('D4: after a graceful restart, a barred replica', () => {
   it.each([
     ['it knows only from a certificate', (one: OneReplica) => one.learn(certificateAt(2 * WINDOW + 1))],
     ['it has executed but not written', (one: OneReplica) => follow(one, 2 * WINDOW + 1)],
-  ])('stays barred if the block that would lift the bar is one that %s', (_, pass) => {
+  ])('stays barred if the block that would let it vote again is one that %s', (_, pass) => {
     const one = barred()
     pass(one)
     one.stopAndRestart(0)
     expect(rivalWrites(one, 1)).toEqual([])
   })
 
-  it('may vote again if the block that lifts the bar is in its ledger', () => {
+  it('may vote again if its ledger has advanced by more than two windows since the crash', () => {
     const one = barred()
     follow(one, 2 * WINDOW + 1)
     one.write()
@@ -50,11 +50,11 @@ describe('D4: after a graceful restart, a barred replica', () => {
   })
 })
 
-describe('T2: after a disk loss, the voting bounds', () => {
+describe('T2: after a disk loss, the height and regency that a replica must reach before it votes again', () => {
   // Three of seven answer while their own disks are lost, one after the other, and two others lag. There are never more
   // than two faults at once. Before its loss, this replica voted at height 20, which was certified without the two.
   it.each(['lost', 'following', 'twin'] as const)(
-    'are not taken from members that abstain with reason "%s"',
+    'are not derived from the status of members that abstain with reason "%s"',
     (abstention) => {
       const one = lostOf(7)
       for (const id of [0, 1, 3]) one.hear(id, { abstention })
@@ -65,13 +65,13 @@ describe('T2: after a disk loss, the voting bounds', () => {
     },
   )
 
-  it('are taken from barred members, because their logs are intact', () => {
+  it('may be derived from the status of barred members, because their logs are intact', () => {
     const one = lostOf(7)
     for (const id of one.others) one.hear(id, { abstention: 'barred' })
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('stay in effect if the replica has only a certificate for a later height, but not the blocks', () => {
+  it('are not reached by learning a certificate for a later height without its blocks', () => {
     const one = lostOf(4)
     for (const id of one.others) one.hear(id, {})
     one.learn(certificateAt(2 * WINDOW + 1))

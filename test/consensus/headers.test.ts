@@ -10,8 +10,8 @@ const OTHER = digestOf('another header')
 const accept = (one: OneReplica, sender: number, header: string) =>
   one.give(sender, { kind: 'accept', height: 1, regency: 1, digest: one.value(1).digest, header })
 
-describe('N8: when headers differ, a replica', () => {
-  it('reports a two-against-two split without blaming the leader', () => {
+describe('N8: when replicas compute different headers for a block, a replica', () => {
+  it('reports a two-against-two split without requesting a leader change', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 2, one.header(1))

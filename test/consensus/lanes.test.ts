@@ -33,7 +33,7 @@ describe('L1: lane numbering:', () => {
     expect(named(leader.giveBatch(1, 0, 2))).toEqual([[digest(1, 0, 2), digest(2, 0, 2)]])
   })
 
-  it('only one of two batches with the same number can be executed', () => {
+  it('if two batches have the same number, the leader does not propose the second, and drops both once the first is written', () => {
     const leader = new OneReplica(1)
     const other = { ...testBatch(0, 1), digest: digestOf('another batch of that place') }
     leader.giveBatch(1)
@@ -53,7 +53,7 @@ describe('L1: lane numbering:', () => {
     expect(all(one.giveBatch(2), 'drop-batches')).toMatchObject([{ digests: [digest(2)] }])
   })
 
-  it('the lane heads are restored after a restart', () => {
+  it("a restarted leader remembers each lane's last ordered batch, and does not propose it again", () => {
     const one = new OneReplica(1)
     one.decide(1)
     one.write()
@@ -62,7 +62,7 @@ describe('L1: lane numbering:', () => {
     expect(named(one.giveBatch(2)).flat()).toEqual([digest(2)])
   })
 
-  it('a leader that is missing a final block holds back batches that may already be in that block', () => {
+  it('a leader that is missing a final block does not propose batches that may already be in that block', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     const base = { height: 1, regency: 1, digest: leader.value(1, 3).digest, header: digestOf('block 1') }
@@ -74,7 +74,7 @@ describe('L1: lane numbering:', () => {
     expect(named([...effects, ...leader.wait(200)])).toEqual([])
   })
 
-  it('a new leader re-proposes batches from an earlier proposal that is not binding', () => {
+  it('a new leader re-proposes the batches of an earlier proposal for which no replica reports a lock', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.propose(1)
@@ -99,8 +99,8 @@ describe('L2: status messages', () => {
   })
 })
 
-describe('L3: the round robin over lanes', () => {
-  it('serves each lane in turn', () => {
+describe('L3: round-robin scheduling', () => {
+  it('makes the leader propose one batch from each lane in turn', () => {
     const leader = new OneReplica(1, { bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const served: string[] = []
     for (let number = 1; number <= 2; number++)
@@ -148,7 +148,7 @@ describe('L3: a follower', () => {
     expect(stops).toEqual([...Array(proposalsMax).fill(0), 1])
   })
 
-  it('stops blaming the leader for skipping a lane once a batch from that lane is executed', () => {
+  it('does not request a leader change over a skipped lane once a batch from that lane is executed', () => {
     /** Returns the STOPs after 14 blocks. The seventh serves the given lane, and all others serve lane 0. */
     const stopsAfterServing = (lane: number) => {
       const one = new OneReplica(2)
@@ -189,7 +189,7 @@ describe('L3: a follower', () => {
     expect(stopped).toBe(6)
   })
 
-  it('does not blame a new leader for skipping a lane at heights that the SYNC has bound', () => {
+  it('does not count values carried over from the previous regency as proposals in which the new leader skipped a lane', () => {
     const one = new OneReplica(2)
     for (let height = 1; height <= 4; height++) one.prepare(height)
     const locks = [1, 2, 3, 4].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
@@ -219,7 +219,7 @@ describe('L3: a follower', () => {
 describe('L3: a replica', () => {
   const place: LanePlace = { incarnation: 1, number: 1 }
 
-  it("sends a batch to a leader that lacks it, whether or not the replica is the batch's author", () => {
+  it('sends a batch to a leader that lacks it, even if another replica created the batch', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     for (const id of [2, 3]) author.hear(id, { lanes: [{ lane: 0, ...place }] })
@@ -283,7 +283,7 @@ describe('L3: a replica', () => {
     expect(waitedMs).toBeLessThanOrEqual(finishMs + statusMs + 500)
   })
 
-  it('spreads a batch that no other replica holds, so that the batch is finalized without a leader change', () => {
+  it('sends its peers a batch that only it has, so that the batch is finalized without a leader change', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const cluster = new Cluster(4, seed)
       const batch = testBatch(0, 1)

@@ -17,7 +17,7 @@ function hearOnly(one, peers, periods, status = () => INTACT) {
 }
 
 describe('L10: if a member goes silent, a replica', () => {
-  it('asks one connected peer to relay until the link is restored', () => {
+  it("asks one connected peer to relay that member's messages until the link is restored", () => {
     const one = new OneReplica(0)
     const status = (peer) => (peer === 2 ? broken([1, 1]) : INTACT)
     expect(hearOnly(one, [2, 3], 2, status)).toEqual([])
@@ -35,13 +35,13 @@ describe('L10: if a member goes silent, a replica', () => {
     expect(hearOnly(one, [2, 3], 3)).toEqual([{ replica: 1, via: 3 }])
   })
 
-  it('does not ask a 0.7.0 peer to relay', () => {
+  it("does not ask a peer on release 0.7.0 to relay that member's messages", () => {
     expect(hearOnly(new OneReplica(0), [2, 3], 3, () => ({}))).toEqual([{ replica: 1, via: 1 }])
   })
 })
 
 describe('L10: a relay', () => {
-  it("forwards the source's batches, proposals and votes immediately, and only once", () => {
+  it("forwards a member's batches, proposals and votes immediately, and only once, to a peer whose link to that member is broken", () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2]))
     expect(all(one.take(testBatch(1, 1), 1, { from: 1 }), 'send-batch')).toMatchObject([{ to: [0] }])
@@ -53,7 +53,7 @@ describe('L10: a relay', () => {
     expect(deliver()).toEqual([])
   })
 
-  it("serves each peer with at most one member's messages, and stops when that peer disconnects", () => {
+  it("forwards at most one member's messages to each peer, and stops when that peer goes silent", () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2], [3, 2]))
     expect(all(one.writes(1), 'relay')).toHaveLength(1)
@@ -71,7 +71,8 @@ describe('L4: a leader that appears to be offline', () => {
     return one.waitFor('stop', 10_000)
   }
 
-  it('is skipped on the next tick', () => expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
+  it('is skipped at the next timer tick, without waiting for a timeout', () =>
+    expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
 
   it.each([
     ['its messages have been arriving', [2, 3, 4, 5, 6], undefined],
@@ -114,7 +115,7 @@ describe('L6: to limit duplicate messages,', () => {
     expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
   })
 
-  it("a peer with no broken links receives a regency's STOPs only from the new leader (R3)", () => {
+  it("only the new leader forwards a regency's STOPs to a peer that has no broken links (R3)", () => {
     const targets = replicas([2, 3]).map((one) => {
       hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
       return all(one.stops(one.others, 2), 'send-installation')[0].to
@@ -139,8 +140,12 @@ describe('L6: a replica fetches a missing batch', () => {
   })
 
   it.each([
-    ['later if late batches keep arriving and its vote is not needed', [0, 1, 3], 11],
-    ['at once if its vote is needed, even though late batches keep arriving', [1], 1],
+    [
+      "after a delay if the proposal's other batches are still arriving and the replica's vote is not needed",
+      [0, 1, 3],
+      11,
+    ],
+    ["at once if the replica's vote is needed, even though the proposal's other batches are still arriving", [1], 1],
   ])('%s', (_, voters, tick) => {
     const one = new OneReplica(2)
     const batches = Array.from({ length: 15 }, (_, i) => testBatch(0, i + 1))

@@ -28,7 +28,7 @@ function follow(one: OneReplica, from: number, to: number, regency = 1): void {
   }
 }
 
-describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
+describe('T2: to learn from which height and regency it may vote again after a disk loss, a replica', () => {
   it('needs responses from a quorum of other replicas', () => {
     const one = lost()
     one.hear(0, {})
@@ -50,7 +50,7 @@ describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
     expect(one.core.status().silentUntil).toBe(3 + 2 * WINDOW)
   })
 
-  it('discards the highest claim as possibly false if more than a quorum of peers responded', () => {
+  it('discards the highest reported regency as possibly false if more than a quorum of peers responded', () => {
     const one = lost({}, [{ kind: 'lost' }], 7)
     for (const id of one.others) one.hear(id, { requested: id === 0 ? 1_000_000 : 1 })
     expect(one.log.at(-1)).toMatchObject({ kind: 'lost', bounds: { regency: 1 } })
@@ -66,14 +66,14 @@ describe('T2: to learn its voting bounds after a disk loss, a replica', () => {
     expect(one.core.status().silentUntil).toBe(0)
   })
 
-  it('waits for new responses if the bounds in its log belong to another view', () => {
+  it('waits for new responses if the height and regency that it logged belong to another view', () => {
     const bounds = { view: 7, height: 0, regency: 1 }
     const one = lost({}, [{ kind: 'lost', bounds }])
     follow(one, 1, 2 * WINDOW + 2)
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
   })
 
-  it('reuses the bounds that it logged before a restart', () => {
+  it('reuses the height and regency that it logged before a restart', () => {
     const one = told([1, 3, 1])
     expect(one.log).toEqual([{ kind: 'lost' }, { kind: 'lost', bounds: { view: 0, height: 0, regency: 3 } }])
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
@@ -107,7 +107,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('requests a leader change once a low regency is its only remaining reason to abstain', () => {
+  it('requests a leader change once it has enough blocks to vote again, but the current regency is still too low', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW)
     expect(sent(one.wait(10_000), 'stop')).toEqual([])
@@ -185,7 +185,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
   })
 
-  it('sends a STOPDATA only once both the regency and its written height exceed its voting bounds', () => {
+  it('sends a STOPDATA only in a regency above all that its peers had requested, and only after writing more than two windows of blocks', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(sent(one.stops(one.others, 3), 'stop-data')).toEqual([])
@@ -201,7 +201,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
-  it('asks to be replaced as leader, but only after learning its voting bounds from a quorum of peers', () => {
+  it('asks to be replaced as leader, but only after a quorum of peers have reported their status', () => {
     const leader = new OneReplica(1, {}, 4, { height: 0, heads: [], records: [{ kind: 'lost' }] })
     leader.hear(0, {})
     leader.hear(2, {})
@@ -248,7 +248,7 @@ const zero = (one: OneReplica) => {
 }
 
 describe('T2: empty blocks', () => {
-  it('are proposed by an idle leader once a peer reports that it abstains', () => {
+  it('are proposed by an idle leader once a peer that lost its disk reports that it needs more blocks before it can vote', () => {
     const leader = new OneReplica(1)
     leader.decide(1)
     expect(sent(leader.wait(500), 'propose')).toEqual([])
@@ -257,7 +257,7 @@ describe('T2: empty blocks', () => {
     expect(empty).toMatchObject({ height: 2, value: { batches: [] } })
   })
 
-  it('are limited in number, even if a peer asks for a million or keeps asking', () => {
+  it('are limited in number, even if a peer asks for a million blocks or keeps asking for more', () => {
     const leader = new OneReplica(1)
     leader.hear(3, { abstention: 'lost', abstainsUntil: 1_000_000 })
     expect(sent(leader.wait(500), 'propose')).toEqual([])

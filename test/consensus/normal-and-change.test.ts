@@ -45,7 +45,7 @@ describe('in the normal case, the network', () => {
     }
   })
 
-  it('makes progress as long as a quorum forms a connected graph (L6)', () => {
+  it('makes progress with one replica down, even if the two remaining followers can reach only the leader (L6)', () => {
     // A chain 0 - 1 - 2. Replica 3 is down.
     const cluster = new Cluster(4, 1)
     cluster.crash(3)

@@ -106,7 +106,7 @@ describe('T1: at startup, a replica', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('keeps its clean-shutdown record if it shuts down again while waiting for responses', () => {
+  it('writes the same clean-shutdown record if it shuts down again while waiting for responses', () => {
     const one = freed()
     one.giveBatch(1)
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
@@ -181,7 +181,7 @@ describe('T1: a replica treats its disk as lost if', () => {
   })
 })
 
-describe('T1: a replica raises no alarm when it is shown', () => {
+describe('T1: a replica does not suspect a new disk loss when peers send it', () => {
   it('votes that are in its log, whether it crashed or shut down gracefully', () => {
     for (const next of ['restart', 'stopAndRestart'] as const) {
       const one = freed()
@@ -192,7 +192,7 @@ describe('T1: a replica raises no alarm when it is shown', () => {
     }
   })
 
-  it('a STOPDATA for the regency that it has logged', () => {
+  it('its own STOPDATA for the regency that it has logged', () => {
     const one = freed()
     const [said] = sent(one.stops(one.others, 2), 'stop-data')
     one.restart()
@@ -252,7 +252,7 @@ describe('T1: a replica raises no alarm when it is shown', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('forgotten votes while the check is disabled', () => {
+  it('votes that its log lacks, if the check for forgotten votes is disabled', () => {
     const one = new OneReplica(SELF)
     told(one, 3, accept(7))
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
@@ -262,7 +262,7 @@ describe('T1: a replica raises no alarm when it is shown', () => {
 })
 
 describe('T5: a second process with the same key', () => {
-  it('is detected from a message that no earlier process could have signed', () => {
+  it('is detected from a vote at a height that the replica could not have reached before its restart', () => {
     const one = asking()
     told(one, 3, accept(1))
     for (const id of one.others) one.hear(id, { requested: 1 })
@@ -271,7 +271,7 @@ describe('T5: a second process with the same key', () => {
     expect(one.core.status()).toMatchObject({ silent: 'twin', silentUntil: 0 })
   })
 
-  it('silences the replica until it restarts, and prevents a clean-shutdown record', () => {
+  it('makes the replica stop sending consensus messages until it restarts, and write no clean-shutdown record', () => {
     const one = freed()
     one.step({ kind: 'twin' })
     expect(silent(one)).toBe('twin')
@@ -294,7 +294,7 @@ describe('the startup check for forgotten votes', () => {
     expect(cluster.run(5_000, () => cluster.nodes.every(({ up }, id) => !up || cluster.isFinal(id, digest)))).toBe(true)
   }
 
-  it('detects a restored old copy of a disk, and makes the replica abstain temporarily', () => {
+  it('detects that a disk was restored from an old copy, and makes the replica abstain temporarily', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = started(seed)
       serve(cluster, 0)

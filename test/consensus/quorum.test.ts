@@ -26,7 +26,7 @@ describe('for 1 to 100 replicas, quorums', () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 
-  it('set the threshold for joining a leader change at f + 1, which the correct replicas alone can reach', () => {
+  it('come with a threshold of f + 1 STOPs for joining a leader change, which the correct replicas alone can reach', () => {
     for (const { n, f, join } of all) {
       expect(join).toBe(f + 1)
       expect(join).toBeLessThanOrEqual(n - f)
@@ -34,7 +34,7 @@ describe('for 1 to 100 replicas, quorums', () => {
   })
 })
 
-it('leaders rotate through the view', () => {
+it("leadership rotates through the view's members, one per regency", () => {
   const view = testView(4)
   expect([1, 2, 3, 4, 5].map((regency) => leaderOf(view, regency))).toEqual([1, 2, 3, 0, 1])
 })

@@ -23,8 +23,8 @@ describe('F1: the read index', () => {
   })
 
   it.each([
-    ['falls if the SYNC frees the height', false, 0],
-    ['stays if the SYNC binds the height', true, 1],
+    ['decreases if the SYNC has no lock for the accepted height', false, 0],
+    ['stays the same if the SYNC has a lock for the accepted height', true, 1],
   ])('is unchanged during a leader change, and then %s', (_, isBound, index) => {
     const one = new OneReplica(2)
     one.prepare(1)
@@ -39,7 +39,7 @@ describe('F1: the read index', () => {
     expect([one.core.status().phase, one.core.readIndex()]).toEqual(['normal', index])
   })
 
-  it('is unknown to a member that has lost its disk or key, or is still checking its log', () => {
+  it('is undefined on a member that has lost its disk or key, or is still asking its peers for its earlier votes', () => {
     const lost = new OneReplica(2, {}, 4, { height: 0, heads: [], records: [{ kind: 'lost' }] })
     const members = [lost, new OneReplica(2, { votes: false }), new OneReplica(2, { ownVotes: 'ask' })]
     const barred = new OneReplica(2)

@@ -60,7 +60,7 @@ describe('R1: leader changes:', () => {
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it("a replica reports whether the cause was its own timeout, its peers' requests or the leader's resignation", () => {
+  it("a replica reports whether a leader change was caused by its own timeout, its peers' requests or the leader's resignation", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -83,7 +83,7 @@ describe('R1: leader changes:', () => {
     expect(sent(one.writes(1), 'accept')).toEqual([])
   })
 
-  it('a decision from an abandoned regency is still final', () => {
+  it('a quorum of ACCEPTs from the previous regency still makes a block final', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.stops(one.others, 2)
@@ -137,7 +137,7 @@ describe('R2: leader change requests', () => {
     expect(isJoined(one.stop(3, 2))).toBe(false)
   })
 
-  it('have increasing numbers, and are repeated while their cause persists', () => {
+  it('have increasing sequence numbers, and are repeated while their cause persists', () => {
     const one = wishing()
     const again = sent(one.wait(3 * STOP_MS), 'stop')
     expect(again.map(({ regency }) => regency)).toEqual([2, 2, 2])
@@ -152,13 +152,13 @@ describe('R2: leader change requests', () => {
     expect(sent(one.wait(500), 'stop')).toEqual([])
   })
 
-  it('are withdrawn by a supporting replica as soon as the original senders withdraw theirs', () => {
+  it('that a replica sent only to join its peers are withdrawn as soon as those peers withdraw theirs', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stops([0, 3], 2))).toBe(true)
     expect(sent([...one.stops([0, 3], 0), ...one.wait(50)], 'stop')).toMatchObject([{ regency: 0 }])
   })
 
-  it('target the next regency, or a higher one only if f + 1 replicas request it', () => {
+  it('make a replica skip ahead only to a regency that f + 1 peers have requested or exceeded', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stop(0, 9), 9)).toBe(false)
     expect(isJoined(one.stop(3, 7), 7)).toBe(true)
@@ -173,7 +173,7 @@ describe('R2: leader change requests', () => {
     expect(one.core.status()).toMatchObject({ regency: 2, phase: 'syncing' })
   })
 
-  it('get immediate support if the leader resigns, or if fewer than a quorum of replicas can vote (D3, D4)', () => {
+  it('are joined at once if the leader resigns, or if so many peers are barred that no quorum can vote (D3, D4)', () => {
     expect(isJoined(new OneReplica(SELF).stop(1, 2, 'resign'))).toBe(true)
     expect(isJoined(new OneReplica(SELF).stop(0, 2, 'resign'))).toBe(false)
     const one = new OneReplica(SELF)
@@ -231,14 +231,14 @@ describe('R3: the STOPs for a new regency', () => {
   })
 })
 
-describe('R10: evidence', () => {
+describe('R10: evidence of equivocation', () => {
   const value = new OneReplica(SELF).value(1)
   const proposal = (lane: number, regency = 1): Signed =>
     signedBy(regency % 4, { kind: 'propose', height: 1, regency, value: { ...value, digest: `${lane}` } })
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is broadcast by its finder, which still votes in the current regency', () => {
+  it('is broadcast by the replica that detects it, which keeps voting in the current regency', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]

@@ -16,8 +16,8 @@ function choose(messages: readonly StopData[], proofs: readonly Certificate[] = 
   return typeof choice === 'string' ? choice : { ...choice, bindings: [...choice.bindings] }
 }
 
-describe('after a leader change, value selection', () => {
-  it('starts above the highest proven height (R7)', () => {
+describe('after a leader change, the selection of values to carry over', () => {
+  it('starts above the highest height that is proven final (R7)', () => {
     expect(choose([say({ base: baseAt(3) }), say({ base: baseAt(5) }), say()])).toMatchObject({ base: 5, top: 5 })
   })
 
@@ -27,7 +27,7 @@ describe('after a leader change, value selection', () => {
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
   })
 
-  it('binds consecutive locked heights, and stops at the first height without a lock (R7)', () => {
+  it('covers consecutive locked heights, and stops at the first height without a lock (R7)', () => {
     const choice = choose([
       say({ locks: [lock(1, 1), lock(4, 4)] }),
       say({ locks: [lock(2, 3)] }),
@@ -51,7 +51,7 @@ describe('after a leader change, value selection', () => {
     })
   })
 
-  it('binds nothing if the height right above the base has no lock, even if other heights have locks (R7)', () => {
+  it('picks nothing if the height right above the last final block has no lock, even if other heights have locks (R7)', () => {
     const choice = choose([say({ locks: [lock(1, 1), lock(3, 1)] }), say({ base: baseAt(1) })])
     expect(choice).toMatchObject({ base: 1, top: 1, bindings: [] })
   })
@@ -78,7 +78,7 @@ describe('after a leader change, value selection', () => {
     expect(choose(messages, needed)).toMatchObject({ base: 1, top: 2 })
   })
 
-  it('picks the proven claim if two claims conflict for the same height and regency (R6)', () => {
+  it('uses the lock or base that has a certificate if two STOPDATA messages conflict for the same height and regency (R6)', () => {
     const lies = say({ locks: [lock(1, 2, digestOf('lie'))] })
     const truth = say({ locks: [lock(1, 2, digestOf('truth'))] })
     for (const order of [
@@ -107,7 +107,7 @@ describe('after a leader change, value selection', () => {
     expect(isProven(say({ base }), [finality(2, 1, base.digest, digestOf('another'))], 1)).toBe(false)
   })
 
-  it('does not depend on the order of the reports', () => {
+  it('does not depend on the order of the STOPDATA messages', () => {
     const reports = [
       say({ locks: [lock(1, 2, digestOf('x')), lock(2, 2, digestOf('y'))] }),
       say({ locks: [lock(1, 3, digestOf('z'))] }),

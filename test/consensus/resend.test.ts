@@ -63,7 +63,7 @@ describe('L6: retransmission', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('holds back a WRITE that a graceful restart left outside the window, until the window advances (N2)', () => {
+  it('skips a WRITE whose height is beyond the window after a graceful restart, until the window advances (N2)', () => {
     const one = new OneReplica(2)
     const top = 1 + one.options.window
     one.decide(1)
@@ -100,7 +100,7 @@ describe('L6: responses to resent messages', () => {
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([answer])
   })
 
-  it('are served from memory before the ledger is written, and only for final heights', () => {
+  it('are sent only for final heights, even if the block is not yet written to the ledger', () => {
     const one = new OneReplica(2)
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
     one.decide(1)

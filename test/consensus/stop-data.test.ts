@@ -25,7 +25,7 @@ const NONE = [
 const lockOn = (one: OneReplica, height: number, regency = 1): Lock => lock(height, regency, one.value(height).digest)
 
 describe('R4: STOPDATA', () => {
-  it('reports the durable base and the lock for every height above it, with their certificates', () => {
+  it('reports the last block on disk as its base, and the lock for every height above it, with their certificates', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()
@@ -105,7 +105,7 @@ describe('R5: data availability:', () => {
     expect(sent(other.stops(other.others, 3), 'stop-data')[0]?.locks).toEqual([])
   })
 
-  it('a replica falls back to its older accepted lock if it lacks the data for a newer one', () => {
+  it('a replica reports its older lock for a height if it lacks the batches for a newer one', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.changeTo(3, NONE)
@@ -287,7 +287,7 @@ describe('R6: SYNC', () => {
 })
 
 describe('R7: a SYNC', () => {
-  it('binds the locked values from the base up to the first gap, and leaves higher heights free for new proposals', () => {
+  it('makes replicas vote for the locked values up to the first height without a lock, and leaves higher heights free for new proposals', () => {
     const one = new OneReplica(2)
     for (const height of [1, 2, 4]) one.prepare(height)
     const locks = [1, 2, 4].map((height) => lockOn(one, height))
@@ -301,7 +301,7 @@ describe('R7: a SYNC', () => {
     expect(sent([...one.giveBatch(3), ...free], 'write')).toMatchObject([{ height: 3 }])
   })
 
-  it('binds a reported lock, so that no other value gets a WRITE at that height', () => {
+  it('that reports a lock prevents a WRITE for any other value at that height', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.giveBatch(1, 3)
@@ -314,7 +314,7 @@ describe('R7: a SYNC', () => {
     expect(sent([...effects, ...other], 'write').map(({ digest }) => digest)).toEqual([one.value(1).digest])
   })
 
-  it('binds nothing at or below the base, and finalizes the base with its certificate', () => {
+  it('causes no WRITE at or below its base height, and makes the base block final with its certificate', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     const header = headerOf('', one.value(1).digest)
@@ -328,7 +328,7 @@ describe('R7: a SYNC', () => {
     expect(all(effects, 'final')).toMatchObject([{ certificate: { cid: 1 } }])
   })
 
-  it('lets the new leader propose above the bound heights', () => {
+  it('lets the new leader propose new values above the locked heights', () => {
     const leader = gathering((one) => {
       one.giveBatch(1)
       one.propose(1)

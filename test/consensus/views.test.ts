@@ -121,7 +121,7 @@ describe('V1: when a view is ending,', () => {
     expect(cids(one.propose(4), 'write')).toEqual([])
   })
 
-  it('a replica requests a leader change if the remaining blocks are not proposed', () => {
+  it("a replica requests a leader change if none of the view's blocks are proposed", () => {
     expect(start(0, ends).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })

@@ -15,7 +15,7 @@ const THREE = [
   [3, {}],
 ] as const
 
-describe('N1: the proposal bounds', () => {
+describe('N1: the proposal size limits', () => {
   const bounds = { transactionsMax: 2, bytesMax: 100, costMax: 10 }
   const sized = (number: number, bytes = 0): Batch => ({ ...testBatch(0, number), bytes: new Uint8Array(bytes) })
 
@@ -23,7 +23,7 @@ describe('N1: the proposal bounds', () => {
     ['transactions', [1, 2, 3].map((number) => ({ batch: sized(number), cost: 1 }))],
     ['bytes', [1, 2].map((number) => ({ batch: sized(number, 60), cost: 1 }))],
     ['cost units', [1, 2].map((number) => ({ batch: sized(number), cost: 6 }))],
-  ])('make voters reject a proposal with too many %s, and replace its leader', (_, batches) => {
+  ])('make voters reject a proposal with too many %s, and request a leader change', (_, batches) => {
     const one = new OneReplica(SELF, { bounds })
     for (const { batch, cost } of batches) one.take(batch, cost)
     const effects = one.propose(1, one.valueOf(batches.map(({ batch }) => batch.digest)))
@@ -71,7 +71,7 @@ describe('N2: the window', () => {
     expect(sent(one.propose(3), 'write')).toHaveLength(1)
   })
 
-  it('buffers WRITEs for heights beyond its end, and counts them once it advances', () => {
+  it('makes a replica buffer WRITEs for heights beyond it, and count them once it advances', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 5; height++) one.prepare(height)
     expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
@@ -81,7 +81,7 @@ describe('N2: the window', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
-  it('lets a replica send ACCEPT for a further height only once a block is written to the ledger', () => {
+  it('lets a replica send ACCEPT for one more height only after a block is written to the ledger', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
@@ -170,7 +170,7 @@ describe("L7: a proposal's timestamp", () => {
     return one.propose(1, one.valueOf(one.value(1).batches, one.wallMs + aheadMs), regency)
   }
 
-  it('may differ from the local clock by at most the drift bound plus the round trip', () => {
+  it('may differ from the local clock by at most the allowed clock drift plus the round-trip time', () => {
     for (const sign of [1, -1]) {
       expect(sent(proposed(new OneReplica(SELF), sign * clockDriftMsMax), 'write')).toHaveLength(1)
       expect(sent(proposed(new OneReplica(SELF), sign * (clockDriftMsMax + 1)), 'write')).toEqual([])
@@ -262,7 +262,7 @@ describe('L1: a proposal', () => {
     expect(sent(one.propose(3, one.valueOf([])), 'write')).toHaveLength(1)
   })
 
-  it('may skip a batch in a lane if the replica has not yet seen the previous proposal', () => {
+  it("is accepted despite a gap in a lane's batch numbers if the replica has not yet seen the previous proposal", () => {
     const one = new OneReplica(SELF)
     one.giveBatch(2)
     expect(sent(one.propose(2, one.value(2)), 'write')).toHaveLength(1)
@@ -291,11 +291,11 @@ describe("N1a: a proposal's batches", () => {
     return { one, value, deliver, effects: deliver() }
   }
 
-  it('are accepted even if their lane is full, up to the proposal bounds', () => {
+  it("are accepted beyond their lane's buffer limit, as long as the proposal is within its size limits", () => {
     expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
   })
 
-  it.each([1, 3])('are neither kept nor fetched once they exceed the proposal bounds (regency %i)', (regency) => {
+  it.each([1, 3])('are neither kept nor fetched once they exceed the proposal size limits (regency %i)', (regency) => {
     const { one, deliver, effects } = proposed(64, regency)
     expect(held(one)).toBe(5)
     expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)
@@ -319,7 +319,7 @@ describe("N1a: a proposal's batches", () => {
       'a STOPDATA',
       (one, digest) => one.give(0, stopDataOf(2, { locks: [lock(1, 1, digest)] }), [prepared(1, 1, digest)]),
     ],
-  ])('are all kept if %s shows that a quorum voted for the proposal', (_, show) => {
+  ])('are all kept, despite the size limits, if %s shows that a quorum voted for the proposal', (_, show) => {
     const { one, value, deliver } = proposed(8)
     show(one, value.digest)
     deliver()

@@ -90,7 +90,7 @@ const SCHEMA = object({
   ),
 })
 
-describe('explain', () => {
+describe('explain, which describes schema violations,', () => {
   const check = Compile(SCHEMA)
   const leaf = fc.constantFrom<unknown>(
     0,
@@ -116,7 +116,7 @@ describe('explain', () => {
     { requiredKeys: [], noNullPrototype: true },
   )
 
-  it("agrees with TypeBox's compiled check", () => {
+  it("finds a violation exactly when TypeBox's compiled validator does", () => {
     fc.assert(
       fc.property(fc.oneof(near, leaf), (value) => {
         expect(explain(SCHEMA, value) === undefined).toBe(check.Check(value))

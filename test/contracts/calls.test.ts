@@ -67,7 +67,7 @@ it('the declared call types match those inferred from the schemas and handlers',
   expectTypeOf(toInferred).toBeFunction()
 })
 
-it('a method type-checks only if its contract declares all of its refusal codes, or declares none', () => {
+it("a method type-checks only if its contract declares all of the method's refusal codes, or no codes at all", () => {
   const method = defineMethod({
     summary: 'Refuses.',
     args: object({}),

@@ -54,7 +54,7 @@ describe('canonical JSON', () => {
     fc.assert(fc.property(text, (it) => void expect(encodeCanonical(it)).toBe(JSON.stringify(it))))
   })
 
-  it('sorts keys by UTF-16 code units, including numeric ones, and contains no white space', () => {
+  it('sorts keys, including numeric ones, by UTF-16 code units, and contains no white space', () => {
     expect(encodeCanonical({ b: [1, { z: true, a: null }], a: 'x', '10': 0, '9': 0, é: 0 })).toBe(
       '{"10":0,"9":0,"a":"x","b":[1,{"a":null,"z":true}],"é":0}',
     )
@@ -110,7 +110,7 @@ describe('canonical JSON', () => {
 })
 
 describe('compareUtf8', () => {
-  it('sorts like the UTF-8 bytes', () => {
+  it('orders strings by their UTF-8 bytes', () => {
     const sign = (x: number) => Math.sign(x)
     const key = fc.string({
       unit: fc.constantFrom('a', 'b', 'é', '\ud7ff', '\ue000', '\uffff', '\u{10000}', '\u{10ffff}'),

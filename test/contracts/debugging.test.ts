@@ -93,7 +93,7 @@ describe('when it runs a deployed contract, TestNetwork', () => {
     expect(error.cause.stack).toMatch(/at gramOf \(\S*source.js:5:\d+\)\n {4}at handler \(\S*source.js:25:/)
   })
 
-  it('names the source line of a request that the host refuses', () => {
+  it('reports the source line at which the contract tries to store an invalid value', () => {
     expect(start().call('half').fault?.stack).toMatch(/not an integer\n {4}at handler \(\S*source.js:18:\d+\)$/)
   })
 

@@ -91,7 +91,7 @@ describe('defineContract', () => {
     [{ name: 'a', methods: { x: () => 1 } }, 'a x must be an object with the function `handler`'],
     [{ name: 'a', methods: { x: { role: ['nmi'], handler() {} } } }, 'a x has the unknown field role'],
     [{ name: 'a', queries: { x: { args: { by: 'number' }, handler() {} } } }, 'the argument by needs a schema'],
-  ])('reports the mistake in a definition that was not type-checked (%#)', (outline, mistake) => {
+  ])('throws a descriptive error for an invalid definition that bypassed type checking (%#)', (outline, mistake) => {
     expect(() => defineContract(outline as never)).toThrow(mistake)
   })
 

@@ -113,7 +113,7 @@ describe('L1, L3, L4: a leader', () => {
     expect(Math.max(...took.values())).toBeLessThan(5_000)
   })
 
-  it('causes only a bounded delay by holding back its proposals', () => {
+  it('that delays each proposal by 300 ms cannot keep a batch waiting for 10 s', () => {
     const cluster = new Cluster(4, 2, { window: 8 })
     const changes = countChanges(cluster)
     let lastMs = cluster.nowMs

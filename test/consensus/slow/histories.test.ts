@@ -109,6 +109,9 @@ it.each([
   [3, 25],
   [4, 60],
   [7, 10],
-])('with n = %i, final chains agree and the cluster recovers in each of %i random fault histories', (n, seeds) => {
-  playAll(n, seeds)
-})
+])(
+  'with n = %i, the replicas agree on all final blocks and recover in each of %i random fault sequences',
+  (n, seeds) => {
+    playAll(n, seeds)
+  },
+)

@@ -54,26 +54,26 @@ function serve(
   return undefined
 }
 
-describe('L4: the leader pace check', () => {
-  it('replaces a leader within seconds if every proposal arrives just before the turn timeout', () => {
+describe('L4: slow-leader detection', () => {
+  it('replaces a leader within seconds if every proposal arrives just before the proposal timeout', () => {
     const ms = serve(new OneReplica(2), { turn: () => 0.9 * turnMs, heights: 60 })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it('replaces a leader if every block becomes final just before the finish timeout', () => {
+  it('replaces a leader if every block becomes final just before the finality timeout', () => {
     const ms = serve(new OneReplica(2), { turn: () => 0, finish: () => 0.9 * finishMs, heights: 60 })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it('keeps a leader that meets the pace limits', () => {
+  it('keeps a leader that proposes and finalizes every block within the target times', () => {
     const turn = () => paceTurnMs - tickMs
     const finish = () => paceFinishMs - tickMs
     expect(serve(new OneReplica(2), { turn, finish, heights: 600 })).toBeUndefined()
   })
 
-  it('tolerates turns that exceed the pace limit by one tick, but not by two', () => {
+  it('tolerates proposals that miss the target time by one timer tick, but not by two', () => {
     const noticedMs = paceTurnMs + 2 * tickMs
     expect(serve(new OneReplica(2), { turn: () => PUNCTUAL_MS, heights: 400 })).toBeUndefined()
     expect(serve(new OneReplica(2), { turn: () => noticedMs, heights: 400 })).toBeDefined()
@@ -110,7 +110,7 @@ describe('L4: the leader pace check', () => {
     expect(serve(one, { turn: () => 1_500, finish: () => 2_500, heights: 60 })).toBeUndefined()
   })
 
-  it('does not give small proposals the time allowance of a full one', () => {
+  it('does not give small proposals the extra time that a full-size proposal gets', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 500 })
     expect(serve(one, { turn: () => 0.9 * turnMs, heights: 60 })).toBeDefined()
@@ -119,7 +119,7 @@ describe('L4: the leader pace check', () => {
     expect(serve(other, { turn: () => 0, finish: () => 0.9 * finishMs, heights: 60 })).toBeDefined()
   })
 
-  it('is not enforced while this replica leads or the network is idle', () => {
+  it('requests no leader change while this replica is the leader or the network is idle', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     expect(sent(leader.wait(finishMs - 100), 'stop')).toEqual([])
@@ -175,13 +175,13 @@ describe('L4: if proposed batches arrive late, the leader', () => {
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it('is replaced even if it is not the author of those batches', () => {
+  it('is replaced even if another replica created those batches', () => {
     expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()
   })
 
   it.each([
     ['the leader is the first to deliver the batch, although late', { from: 3, tries: 3 }],
-    ["the author's copy was merely slow", { from: 1, tries: 3 }],
+    ["the copy from the batch's creator was merely slow", { from: 1, tries: 3 }],
     ['another peer delivers the batch before the leader responds', { from: 0, tries: 1 }],
     ['batches are rarely late', { idleMs: 600 }],
   ])('is not replaced when %s', (_, delivery) => {

@@ -37,7 +37,7 @@ function withoutStanding(one = new OneReplica(LEADER)): OneReplica {
 }
 
 describe('L5: poorly distributed batches:', () => {
-  it('a lane is penalized (loses its standing) once f + 1 members have had to fetch three of its batches', () => {
+  it('a lane is penalized once f + 1 members have had to fetch three of its batches', () => {
     const one = new OneReplica(LEADER)
     for (const number of [1, 2]) fetched(one, number)
     // One replica alone may lie. The author does not count, nor does a repeated fetch.
@@ -56,7 +56,7 @@ describe('L5: poorly distributed batches:', () => {
     expect(named(shows(one, 2, 4))).toEqual([digest(4)])
   })
 
-  it("a penalized lane's batch is delayed by at most half the pace limit, and other lanes are not delayed", () => {
+  it("a penalized lane's batch is delayed by at most half the target time for a proposal, and other lanes are not delayed", () => {
     const one = withoutStanding()
     const timer = all(one.giveBatch(4, AUTHOR), 'set-timer')
     expect(timer).toMatchObject([{ timer: 'propose', afterMs: WAIT_MS }])
@@ -178,8 +178,8 @@ function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor
   return { fetches, unserved: left(), regencies: cluster.nodes.map(({ regencies }) => regencies) }
 }
 
-describe('L5: sending batches only to the leader', () => {
-  it.each([1, 2, 3])('makes the followers fetch fewer than 40 times for 80 such batches (seed %i)', (seed) => {
+describe('L5: a replica that sends its batches only to the leader', () => {
+  it.each([1, 2, 3])('causes fewer than 40 fetches by the other replicas for 80 such batches (seed %i)', (seed) => {
     const { fetches, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
     // Without the rule, two or three replicas would fetch each of its 80 batches.
     expect(fetches).toBeLessThan(40)

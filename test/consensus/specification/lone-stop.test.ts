@@ -34,7 +34,7 @@ function afterLoneWish(seed: number, silent?: number): { cluster: Cluster; diges
   return { cluster, digest }
 }
 
-describe('after sending a lone STOP and reconnecting, a replica', () => {
+describe('after reconnecting, a replica that was the only one to send a STOP', () => {
   it('gets its batch ordered within seconds, without a leader change', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const { cluster, digest } = afterLoneWish(seed)

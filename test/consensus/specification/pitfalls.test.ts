@@ -22,7 +22,7 @@ const NONE = [
 const problem = (message: StopData): string | undefined => stopDataProblem(message, { window: WINDOW, firstHeight: 1 })
 
 describe('R7: a lock from the first regency', () => {
-  it('binds its value if two replicas report the lock and a third reports none', () => {
+  it('forces the new leader to keep the locked value if two replicas report the lock and a third reports none', () => {
     const locks = [lock(1, 1, digestOf('decided'))]
     const reports = [{ locks }, { locks }, {}].map((changes) => stopDataOf(REGENCY, changes))
     for (const order of [reports, [...reports].reverse()]) {
@@ -159,7 +159,7 @@ describe('R7, L3: after a regency change, the new leader', () => {
   const named = (effects: readonly ReturnType<typeof sent<'propose'>>[number][]): (readonly [number, string])[] =>
     effects.flatMap(({ height, value }) => value.batches.map((digest) => [height, digest] as const))
 
-  it('re-proposes displaced batches at a height above the bound values', () => {
+  it('re-proposes the batches of discarded proposals above the heights carried over from the previous regency', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.giveBatch(1, 3)
@@ -179,7 +179,7 @@ describe('R7, L3: after a regency change, the new leader', () => {
     )
   })
 
-  it('re-proposes a batch that was prepared above a gap but not decided', () => {
+  it('re-proposes a prepared but undecided batch if the height below it has no lock', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.giveBatch(2)
@@ -195,7 +195,7 @@ describe('R7, L3: after a regency change, the new leader', () => {
     expect(first).toMatchObject({ height: 1, value: { batches: [testBatch(0, 1).digest, testBatch(0, 2).digest] } })
   })
 
-  it('re-proposes a displaced batch that it had itself proposed in an earlier regency', () => {
+  it('re-proposes a batch from its own earlier proposal if another value has taken that height', () => {
     const leader = new OneReplica(1)
     expect(named(sent(leader.giveBatch(1), 'propose'))).toEqual([[1, testBatch(0, 1).digest]])
     leader.giveBatch(1, 3)

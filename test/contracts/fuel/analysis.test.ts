@@ -44,7 +44,7 @@ function analysed(errors: Readonly<Record<string, number>>): Forecourt {
   return field
 }
 
-describe('analyse', () => {
+describe("the fuel contract's analyse method", () => {
   it('returns a verdict with evidence for every dispenser, and identifies the code and parameters that produced it', async () => {
     const field = analysed({ d7: -83_382 })
     const result = field.analyse()
@@ -103,7 +103,7 @@ describe('analyse', () => {
     expect(await field.verdict('d7')).toMatchObject({ verdict: 'inconclusive', status: 'condemned', cusumMilli: 0 })
   })
 
-  it('restarts the CUSUM with each epoch', async () => {
+  it("resets a dispenser's cumulative sum (CUSUM) of shortfalls after an inspection", async () => {
     const field = analysed({ d8: -105_361 })
     field.analyse()
     expect((await field.verdict('d8')).cusumMilli).toBeGreaterThan(12_000)
@@ -123,7 +123,7 @@ describe('analyse', () => {
     expect(await field.verdict('d7')).toMatchObject({ verdict: 'inconclusive', reasons: ['no-anchor'], errorPpm: null })
   })
 
-  it('leaves the CUSUM unchanged if it runs again without new readings', async () => {
+  it("leaves a dispenser's cumulative sum (CUSUM) of shortfalls unchanged when run again without new readings", async () => {
     const field = analysed({ d7: -83_382 })
     field.analyse()
     const first = (await field.verdict('d7')).cusumMilli as number

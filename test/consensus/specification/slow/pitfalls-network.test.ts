@@ -157,7 +157,7 @@ describe('after a state transfer, a replica', () => {
 })
 
 describe('N2: a replica', () => {
-  it('keeps at most two windows of instances open after votes for 500 heights and 200 regencies', () => {
+  it('keeps state for at most two windows of heights after votes for 500 heights and 200 regencies', () => {
     const replica = new OneReplica(2)
     for (let height = 1; height <= 500; height++) {
       const { digest } = replica.value(height)
@@ -191,7 +191,7 @@ describe('N2: a replica', () => {
     expect(cluster.run(10_000, finalEverywhere(cluster, [cluster.submit(1)], [1, 2, 3])), situation(cluster)).toBe(true)
   })
 
-  it('continues while a peer is disconnected, and keeps at most two windows of instances open', async () => {
+  it('keeps finalizing blocks while a peer is disconnected, and keeps state for at most two windows of heights', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const paused = 3
@@ -211,7 +211,7 @@ describe('N2: a replica', () => {
   })
 })
 
-describe('L6: losing every WRITE on any two links', () => {
+describe('L6: losing every WRITE of the first regency on any two links', () => {
   const links = ALL.flatMap((from) => ALL.filter((to) => to !== from).map((to) => `${from}-${to}`))
 
   function withoutWrites(cluster: Cluster, dropped: readonly string[]): void {

@@ -113,7 +113,7 @@ function highest(reports: readonly StopData[], height: number) {
   return locks.filter((one) => one.regency === regency)
 }
 
-describe('after a leader change, value selection', () => {
+describe('after a leader change, the selection of values to carry over', () => {
   it('accepts every generated STOPDATA as well-formed and proven (R4)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
@@ -125,7 +125,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('binds exactly the consecutive locked heights above the highest base (R7)', () => {
+  it('covers exactly the consecutive locked heights above the highest reported base (R7)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         const { base, top, bindings } = choose(reports)
@@ -139,7 +139,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('binds each height to the value locked in the highest regency (R7)', () => {
+  it('picks, for each height, the value locked in the highest regency (R7)', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
         for (const [height, digest] of choose(reports).bindings) {
@@ -149,7 +149,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('does not depend on the order of the reports', () => {
+  it('does not depend on the order of the STOPDATA messages', () => {
     const shuffled = worlds.chain(({ reports }) =>
       fc.shuffledSubarray([...reports], { minLength: reports.length }).map((other) => ({ reports, other })),
     )
@@ -192,7 +192,7 @@ describe('after a leader change, value selection', () => {
     )
   })
 
-  it('preserves a decided value if any report comes from a replica that sent ACCEPT for it (R7)', () => {
+  it('preserves a decided value if any STOPDATA comes from a replica that sent ACCEPT for that value (R7)', () => {
     // A decision in a regency, with all heights below. Every replica that accepted it has a lock for each height below,
     // and nothing else is prepared later.
     const decided = worlds.chain((world) =>

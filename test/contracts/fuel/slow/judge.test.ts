@@ -68,7 +68,7 @@ function judged(rows: readonly Row[], anchors = ANCHORS, settings = SETTINGS): J
 const suspectsOf = ({ findings }: Judgement) => findings.flatMap(({ verdict }, i) => (verdict === 'suspect' ? [i] : []))
 
 describe('fraud detection', () => {
-  it('finds and estimates short measure, without marking an honest dispenser as suspect', () => {
+  it('finds and estimates under-delivery, without marking an honest dispenser as suspect', () => {
     const judgement = judged(crowd(1, DISPENSERS, 400, { 7: -51_293, 8: -83_382 }))
     expect(suspectsOf(judgement)).toEqual([7, 8])
     const found = judgement.findings[7]
@@ -95,7 +95,7 @@ describe('fraud detection', () => {
     }
   })
 
-  it('gives no verdict on dispensers that no vehicle links to a reference dispenser', () => {
+  it('is inconclusive for dispensers that are not connected to a reference dispenser through shared vehicles', () => {
     const island = crowd(4, 5, 100, { 3: -105_361 }).map((row) => ({
       ...row,
       vehicle: row.vehicle + 5_000,
@@ -107,7 +107,7 @@ describe('fraud detection', () => {
     for (const { reasons } of judgement.findings.slice(25)) expect(reasons).toEqual(['no-anchor'])
   })
 
-  it('finds short measure even if every dispenser except the reference dispensers cheats equally', () => {
+  it('finds under-delivery even if every dispenser except the reference dispensers cheats equally', () => {
     const errors = Object.fromEntries(Array.from({ length: 27 }, (_, i) => [i + 3, -30_459]))
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
@@ -148,7 +148,7 @@ describe('colluding vehicles of one organization', () => {
     }
   })
 
-  it("have a capped weight in a dispenser's result", () => {
+  it("have a capped weight in a dispenser's estimated error", () => {
     const { findings } = judged([...rows, ...chorus(12, -51_293, 400)])
     expect(Math.abs(findings[12]?.errorPpm ?? 0)).toBeLessThan(25_000)
   })
@@ -161,7 +161,7 @@ describe('colluding vehicles of one organization', () => {
         row.dispenser === 12 && row.organization === 0 ? { ...row, logRatioPpm: row.logRatioPpm + by } : row,
       )
 
-  it("move a dispenser's result by less than 0.8 %, even if their readings are off by 16 %", () => {
+  it("shift a dispenser's estimated error by less than 0.8 %, even if their readings are off by 16 %", () => {
     const truth = judged(rows).findings[12]?.errorPpm ?? 0
     const moved = (by: number) => Math.abs((judged(lies(by)).findings[12]?.errorPpm ?? 0) - truth)
     expect(moved(-80_000)).toBeLessThan(8_000)
@@ -189,7 +189,7 @@ describe('colluding vehicles of one organization', () => {
 })
 
 describe('the fuel analysis', () => {
-  it('depends on the readings, not on their order', () => {
+  it('gives the same verdicts, and nearly the same estimates, if the readings are reordered', () => {
     const rows = crowd(21, DISPENSERS, 200, { 7: -51_293 })
     const shuffled = [...rows].sort((a, b) => a.logRatioPpm - b.logRatioPpm)
     const [one, two] = [judged(rows), judged(shuffled)]

@@ -13,7 +13,7 @@ function ready(): Forecourt {
 const open = { vehicle: 'car', dispenser: 'd1' }
 
 describe('a completed refuel', () => {
-  it('is settled as a log ratio of the volumes, and leaves no pending record', async () => {
+  it('is recorded as the log ratio of the measured to the declared volume, and leaves no pending record', async () => {
     const field = ready()
     const result = field.refuel({ ...open, declared: 20 * LITRE, reading: { volumeMicrolitre: 19 * LITRE } })
     // ln(19 / 20) = -0.0512932944
@@ -27,7 +27,7 @@ describe('a completed refuel', () => {
     expect(await field.ask('fuel.dispenser', { dispenser: 'd1' })).toMatchObject({ ok: true, value: { counted: 1 } })
   })
 
-  it('changes at most four keys per call as readings accumulate', () => {
+  it('changes at most four state keys per call, even as readings accumulate', () => {
     const field = new Forecourt(['d1'])
     for (let i = 0; i < 40; i++) {
       field.enrol(`car-${i}`)
@@ -47,12 +47,12 @@ describe('a completed refuel', () => {
     ['a median of few samples', { ...open, reading: { samples: 30 } }, 'few-samples'],
     ['a level sensor that reads full', { ...open, reading: { levelAfterPpm: 850_001 } }, 'sensor-full'],
     ['a small volume', { ...open, declared: 4_999_999 }, 'small-volume'],
-  ])('is settled but not counted in the case of %s', (_, plan, counting) => {
+  ])('is accepted but excluded from the analysis in the case of %s', (_, plan, counting) => {
     const field = ready()
     expect(field.refuel(plan).value).toMatchObject({ counting })
   })
 
-  it("does not count if the vehicle belongs to the dispenser's owner", () => {
+  it("is excluded from the analysis if the vehicle belongs to the dispenser's owner", () => {
     const field = new Forecourt()
     field.must('registerStation', 'rival', { station: 's2', region: 'sp' })
     field.must('registerDispenser', 'rival', { dispenser: 'r1', station: 's2' })
@@ -63,7 +63,7 @@ describe('a completed refuel', () => {
     expect(field.must('reveal', 'rival', reveal).value).toMatchObject({ counting: 'own-dispenser' })
   })
 
-  it('is counted only once per vehicle, dispenser and time window', () => {
+  it('is included in the analysis only once per vehicle, dispenser and time window', () => {
     const field = ready()
     expect(field.refuel(open).value).toMatchObject({ counting: 'counted' })
     expect(field.refuel(open).value).toMatchObject({ counting: 'voted' })
@@ -72,7 +72,7 @@ describe('a completed refuel', () => {
     expect(field.refuel(open).value).toMatchObject({ counting: 'counted' })
   })
 
-  it('does not count once the vehicle has reached its visit limit for the window', () => {
+  it('is excluded from the analysis if the vehicle has already visited the maximum number of dispensers in the time window', () => {
     const ids = Array.from({ length: VISITS_MAX + 1 }, (_, i) => `p${i}`)
     const field = new Forecourt(ids)
     field.enrol('car')
@@ -81,7 +81,7 @@ describe('a completed refuel', () => {
     expect(countings.at(-1)).toBe('many-visits')
   })
 
-  it('does not count if the vehicle already has a counted refuel in a later time window', () => {
+  it('is excluded from the analysis if the vehicle already has a counted refuel in a later time window', () => {
     const field = ready()
     const old = field.plan({ ...open, dispenser: 'd2' })
     field.timeMs = Math.trunc(field.timeMs / SETTINGS.windowMs + 1) * SETTINGS.windowMs - 3_000
@@ -92,7 +92,7 @@ describe('a completed refuel', () => {
     expect(field.must('reveal', 'club', old.reveal).value).toMatchObject({ counting: 'late-window' })
   })
 
-  it('does not count if it was committed before an inspection', () => {
+  it("is excluded from the analysis if the dispenser was inspected after the vehicle's commitment", () => {
     const field = ready()
     const { commit, declare, reveal } = field.plan(open)
     field.must('commit', 'club', commit)
@@ -103,7 +103,7 @@ describe('a completed refuel', () => {
 })
 
 describe('the fuel contract refuses', () => {
-  it('a reveal or a declaration without a commitment', () => {
+  it("a vehicle's reveal or a dispenser's volume declaration without a prior commitment", () => {
     const field = ready()
     const { declare, reveal } = field.plan(open)
     expect(field.do('declare', 'oil', declare).code).toBe('fuel/not-committed')
