@@ -32,8 +32,8 @@ const SIGNED = /signed|OCMF\||\bAP;/i
 export const isOcppLog = (text: string): boolean => OCPP.test(text)
 
 /**
- * Number of keys that are tried to find the signer of a meter's record, among those that an OCPP log announces without
- * a serial number.
+ * Number of keys that are tried as the signer of a meter's record. It applies to the keys that an OCPP log announces
+ * without a serial number.
  * @limit keys: The meter's key is reported as missing.
  */
 const UNNAMED_KEYS_MAX = 1_024

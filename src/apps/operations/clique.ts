@@ -11,7 +11,8 @@ export type Pair = readonly [ReplicaId, ReplicaId]
 
 /**
  * Returns whether `size` of the replicas are all linked to each other. It searches for the few replicas to leave out (a
- * vertex cover of the missing links), so the cost grows with f and not with the number of possible quorums.
+ * vertex cover of the missing links), so the cost grows with f and not with the number of possible quorums. It also
+ * returns false if the search exceeds `SEARCH_STEPS_MAX`.
  */
 export function hasClique(replicas: readonly ReplicaId[], missing: readonly Pair[], size: number): boolean {
   let steps = 0

@@ -79,7 +79,7 @@ export async function proposedCode(client: EtalonClient, changes: readonly Chang
 
 /**
  * Finds a code file by contract name (its current version), by hash, or by proposal. Every read is verified by a proof.
- * @param wanted a name or a hash. With `proposal`, it is needed only if that deploys several contracts
+ * @param wanted a name or a hash. With `proposal`, it is needed only if the proposal deploys several contracts
  * @throws EtalonError `code/unknown`
  */
 export async function findCode(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<CodeFile> {

@@ -37,7 +37,7 @@ export interface ImportResult {
   readonly newest: Height
   /** The blocks that are still missing below the ledger's newest block. */
   readonly gaps: HeightRanges
-  /** The damaged blocks that were replaced, and those that remain. */
+  /** The damaged blocks that were replaced. `damaged` lists those that are still damaged. */
   readonly repaired: HeightRanges
   readonly damaged: HeightRanges
 }

@@ -80,7 +80,8 @@ export async function refuseData(config: NodeConfig): Promise<void> {
 const STEP_BLOCKS_MAX = 1_000
 
 /**
- * Removes blocks in steps, so that each write stays small. Backfill does not fetch them again.
+ * Removes old blocks, keeping at least the newest `keep`. It works in steps, so that each write stays small. Backfill
+ * does not fetch the removed blocks again.
  * @returns height of the oldest block that is left
  */
 export async function prune(

@@ -63,7 +63,10 @@ interface Means {
   readonly drift: number
 }
 
-/** Returns a function that averages a station's allowances over its vehicles, weighted as in the comparison. */
+/**
+ * Returns a function that averages a station's allowances over its vehicles. Each vehicle is weighted by the inverse of
+ * its variance in the comparison.
+ */
 export function allowancesIn(all: readonly Series[], corrected: Valuation): (comparison: Comparison) => Allowances {
   const means = new Map(all.map((series) => [series, meansOf(series, corrected)]))
   return ({ place, sources }) => {

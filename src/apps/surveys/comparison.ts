@@ -160,7 +160,10 @@ function fitBaseline(vehicle: Vehicle): void {
   vehicle.baseline = sumOf(vehicle.visits, (it) => it.weight * (it.mean - it.station.deviation)) / vehicle.weight
 }
 
-/** Computes a robust mean, over vehicles, of the difference between their refuels at this station and elsewhere. */
+/**
+ * Computes a robust mean, over vehicles, of the difference between their refuels at this station and elsewhere. Returns
+ * `undefined` for a club's pool with too few members at the station.
+ */
 function compared(place: Place, { visits, deviation: fitted }: Station, isPool: boolean): Comparison | undefined {
   const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.series.vehicle).values()].map((own) =>
     sumOf(own, ({ values }) => values.length),

@@ -121,7 +121,7 @@ function sidesOf(points: readonly Point[], isFirst: (point: Point) => boolean, h
   return [estimateOf(sides.get(true) ?? [], habit), estimateOf(sides.get(false) ?? [], habit)]
 }
 
-/** Averages over the vehicles, and gives outliers less weight. */
+/** Averages over the vehicles, and gives outliers less weight. Returns `undefined` if there are too few vehicles. */
 function estimateOf(points: readonly Point[], habit: number): Estimate | undefined {
   const means = [...groupBy(points, ({ vehicle }) => vehicle).values()].map((own) => ({
     value: sumOf(own, ({ value }) => value) / own.length,

@@ -52,8 +52,8 @@ function shareNoWord(a: string, b: string): boolean {
 }
 
 /**
- * Returns whether a station has changed owner. It compares the tax numbers if both are known. Otherwise, a completely
- * different name or address counts as a change.
+ * Returns whether a station appears to have a new owner. It compares the tax numbers if both are known. Otherwise, a
+ * completely different name or address counts as a change.
  */
 export function hasNewOwner(before: StationListing, now: Pick<StationListing, 'name' | 'address' | 'taxId'>): boolean {
   const [old, current] = [before, now].map(({ taxId }) => plainNumber(taxId.replaceAll(/\D/g, '')))

@@ -7,8 +7,8 @@ import type { Observation } from './observations.js'
 /** Minimum number of a vehicle's refuels at one station for estimating seasonal effects. */
 const VISITS_MIN = 4
 /**
- * Minimum number of refuels in a month, across the fleet, for correcting that month. Only refuels at stations where
- * their vehicle has at least `VISITS_MIN` refuels count.
+ * Minimum number of refuels in a month, across the fleet, for correcting that month. A refuel counts only if its
+ * vehicle has at least `VISITS_MIN` refuels at that station.
  */
 const MONTH_REFUELS_MIN = 30
 

@@ -50,8 +50,8 @@ export interface Survey {
   readonly refuels: number
   readonly vehicles: number
   /**
-   * The stations without a result: their number, the litres that they billed in the period, and their share of all
-   * litres.
+   * The stations without a result: their number, the litres billed there in the period, and those litres as a share of
+   * all litres billed.
    */
   readonly unjudged: { readonly stations: number; readonly litres: number; readonly sharePpm: number }
   /** How much honest stations differ beyond their noise, for each method that was used. */

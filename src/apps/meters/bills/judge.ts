@@ -34,8 +34,9 @@ function questionOf(bill: Bill, { isOfCharges, wording }: Checker): SeriesOption
 }
 
 /**
- * Returns the line of another row that bills one of this row's charges, or `undefined` if there is none. It evaluates
- * the other rows against the same series, so the result depends neither on row order nor on restarts.
+ * Returns the line of another row that bills one of this row's charges, or `undefined` if there is none. Only charges
+ * with a known energy count. It evaluates the other rows against the same series, so the result depends neither on row
+ * order nor on restarts.
  */
 export async function rivalOf(
   bill: Bill,

@@ -42,8 +42,8 @@ const setVerification = event(
 )
 
 /**
- * Transfers an instrument to a new operator. That operator's column is called `to`, because in a meter list `operator`
- * holds the current one.
+ * Transfers an instrument to a new operator. The new operator is read from the column `to`, because in a meter list the
+ * column `operator` holds the current operator.
  */
 const transfer = event(
   { method: 'transfer', done: 'transferred', fields: { found: [...FIELDS, 'to'] }, needs: ['to'] },

@@ -45,7 +45,10 @@ export function adminReplacement(path: string, organization: string, delayMs: nu
   return { kind: 'replace-admin', organization, admin, possession: sentSignature(admin.keyType, possession), delayMs }
 }
 
-/** Normalizes a hexadecimal P-256 signature to the low-S form that replicas require, which a device may not produce. */
+/**
+ * Normalizes a hexadecimal P-256 signature to low-S form. Replicas require that form, but a signing device may not
+ * produce it. Any other signature is returned unchanged.
+ */
 function sentSignature(keyType: KeyType, signature: string): string {
   const bytes = fromHex(signature)
   return keyType === 'p256' && bytes !== undefined ? toHex(withLowS(bytes)) : signature

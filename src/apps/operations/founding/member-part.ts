@@ -4,8 +4,8 @@ import { keyProblem } from '../../../contracts/identity/keys.js'
 import { readDocument } from '../../../node/files/json-document.js'
 
 /**
- * Schema of the public part of a member's key. It has its own module because every signing command needs it, and must
- * not have to load libp2p.
+ * Schema of the public part of a member's key. It has its own module so that the signing commands, which all need it,
+ * do not have to load libp2p.
  */
 
 const MemberPart = Type.Object(

@@ -70,8 +70,8 @@ export function checkFirst(
 }
 
 /**
- * Returns the heights above the base for which this replica logged an ACCEPT in the old view. It cannot know whether
- * those blocks became final.
+ * Returns the heights above the base for which this replica logged an ACCEPT in the old view. The replica cannot know
+ * whether those blocks became final.
  */
 export async function votesAbove(config: NodeConfig, { sealed, view }: RecoveryLink): Promise<readonly number[]> {
   const path = join(config.data, 'wal')

@@ -16,8 +16,8 @@ interface Candidate {
   readonly path: string
   readonly document: CandidateDocument
   /**
-   * The candidate's verified newest block, and a light client that has verified all views up to the one that would
-   * order the next block. Absent if the candidate's ledger is missing or empty.
+   * The candidate's newest block, and the light client that verified it. The client's current view is the one that
+   * would order the next block. Absent if the candidate's ledger is missing or empty.
    */
   readonly base?: { readonly light: LightClient; readonly sealed: SealedHeader }
 }

@@ -81,8 +81,8 @@ const FIXED_TIME_ROWS_MIN = 10
 export const hasClock = (refuels: readonly Refuel[]): boolean => refuels.some(({ timeMs }) => timeMs % DAY_MS !== 0)
 
 /**
- * Returns whether the times of day are only placeholders: all rows have the same one, such as 23:59, or one of two
- * because of daylight saving time.
+ * Returns whether the times of day are only placeholders: all rows have the same one, such as 23:59, or there are only
+ * two different ones, as daylight saving time would cause. It needs at least `FIXED_TIME_ROWS_MIN` rows to return true.
  */
 export const hasFixedTime = (refuels: readonly Refuel[]): boolean =>
   refuels.length >= FIXED_TIME_ROWS_MIN && new Set(refuels.map(({ timeMs }) => timeMs % DAY_MS)).size <= 2

@@ -59,7 +59,7 @@ export function remarkAnnotations({ remarks }: Layout): Annotation[] {
   return annotations.filter(({ label, text }) => !isBlank(text) && !says(LABELS.party, label))
 }
 
-/** Returns the first few non-empty cells in a column. */
+/** Returns the first non-blank cells in a column, at most `HEAD_LINES_MAX` of them. */
 export function sampleOf(rows: readonly Row[], index: number): string[] {
   const sample: string[] = []
   for (const { cells } of rows) {

@@ -46,7 +46,7 @@ interface Column {
   readonly offset: number | undefined
 }
 
-/** Returns whether a cell begins with a date or a time of day. */
+/** Returns whether a cell holds a date, a time of day, both, or a time range. */
 export const isTime = (cell: string): boolean => /\d\D+\d/.test(cell) && kindOf(partOf(cell, 1)) !== undefined
 
 export const isAnyTime = (cell: string): boolean => isTime(cell) || isCodedTime(cell)
@@ -120,7 +120,10 @@ function columnsOf(table: Table): Column[] {
   return found.map((it) => (hasClock && it.kind === 'moment' && it.isMidnight ? { ...it, kind: 'date' } : it))
 }
 
-/** Returns the time column and, if that marks the start of each interval, the end column if there is one. */
+/**
+ * Returns the time column, and the column with each interval's end if the table gives both starts and ends. A column of
+ * time ranges serves as both. If the user has `named` a column, no separate end column is used.
+ */
 function choose(table: Table, all: readonly Column[], named: string | undefined): [Column, Column | undefined] {
   const timed = all.filter(({ kind }) => kind !== 'date')
   if (named !== undefined) {

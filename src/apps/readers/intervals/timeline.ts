@@ -42,7 +42,7 @@ const approximateUtcMs = ({ local, offset }: WrittenTime): number => local - (of
 export const coversWholeDays = ({ time, end }: TimedRow): boolean =>
   end !== undefined && end.local > time.local && time.local % DAY_MS === 0 && end.local % DAY_MS === 0
 
-/** Returns whether most rows are older than the row above them. */
+/** Returns whether the time goes backwards from one row to the next more often than it goes forwards. */
 function isNewestFirst(rows: readonly TimedRow[]): boolean {
   return (
     rows.reduce(

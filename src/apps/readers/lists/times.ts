@@ -18,13 +18,19 @@ const SHORT_YEAR = /^\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])(?:[01]\d|2[0-3])(?:[
  */
 const MILLISECONDS = /^(?:[4-9]\d{11}|[1-9]\d{12}|253402\d{9})$/
 
-/** Converts a compact date such as 20341231235959 to ISO 8601, or returns `undefined` for any other text. */
+/**
+ * Converts a compact date such as 20341231235959 to ISO 8601. Returns `undefined` for any other text, or if the date
+ * does not exist.
+ */
 export function expandedDate(text: string): string | undefined {
   const iso = expandCompactDate(text, COMPACT)
   return iso !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined
 }
 
-/** Returns a time in ms since 1970. A date without a time is the start of that day. */
+/**
+ * Returns a time in ms since 1970, or a problem if the cell is invalid or ambiguous. A date without a time is the start
+ * of that day.
+ */
 export function readListTime(cell: string, zone: Zone | undefined): number | Problem {
   if (SHORT_YEAR.test(cell) || /^\d\d-\d\d-\d\d(?!\d)/.test(cell))
     return timeProblem('does not show which digits are the year')

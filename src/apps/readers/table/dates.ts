@@ -64,7 +64,8 @@ export function readDate(cell: string, order: DateOrder): Moment | undefined {
 export const readDateInAnyOrder = (cell: string): Moment | undefined => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
 
 /**
- * Converts a compact date such as `202603010015` to ISO 8601. It does not check that the date exists.
+ * Converts a compact date such as `202603010015` to ISO 8601, or returns `undefined` if the cell does not match `form`.
+ * It does not check that the date exists.
  * @param form the accepted formats, with capture groups for year, month, day, hour, minute, second and offset
  */
 export function expandCompactDate(cell: string, form: RegExp): string | undefined {

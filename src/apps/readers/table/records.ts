@@ -11,12 +11,14 @@ import { possibleNumbers } from './numbers.js'
 /** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
 
 /**
- * Size of a table, including one inside a ZIP archive or workbook or one read from a pipe.
- * @limit bytes: `cli/unreadable`
+ * Size of a table that is loaded in one piece, such as interval data or a station register. It also applies to such a
+ * table inside a ZIP archive or workbook, or read from a pipe.
+ * @limit bytes: `cli/unreadable`, or `cli/bad-table` if the table is inside another file
  */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
 /**
- * Number of lines in a table.
+ * Number of lines in a table such as interval data or a fuel-log export. Instrument lists and fuel statements have
+ * their own limits.
  * @limit lines: `cli/bad-table`
  */
 export const TABLE_LINES_MAX = 500_000
@@ -195,6 +197,7 @@ const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
 
 /**
  * Returns the separator declared in a `sep=` line, or else one found on most lines, preferably including the header.
+ * The default is a semicolon.
  */
 export function separatorOf(lines: readonly string[]): string {
   const head = lines

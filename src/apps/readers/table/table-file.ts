@@ -185,8 +185,8 @@ export class TableFile {
 }
 
 /**
- * Returns a record for each line, or `undefined` if some line is not a whole row. Lines without quotes are simply split
- * at the separator, because the CSV parser would take five times as long.
+ * Returns a record for each line, or `undefined` if some line is too long or is not a complete, valid row. Lines
+ * without quotes are simply split at the separator, because the CSV parser would take five times as long.
  */
 function recordsOfLines(lines: readonly string[], delimiter: string): string[][] | undefined {
   if (lines.some((line) => line.length > LINE_LENGTH_MAX)) return undefined

@@ -79,8 +79,9 @@ const usualLevel = (segment: Segment): number => segment[segment.length >> 1]?.l
 const levelOf = (segment: Segment): number => median(segment.map(({ level }) => level))
 
 /**
- * Returns the level that most excursions share, if any. This is the value that the sensor reports when it fails, so it
- * is treated as false everywhere, even where the surrounding levels do not reveal an excursion.
+ * Returns a set with the level that is shared by most excursions and by at least two, or else an empty set.
+ * This is the value that the sensor reports when it fails, so it is treated as false everywhere, even where the
+ * surrounding levels do not reveal an excursion.
  */
 function recurringLevel(excursions: readonly Segment[]): Set<number> {
   const counts = new Map<number, number>()
@@ -110,7 +111,10 @@ function excursionsIn(samples: Segment, { full, timeline }: LogContext): Segment
   const starts = segments.map((segment) => levelOf(segment.slice(0, SIDE_SAMPLES_MAX)) / full)
   const ends = segments.map((segment) => levelOf(segment.slice(-SIDE_SAMPLES_MAX)) / full)
   const stepTo = (i: number): number => (starts[i] ?? Number.NaN) - (ends[i - 1] ?? Number.NaN)
-  /** Returns how much the levels around segment `i` differ, or infinity if the segment may be genuine. */
+  /**
+   * Returns how much the level rises from just before segment `i` to just after it, but at least `AGREEING_SHARE`.
+   * Returns infinity if the segment may be genuine.
+   */
   const mismatchAround = (i: number, jump: number): number => {
     const across = (starts[i + 1] ?? 0) - (ends[i - 1] ?? 0)
     const offsets = (segments[i] ?? []).map(({ level }) => Math.abs(level / full - (starts[i] ?? 0)))

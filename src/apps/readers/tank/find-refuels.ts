@@ -158,7 +158,7 @@ const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): 
 
 /**
  * Returns the samples before and after a rise, or `undefined` if the rise is only sloshing, the end of a dip, or the
- * start of a peak.
+ * start of a peak, or if a side has too few steady samples.
  */
 function sidesOf(curve: LevelCurve, start: number, end: number, minIndex: number): Sides | undefined {
   const { smooth, stepsMs } = curve
@@ -235,7 +235,8 @@ function roadSide(curve: LevelCurve, edge: number, step: 1 | -1, minIndex: numbe
 
 /**
  * Returns the most reliable samples on one side of a refuel. In order of preference, these are the samples whose speed
- * shows a stop, those with a constant level, or those beyond the wave next to the refuel.
+ * shows a stop, those with a constant level, or those beyond the wave next to the refuel. Returns `undefined` if none
+ * of these is usable.
  */
 function calmestPart(curve: LevelCurve, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
   const { levels } = curve

@@ -8,8 +8,8 @@ export function isWrapperFile(path: string): boolean {
 }
 
 /**
- * Returns the first bytes of a regular file. Returns `undefined` for a pipe, because reading would consume its bytes,
- * and for an unreadable file.
+ * Returns the first bytes of a regular file. Returns `undefined` if the file is unreadable or is not a regular file. In
+ * particular, it does not read from a pipe, because that would consume the bytes.
  */
 export function headOf(path: string, length: number): Uint8Array | undefined {
   let descriptor: number | undefined

@@ -90,9 +90,9 @@ const resultFrom = ({ place, product }: StationResult, balance: Balance): Statio
   resultOf({ ...balance, place, product }, balance.method)
 
 /**
- * Handles a result that needs a balance: returns the comparison or the balance, whichever gives lower odds of a
- * shortage. If there is no balance, the comparison's uncertainty is raised instead. The result's `contrast` is dropped,
- * because a balance cannot confirm it.
+ * Handles a result that needs a balance. The returned candidate uses the comparison with other stations or the balance,
+ * whichever gives lower odds of a shortage. If there is no balance, the comparison's uncertainty is raised instead. The
+ * result's `contrast` is dropped, because a balance cannot confirm it.
  */
 function requireBalance(compared: StationResult, balances: readonly Balance[]): Candidate {
   const { method, deviationPpm, uncertaintyPpm } = compared

@@ -32,7 +32,10 @@ export interface AppRow {
 export interface App {
   readonly name: string
   readonly titles: Titles<Role>
-  /** A column that, together with `REQUIRED_ROLES`, distinguishes this app's export from a home-made table. */
+  /**
+   * A column that the table must have besides `REQUIRED_ROLES`. It distinguishes this app's export from a home-made
+   * table.
+   */
   readonly mark: Role
   /** Returns the product, or a product name to look up. The name is empty if the row does not specify one. */
   product(row: AppRow): { readonly kind: Product } | { readonly name: string }

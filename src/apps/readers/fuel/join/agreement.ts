@@ -71,9 +71,9 @@ export function refuseOtherVolumes(bills: readonly Entry[], entries: readonly En
 }
 
 /**
- * Returns whether the paired rows really describe the same refuels, which shows in closely matching times or correlated
- * volumes. Rows also pair up if a vehicle refuels with two different cards on the same days, but then they show
- * neither.
+ * Returns whether the paired rows really describe the same refuels, judging by whether their times match closely or
+ * their volumes are correlated. If a vehicle refuels with two different cards on the same days, its rows also pair up,
+ * but pass neither test.
  */
 function areSameRefuels(pairs: readonly Pair[], aheadMs: number): boolean {
   const offsetsMs = pairs.filter(isTimed).map(({ apartMs }) => Math.abs(apartMs - aheadMs))

@@ -9,9 +9,9 @@ import { type Alignment, type Entry, reachMsOf } from './pairs.js'
  */
 
 /**
- * An interval between two bills may contain an unbilled refuel that the measurements missed. This is the maximum
- * estimated fraction of such intervals, among a vehicle's intervals with no detected gap. Up to this fraction, the
- * survey can reject them as outliers. Above it, none of the vehicle's intervals is used.
+ * An interval between two bills may contain an unbilled refuel that the measurements missed. The survey can reject such
+ * intervals as outliers only while they are rare. So if they are estimated to make up more than this fraction of a
+ * vehicle's intervals without a detected gap, none of the vehicle's intervals is used.
  */
 const HIDDEN_SHARE_MAX = 0.2
 

@@ -129,8 +129,8 @@ export function align(all: readonly Entry[], entries: readonly Entry[]): Alignme
 }
 
 /**
- * Aligns files if one has only dates, by choosing the time zone offset that yields the most unique pairs. If several
- * offsets tie, a pair is kept if it fits any of them.
+ * Aligns two files when at least one has no times of day, by choosing the time zone offset that yields the most unique
+ * pairs. If several offsets tie, a pair is kept if it fits any of them.
  */
 function alignDays(pairs: readonly Pair[]): Alignment {
   const sample = pairs.slice(0, ZONE_PAIRS_MAX)
