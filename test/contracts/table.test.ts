@@ -130,11 +130,14 @@ describe('list', () => {
       { within: 'a', after: '%201' },
       [['a', ' 2']],
     ],
-  ])('returns the same result as 0.7.0 for %s', async (_, ids, format, options, expected) => {
-    expect(await filled(ids, format as (id: RecordId) => string).list(options)).toEqual(expected)
-  })
+  ])(
+    'selects the same records with `within` and `after` as release 0.7.0 did, for %s',
+    async (_, ids, format, options, expected) => {
+      expect(await filled(ids, format as (id: RecordId) => string).list(options)).toEqual(expected)
+    },
+  )
 
-  it('warns only if the default limit hides records', async () => {
+  it('warns only if the default limit truncates the result', async () => {
     const rows = table<number, number>('rows')
     const contract = defineContract({
       name: 'stock',
@@ -160,7 +163,7 @@ describe('page', () => {
     await expect(rows.page(ctx, { within: 'a' })).rejects.toThrow('join the parts in order')
   })
 
-  it('in the documented index example continues past a deleted record, and refuses invalid cursors', async () => {
+  it('resumes from a cursor whose record was deleted, and refuses invalid cursors, in the documented index example', async () => {
     const [, source = ''] = /```js\n(.*?)```/s.exec(readFileSync('docs/reference/contracts.md', 'utf8')) ?? []
     const network = new TestNetwork([await builtAlone(source)])
     const assign = (id: number, owner: string) => network.submit('maker', 'assets', 'assign', { id: pad(id), owner })
@@ -186,7 +189,7 @@ it('a table applies its key format to `within` and `after` in deployed code too'
   expect(await new TestNetwork([code]).query('stock', 'rest')).toEqual([10])
 })
 
-it('a table accepts an interface as its value type, and storing an undefined field causes an explanatory fault', () => {
+it('a table accepts an interface as its value type, and storing an undefined field causes a fault that explains the mistake', () => {
   interface Parcel {
     readonly id: string
     readonly note?: string

@@ -45,7 +45,7 @@ const fail = (): never => {
 describe('a task', () => {
   const sum: Task<{ list: number[] }, number> = ({ list }, input) => ({ sum: list.reduce((a, b) => a + b, input) })
 
-  it('that has run ahead of time gives the same receipt, and does not run again', () =>
+  it('that has run ahead of time gives the same result, and does not run again during execution', () =>
     expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
 
   it.each<[string, Partial<Ahead>]>([
@@ -53,11 +53,11 @@ describe('a task', () => {
     ['names no input', { input: () => undefined }],
     ['names another task', { task: () => ({ sum: 0 }) }],
     ['throws', { input: fail, keys: fail }],
-  ])('runs during execution instead, and gives the same receipt, if its `ahead` hint %s', (_, hints) =>
+  ])("runs during block execution, with the same result, if the method's `ahead` hint %s", (_, hints) =>
     expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }),
   )
 
-  it('whose output is not valid JSON gives the same receipt whether or not it runs ahead of time', () => {
+  it('whose output contains undefined, NaN or -0 gives the same result whether or not it runs ahead of time', () => {
     const outcome = { list: [null], nan: null, zero: 0 }
     expect(bothWays(() => ({ absent: undefined, list: [undefined], nan: Number.NaN, zero: -0 }))).toEqual({
       outcome,

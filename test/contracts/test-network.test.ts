@@ -55,7 +55,7 @@ describe('a test network', () => {
     expect(() => network.submit('maker', 'probe', 'look', {})).toThrow('the test network has no keys of maker')
   })
 
-  it('gives each call its own block and id, and only lets time move forward', () => {
+  it('gives each call its own block and transaction id, and only lets time move forward', () => {
     const network = new TestNetwork([probe], { timeMs: 1_000 })
     const look = () => network.submit('nmi', 'probe', 'look', {})
     const [first, second] = [look(), look()]

@@ -97,7 +97,7 @@ describe('the next version of a contract', () => {
     expect(costs((it) => chain.runtime.highestCostOf(it))).toEqual([2, 4, 7])
   })
 
-  it("uses the initial version's costs if it is defined without `nextVersion`, as in 0.1.0", () => {
+  it("keeps the first version's method costs if it is defined without `nextVersion`, as in release 0.1.0", () => {
     const { follows: _, ...whole } = SECOND
     const chain = start([FIRST, whole])
     switchTo(chain, whole)
@@ -162,7 +162,7 @@ describe('a contract added by vote', () => {
   })
 })
 
-describe('the versions in a genesis', () => {
+describe('the contract versions in a genesis file', () => {
   it('are the newest versions for a new network, and are active from its start', () => {
     const named = foundingVersions([...BUILT_IN_CONTRACTS, FIRST, SECOND])
     expect(named).toMatchObject({ dial: '1.10.0', identity: '2.0.0' })
@@ -171,7 +171,7 @@ describe('the versions in a genesis', () => {
     expect(costs((it) => chain.runtime.costOf(it))).toEqual([2, 4, 7])
   })
 
-  it('default to those of release 0.1.0 if the genesis names none', () => {
+  it('default to those of release 0.1.0 if the file lists none', () => {
     const logbook = BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract
     const { runtime, state } = start([nextVersion(logbook, { version: '99.0.0' })])
     expect(runtime.inForce(1, state).versions.map(({ name, version }) => `${name} ${version}`)).toEqual([
@@ -185,7 +185,7 @@ describe('the versions in a genesis', () => {
     expect(call(start([{ ...FIRST, byVotes: true }], {}), 'kept').code).toBe('runtime/unknown-contract')
   })
 
-  it('make the contract set hash independent of the order of the modules', () => {
+  it('make the contract set hash independent of the order in which custom modules are loaded', () => {
     const other = { ...FIRST, name: 'knob', refusals: {}, methods: {} }
     const hash = (...contracts: Contract[]) => start(contracts, foundingVersions()).runtime.contractSetHash
     expect(hash(FIRST, other)).toBe(hash(other, FIRST))
@@ -206,7 +206,7 @@ describe('the versions in a genesis', () => {
     expect(runtime.versions.map(({ name }) => name)).not.toContain('fuel')
   })
 
-  describe('with a custom contract list', () => {
+  describe('when the embedding program passes its own list of contracts', () => {
     const NAMES = ['governance', 'identity', 'pki']
     const named = (name: string) => BUILT_IN_CONTRACTS.filter((it) => it.name === name)
     const [first, newest] = [named('pki')[0], named('pki').at(-1)] as [Contract, Contract]
@@ -220,11 +220,14 @@ describe('the versions in a genesis', () => {
       return inForce.at(-1)
     }
 
-    it.each([first, newest])('select the built-in version even if the list contains only pki $version', (found) => {
-      expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
-      expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
-      expect(pkiOf([found])?.version).toBe('2.0.0')
-    })
+    it.each([first, newest])(
+      'are looked up among all built-in versions, even if the list contains only pki $version',
+      (found) => {
+        expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
+        expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
+        expect(pkiOf([found])?.version).toBe('2.0.0')
+      },
+    )
 
     it('do not override a modified copy of a built-in contract', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')

@@ -49,7 +49,7 @@ describe('the rows of a download', () => {
     expect(csvRows(rows).map(String)).toEqual(['value,unit,id', ',,a', '-1.5,K,b'])
   })
 
-  it('are complete up to the limits, and marked as truncated beyond them', async () => {
+  it('are all included up to the row and size limits, and are marked as truncated beyond them', async () => {
     expect(await collected(numbers(CSV_ROWS_MAX))).toEqual([CSV_ROWS_MAX, undefined])
     expect(await collected(numbers(CSV_ROWS_MAX + 1))).toEqual([CSV_ROWS_MAX, 'limit'])
     expect(await collected(numbers(20, 'x'.repeat(CSV_LENGTH_MAX / 10)))).toEqual([9, 'limit'])
@@ -59,7 +59,7 @@ describe('the rows of a download', () => {
     expect(await collected(numbers(Number.POSITIVE_INFINITY), (count) => count < 3)).toEqual([3, undefined])
   })
 
-  it('include the dispensers that the ranking query omits', () => {
+  it('include the dispensers beyond the first 100 that the ranking query returns', () => {
     const findings = Array.from({ length: 103 }, (_, i) => ({
       ...emptyFinding(`pump-${i}`, 0),
       conformingPpm: i,

@@ -41,7 +41,7 @@ function regionOf(readings: Readonly<Record<string, readonly Reading[]>>, inspec
 
 const GOOD = { good: readingsOf(30, 0), fine: readingsOf(30, 0), fair: readingsOf(30, 0) }
 
-test('the outlook shows how many refuels a dispenser without readings needs for a verdict', () => {
+test('the forecast on the fuel page shows how many refuels a dispenser without readings needs for a verdict', () => {
   const { data, series } = regionOf({ ...GOOD, new: [] }, Object.keys(GOOD))
   const { refuels } = outlookOf(data, series, 'new')
   const [none, one, enough] = refuels
@@ -51,7 +51,7 @@ test('the outlook shows how many refuels a dispenser without readings needs for 
   expect(enough?.finding).toMatchObject({ verdict: 'conforming', organizations: ORGANIZATIONS })
 })
 
-test('the outlook stops after one refuel if that refuel already changes the verdict', () => {
+test('the forecast on the fuel page stops after one more refuel if that refuel already changes the verdict', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(4, -150_000) }, ['good', 'fine'])
   const { refuels } = outlookOf(data, series, 'cheat')
   expect(refuels.map(({ refuels: count, finding }) => [count, finding?.verdict])).toEqual([
@@ -60,14 +60,14 @@ test('the outlook stops after one refuel if that refuel already changes the verd
   ])
 })
 
-test("the outlook shows that a region's first inspection leads to verdicts on the other dispensers", () => {
+test("the forecast on the fuel page shows that a region's first inspection would expose another dispenser as a suspect", () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(30, -150_000) }, [])
   const { changed, deviationsPpm } = outlookOf(data, series, 'good').inspection
   expect(changed.map(({ dispenser, verdict }) => [dispenser, verdict])).toContainEqual(['cheat', 'suspect'])
   expect(deviationsPpm).toEqual([undefined, expect.any(Number)])
 })
 
-test('the outlook assumes that a dispenser which passes an inspection measures correctly afterwards', () => {
+test('the forecast on the fuel page changes no other verdict if a dispenser that under-delivered later passes an inspection', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(30, -150_000) }, ['good', 'fine', 'fair'])
   expect(outlookOf(data, series, 'cheat').inspection.changed).toEqual([])
 })

@@ -11,7 +11,7 @@ const PAGE = 'docs/how-to/bill-charges.md'
 const at = temporaryFolder()
 const world = new World()
 
-it(`the steps in ${PAGE} turn a log into checked bills`, async () => {
+it(`the steps in ${PAGE} turn an OCPP log into verified bills`, async () => {
   mkdirSync(at('.etalon'))
   symlinkSync(world.nodes.cluster.folder, at('.etalon', 'up'))
   symlinkSync(resolve('examples'), at('examples'))

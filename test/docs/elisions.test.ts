@@ -15,7 +15,7 @@ const outputOf = (page: string): string[] => stepsOf(readFileSync(page, 'utf8'))
 
 const MANUAL = ['README.md', ...pagesIn('docs')]
 
-it('example output omits only whole lines', () => {
+it('example output in the docs uses an ellipsis only for whole lines and shortened hashes', () => {
   const shortened = [...MANUAL, ...pagesIn('examples')].flatMap((page) =>
     outputOf(page)
       .filter((line) => !isElision(line) && line.replaceAll(SHORTENED_HASH, '').includes(ELISION))
@@ -24,7 +24,7 @@ it('example output omits only whole lines', () => {
   expect(shortened).toEqual([])
 })
 
-it('at most one output line in ten has an ellipsis', () => {
+it('at most one in ten lines of example output in the docs has an ellipsis', () => {
   const lines = MANUAL.flatMap(outputOf)
   expect(lines.filter((line) => line.includes(ELISION)).length / lines.length).toBeLessThanOrEqual(0.1)
 })

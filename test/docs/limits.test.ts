@@ -42,7 +42,7 @@ describe('docs/reference/limits.md', () => {
     expect(page).toBe(limitsPage())
   })
 
-  it('names only error codes that exist', () => {
+  it('mentions only error codes that exist', () => {
     const catalogues = [ERRORS, RUNTIME_REFUSALS, ...BUILT_IN_CONTRACTS.map(({ refusals }) => refusals)]
     const codes = [...page.matchAll(/`([a-z]+\/[a-z-]+)`/g)].map(([, code]) => String(code))
     expect(codes.length).toBeGreaterThan(50)

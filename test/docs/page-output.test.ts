@@ -62,7 +62,7 @@ describe("a page's example output", () => {
     expect(matches([line], line.replace(from, to))).toBe(false)
   })
 
-  it('may differ only within the capture groups of a custom pattern', () => {
+  it('may differ from the actual output only within the capture groups of a custom pattern', () => {
     const varying = [/(\d+) kWh in \d+ days/]
     expect(matches(['60 kWh in 7 days'], '61 kWh in 7 days', varying)).toBe(true)
     expect(matches(['60 kWh in 7 days'], '60 kWh in 6 days', varying)).toBe(false)
@@ -76,6 +76,6 @@ it.each<[readonly string[], string, readonly string[]]>([
   [['…', 'the sum is 4', '…'], 'a\nthe total is 5\nb\n', ['…', 'the total is 5', '…']],
   [['a', 'b', '…', 'z'], 'a\nnew\nb\nc\nz\n', ['a', 'new', 'b', '…', 'z']],
   [['a'], 'waiting: nmi is not voting\na\n', ['a']],
-])("refreshing a page's lines %j from the actual output %j gives %j", (expected, output, lines) => {
+])('updating the documented output %j from the actual output %j gives %j', (expected, output, lines) => {
   expect(refreshed(expected, output)).toEqual(lines)
 })

@@ -7,7 +7,7 @@ import { Shell, stepsOf } from '../support/console.js'
 import { followPage, withOutputs } from '../support/pages.js'
 import { Terminal } from '../support/terminal.js'
 
-describe('the example runner', () => {
+describe('the runner for console examples in the docs', () => {
   const at = temporaryFolder()
   const page = [
     'text',
@@ -22,7 +22,7 @@ describe('the example runner', () => {
     '```',
   ]
 
-  it('reads commands, heredocs and outputs', () => {
+  it('parses commands, heredocs and expected output', () => {
     expect(stepsOf([...page, '$ outside', '```', '$ code', '```'].join('\n'))).toEqual([
       { line: 3, command: 'echo a', expected: ['a'] },
       { line: 5, command: "cat > f <<'END'\n$ no command\nEND", expected: [] },
@@ -30,7 +30,7 @@ describe('the example runner', () => {
     ])
   })
 
-  it('reads indented blocks', () => {
+  it('parses indented code blocks', () => {
     const indented = ['1. text', '', '   ```console', '   $ echo a \\', '     b', '   a b', '   ```', '$ outside']
     expect(stepsOf(indented.join('\n'))).toEqual([{ line: 4, command: 'echo a \\\n  b', expected: ['a b'] }])
   })
@@ -60,7 +60,7 @@ describe('the example runner', () => {
     await (passes ? following : expect(following).rejects.toThrow('where the page shows'))
   })
 
-  it('passes arguments, both streams and the exit status between a shell and the program', async () => {
+  it('passes arguments, stdout, stderr and the exit status between the shell and `etalon`', async () => {
     const terminal = new Terminal(at('.'))
     onTestFinished(() => terminal.close())
     expect(await terminal.run('etalon --version | sed s/^/v/; echo $?')).toBe(`v${RELEASE}\n0\n`)

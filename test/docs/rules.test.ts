@@ -41,7 +41,7 @@ describe('the protocol rules', () => {
     expect(missing(defined, tests)).toEqual([])
   })
 
-  it('are each broken by a planted bug', () => {
+  it('each have a planted bug that violates them', () => {
     expect(missing(defined, new Set(MUTANTS.map(({ rule }) => rule)))).toEqual([])
   })
 

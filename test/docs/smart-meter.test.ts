@@ -11,7 +11,7 @@ const PAGE = 'docs/how-to/check-a-smart-meter.md'
 const at = temporaryFolder()
 const world = new World()
 
-it(`the steps in ${PAGE} lead from an attested key to a checked bill`, async () => {
+it(`the steps in ${PAGE} attest a key and then verify a bill`, async () => {
   mkdirSync(at('.etalon'))
   symlinkSync(world.nodes.cluster.folder, at('.etalon', 'up'))
   symlinkSync(resolve('examples'), at('examples'))

@@ -20,7 +20,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     program = loadProgram('wasi', readFileSync(at('heat.wasm')))
   })
 
-  it('gives the heat coefficient of EN 1434-1 for 70 and 30 degrees', () => {
+  it('computes the EN 1434-1 heat coefficient for a flow temperature of 70 °C and a return temperature of 30 °C', () => {
     const { values, checks, amounts } = run(`${HEADER}1000000,70,30`).result
     const megajoules = Number(values[0].value) * 3.6
     expect(megajoules / 1_000 / 40).toBeCloseTo(4.162135, 6)
@@ -51,7 +51,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     expect(['5,40,38', '0,40,38'].map((row) => run(HEADER + row).result.checks[0].holds)).toEqual([false, true])
   })
 
-  it('reads a file saved on Windows', () => {
+  it('reads a file with a byte order mark and CRLF line endings', () => {
     expect(run('\ufefflitres,flow,return\r\n5,70,30\r\n\r\n')).toEqual(run(`${HEADER}5,70,30`))
   })
 

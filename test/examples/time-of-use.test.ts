@@ -76,7 +76,7 @@ describe('a tariff for five years', () => {
     expect(() => wallClock(tariff.zone, untilMs)).toThrow('do not cover')
   })
 
-  it('can be applied to its last week with sandbox fuel to spare', () => {
+  it('prices the last week of those years with sandbox fuel to spare', () => {
     const last = run(untilMs - WEEK.length * INTERVAL_MS, WEEK)
     expect(last).toHaveProperty('values')
     expect(last.fuel * 1.3).toBeLessThan(9_800_000)

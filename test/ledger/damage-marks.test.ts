@@ -68,7 +68,7 @@ describe('H5: a damage mark', () => {
     ])
   })
 
-  it("is kept until a repair restores the block's certificate", async () => {
+  it('stays on a block with a damaged certificate until a repair supplies the certificate', async () => {
     const { database, ledger } = await written(2)
     const block = ledger.whole(2)
     await database.put(heightKey('certificate', 2), Buffer.from('rot'))
@@ -79,7 +79,7 @@ describe('H5: a damage mark', () => {
     expect(ledger.damaged()).toEqual([])
   })
 
-  it('is merged with other marks when the limit is exceeded, but is never dropped', () => {
+  it('is merged with others, rather than dropped, when there are more than 1,000 marks', () => {
     const marks = new DamageMarks(notesOf(memoryDatabase()))
     marks.mark(
       Array.from({ length: 1_100 }, (_, i) => ({ from: 2 * i + 1, to: 2 * i + 1 })),
@@ -89,7 +89,7 @@ describe('H5: a damage mark', () => {
   })
 
   it.each([{ blocks: [null] }, { blocks: 'all', tables: 3 }, { blocks: [{ from: 9, to: 2 }] }])(
-    'is not loaded from the malformed DAMAGE note %j',
+    'is not loaded from a DAMAGE file with the malformed content %j',
     async (note) => {
       const notes = notesOf(memoryDatabase())
       await notes.write('DAMAGE', note)
@@ -115,7 +115,7 @@ it.each(['missing', 'outdated', 'revived'])(
 )
 
 describe('the scrub', () => {
-  it.each(['crash', 'stop'])('finishes a pass even if each step is followed by a %s', async (end) => {
+  it.each(['crash', 'stop'])('finishes a pass even if the ledger is reopened after a %s at every step', async (end) => {
     let { database, ledger } = await written(12)
     let nowMs = 0
     for (let wrapped = false; !wrapped; ) {

@@ -57,7 +57,7 @@ describe('copyLiveLedger', () => {
     }
   })
 
-  it('reads the same tables as LevelDB from a manifest that spans several blocks', async () => {
+  it('finds the same table files as LevelDB in a MANIFEST file that spans several log blocks', async () => {
     const level = new Level(at('long'), { writeBufferSize: 65_536 })
     for (let i = 0; i < 24; i++) await level.put(`${i % 7}`.padEnd(9_000, `${i}`), 'x'.repeat(70_000))
     const listed = () => (level as unknown as { getProperty(name: string): string }).getProperty('leveldb.sstables')

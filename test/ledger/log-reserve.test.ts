@@ -19,7 +19,7 @@ async function fullDisk() {
   return { fileSystem, log }
 }
 
-it('the write-ahead log refuses further records on a full disk, without using its reserve', async () => {
+it('the write-ahead log refuses further records on a full disk, without using its reserved space', async () => {
   const { fileSystem, log } = await fullDisk()
   log.append(record(10))
   await expect(log.sync()).rejects.toMatchObject({ code: 'wal/broken' })
@@ -27,7 +27,7 @@ it('the write-ahead log refuses further records on a full disk, without using it
   expect(await recordsOf(fileSystem)).toHaveLength(1)
 })
 
-it('the write-ahead log can be compacted on a full disk, and then allocates its reserve again', async () => {
+it('the write-ahead log can be compacted on a full disk, and then reserves space again', async () => {
   const { fileSystem, log } = await fullDisk()
   await log.rewrite([record(4_000)])
   log.append(record(10))
@@ -45,14 +45,14 @@ it('the write-ahead log writes its last record when it is closed on a full disk'
   expect(await recordsOf(fileSystem)).toHaveLength(2)
 })
 
-it('the write-ahead log keeps its old file and leaves no temporary file if a compaction does not fit into the reserve', async () => {
+it('the write-ahead log keeps its old file and leaves no temporary file if a compaction does not fit into the reserved space', async () => {
   const { fileSystem, log } = await fullDisk()
   await expect(log.rewrite([record(2 * RESERVE_BYTES)])).rejects.toMatchObject({ code: 'wal/broken' })
   expect(await fileSystem.sizeOf(`${path}.new`)).toBeUndefined()
   expect(await recordsOf(fileSystem)).toHaveLength(1)
 })
 
-it('the write-ahead log opens without a reserve if the disk has no room for one', async () => {
+it('the write-ahead log opens without reserving space if the disk is too full for that', async () => {
   const fileSystem = new MemoryDisk()
   fileSystem.roomBytes = RESERVE_BYTES / 2
   const log = await openWriteAheadLog({ path, fileSystem, reserveBytes: RESERVE_BYTES })

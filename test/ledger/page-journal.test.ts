@@ -113,7 +113,7 @@ describe('the page journal', () => {
     expect(await during).toEqual([])
   })
 
-  it('is reflected in a snapshot, and is cleared when the ledger adopts a snapshot', async () => {
+  it('is included in the state that a snapshot serves, and is cleared when the ledger adopts a snapshot', async () => {
     const database = memoryDatabase()
     const [from, to] = [await openWith({ database: memoryDatabase() }, ALWAYS), await openWith({ database }, ALWAYS)]
     await append(to, many(60, 'first'))

@@ -34,7 +34,7 @@ function expectNothingOf(ledger: LevelLedger, run: readonly NewBlock[]): void {
 }
 
 describe('a run of blocks', () => {
-  it('is written in one batch for each database', async () => {
+  it('is written in one synced batch per database', async () => {
     const writes: AskedWrite[] = []
     const ledger = await openWith({ database: watched(memoryDatabase(), (write) => writes.push(write)) })
     writes.length = 0
@@ -141,7 +141,7 @@ describe('every ledger write', () => {
 })
 
 describe('the finality proof for a height', () => {
-  it('can be the certificate of a block up to one window later', async () => {
+  it('can use the certificate of a later block, up to the maximum window size ahead', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(LIMITS.windowMax + 1)))
@@ -179,7 +179,7 @@ describe('the finality proof for a height', () => {
     expect((await scrubbed(ledger)).map(({ height }) => height)).toEqual([1, 2])
   })
 
-  it("at the tip must be that block's own certificate, or the ledger does not open", async () => {
+  it("must be the block's own certificate if that height is the tip, or the ledger refuses to open", async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(4)))

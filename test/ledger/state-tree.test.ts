@@ -172,7 +172,7 @@ test('the state tree writes no page when nothing changes', () => {
   }
 })
 
-test('the state tree detects a valid but outdated page', () => {
+test('the state tree detects a page that is missing, or well-formed but outdated', () => {
   const stored = new StoredTree(1 << 20)
   const changes = (value: string) => Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: utf8(value) }))
   stored.apply(changes('old'))

@@ -24,7 +24,7 @@ async function diskWith(...records: readonly string[]): Promise<MemoryDisk> {
   return disk
 }
 
-test('the write-ahead log keeps records in order on a real disk, and continues to append', () =>
+test('the write-ahead log keeps records in order on a real disk across reopening, a rewrite and a torn write', () =>
   inFolder(async (folder) => {
     const path = `${folder}/deep/wal`
     const log = await openWriteAheadLog({ path })
@@ -124,7 +124,7 @@ test('the write-ahead log keeps all synced records if a power failure leaves a h
   await expect(open(new MemoryDisk({ [PATH]: damaged }))).rejects.toMatchObject({ code: 'wal/corrupt' })
 })
 
-test('the write-ahead log does not mistake client data inside a record for a record', async () => {
+test('the write-ahead log does not mistake a payload that looks like log records for real records after a torn write', async () => {
   const inner = (await diskWith('a vote')).content(PATH).subarray(LOG_HEADER_LENGTH)
   const disk = new MemoryDisk()
   const log = await open(disk)
@@ -260,7 +260,7 @@ test('the write-ahead log keeps synced records after a rewrite that failed to sy
   expect(texts((await open(disk)).records())).toEqual(['new', 'vote'])
 })
 
-test('the write-ahead log keeps a rewrite in order with appends and syncs', async () => {
+test('the write-ahead log applies rewrites, appends and syncs in the order in which they were requested', async () => {
   const disk = await diskWith('old')
   const log = await open(disk)
   log.append(utf8('before'))

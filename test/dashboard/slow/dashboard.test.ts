@@ -85,7 +85,7 @@ const lastScene = (): Promise<void> =>
 const inDemo = (word: string): string =>
   word.endsWith('.json') ? join(processes.cluster.folder, word.replace('.etalon/up/', '')) : word
 
-test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async () => {
+test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo tour', async () => {
   expect(BROWSER_STEPS.map((names) => names.length)).toEqual([3, 2, 6])
   const [reading = [], survey = [], brakeTest = []] = BROWSER_STEPS
   await lastScene()
@@ -338,7 +338,7 @@ async function computeAgain(page: Page): Promise<string | null> {
 const upload = (content: string | Uint8Array) => ({ name: 'file', mimeType: '', buffer: Buffer.from(content) })
 
 test.skipIf(!isInstalled)(
-  "a program's page shows its hashes and test vectors, and each result shows its attesters",
+  "the dashboard shows a measuring program's hashes and test vectors, and which replicas attested a result",
   async () => {
     const { wasi, version, genesis } = await programs()
     const page = await open('measuring?system=tank')
@@ -369,51 +369,54 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the browser runs a program, even a withdrawn one, and sends no raw data', async () => {
-  const { wasi, js, secret } = await programs()
-  const page = await open('api')
-  const requests: string[] = []
-  page.context().on('request', (it) => requests.push(JSON.stringify([it.method(), it.url(), it.headers()])))
-  await show(page, `measuring?system=tank&program=volume+1.0.0&result=${wasi.transaction}`)
-  await page.getByRole('row').filter({ hasText: 'program:wasi' }).getByText('withdrawn').waitFor()
-  const [rawData, salt] = [page.getByLabel('Raw data file'), page.getByLabel('Or type the salt')]
-  expect(await computeAgain(page)).toBe('Choose the raw data file.')
-  const mismatch = 'This raw data or salt does not belong to the result: the hashes differ.'
-  for (const [bytes, typed, error] of [
-    [wasi.rawData, wasi.salt.slice(2), 'The salt must have 64 hexadecimal digits.'],
-    [wasi.rawData, '0'.repeat(64), mismatch],
-    [wasi.rawData.subarray(0, -1), wasi.salt, mismatch],
-    [Buffer.alloc(8 * 1024 * 1024 + 1), wasi.salt, 'The raw data is larger than 8 MiB.'],
-  ] as const) {
-    await rawData.setInputFiles(upload(bytes))
-    await salt.fill(typed)
-    expect(await computeAgain(page)).toBe(error)
-  }
-  expect(requests.filter((it) => /program-|file-parts/.test(it))).toEqual([])
+test.skipIf(!isInstalled)(
+  'the browser reruns a measuring program, even a withdrawn one, without uploading the raw data or the salt',
+  async () => {
+    const { wasi, js, secret } = await programs()
+    const page = await open('api')
+    const requests: string[] = []
+    page.context().on('request', (it) => requests.push(JSON.stringify([it.method(), it.url(), it.headers()])))
+    await show(page, `measuring?system=tank&program=volume+1.0.0&result=${wasi.transaction}`)
+    await page.getByRole('row').filter({ hasText: 'program:wasi' }).getByText('withdrawn').waitFor()
+    const [rawData, salt] = [page.getByLabel('Raw data file'), page.getByLabel('Or type the salt')]
+    expect(await computeAgain(page)).toBe('Choose the raw data file.')
+    const mismatch = 'This raw data or salt does not belong to the result: the hashes differ.'
+    for (const [bytes, typed, error] of [
+      [wasi.rawData, wasi.salt.slice(2), 'The salt must have 64 hexadecimal digits.'],
+      [wasi.rawData, '0'.repeat(64), mismatch],
+      [wasi.rawData.subarray(0, -1), wasi.salt, mismatch],
+      [Buffer.alloc(8 * 1024 * 1024 + 1), wasi.salt, 'The raw data is larger than 8 MiB.'],
+    ] as const) {
+      await rawData.setInputFiles(upload(bytes))
+      await salt.fill(typed)
+      expect(await computeAgain(page)).toBe(error)
+    }
+    expect(requests.filter((it) => /program-|file-parts/.test(it))).toEqual([])
 
-  await rawData.setInputFiles(wasi.rawDataFile)
-  await salt.fill(wasi.salt.toUpperCase())
-  const { value } = checksumOf(wasi.rawData).values[0]
-  expect(await computeAgain(page)).toMatch(
-    new RegExp(`^Your browser computed the same result.checksum${value}.*of nmiRemarksAn independent voter signed.$`),
-  )
-  expect(await violations(page)).toEqual([])
-  await page.setViewportSize(PHONE)
-  expect(await overflowing(page)).toEqual([])
+    await rawData.setInputFiles(wasi.rawDataFile)
+    await salt.fill(wasi.salt.toUpperCase())
+    const { value } = checksumOf(wasi.rawData).values[0]
+    expect(await computeAgain(page)).toMatch(
+      new RegExp(`^Your browser computed the same result.checksum${value}.*of nmiRemarksAn independent voter signed.$`),
+    )
+    expect(await violations(page)).toEqual([])
+    await page.setViewportSize(PHONE)
+    expect(await overflowing(page)).toEqual([])
 
-  await page.getByRole('row').filter({ hasText: '2.0.0' }).getByRole('link', { name: 'Compute again' }).click()
-  await page.getByRole('status').filter({ hasText: 'the same result' }).waitFor({ state: 'detached' })
-  await rawData.setInputFiles(js.rawDataFile)
-  await page.getByLabel('Salt file').setInputFiles(js.saltFile)
-  expect(await computeAgain(page)).toMatch(/^Your browser computed the same result.net500/)
-  expect(requests.join()).toMatch(/file-parts.*program-worker/)
-  const isPrivate = (request: string) => [secret, wasi.salt, js.salt].some((it) => request.toLowerCase().includes(it))
-  expect(requests.filter((it) => !it.startsWith('["GET"') || isPrivate(it))).toEqual([])
-  await close(page)
-})
+    await page.getByRole('row').filter({ hasText: '2.0.0' }).getByRole('link', { name: 'Compute again' }).click()
+    await page.getByRole('status').filter({ hasText: 'the same result' }).waitFor({ state: 'detached' })
+    await rawData.setInputFiles(js.rawDataFile)
+    await page.getByLabel('Salt file').setInputFiles(js.saltFile)
+    expect(await computeAgain(page)).toMatch(/^Your browser computed the same result.net500/)
+    expect(requests.join()).toMatch(/file-parts.*program-worker/)
+    const isPrivate = (request: string) => [secret, wasi.salt, js.salt].some((it) => request.toLowerCase().includes(it))
+    expect(requests.filter((it) => !it.startsWith('["GET"') || isPrivate(it))).toEqual([])
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)(
-  'a forged result is reported as different, and a trap or endless loop gives no verdict',
+  'rerunning a measuring program in the browser exposes a forged result, and gives no verdict after a trap or an endless loop',
   async () => {
     const { wasi, falseResults } = await programs()
     const page = await open('measuring')
@@ -465,7 +468,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the browser names a NaN as a possible cause if a program without a profile gives a different result',
+  'the browser mentions a NaN as a possible cause if rerunning a measuring program that has no profile gives a different result',
   async () => {
     const { wasi, withoutProfile } = await programs()
     for (const [rawData, result] of Object.entries(await withoutProfile())) {
@@ -479,33 +482,36 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the logbook page finds entries, and explains how to read their text', async () => {
-  const page = await open('logbook')
-  await page.getByText('DCC-26-0017').waitFor()
-  await page.getByLabel('Name starts with').fill('weigh')
-  const entries = page.getByRole('region', { name: 'Entries of weighbridge-2' }).getByRole('row')
-  await entries.getByRole('link', { name: 'calibration' }).click()
-  const calibrations = page.getByRole('region', { name: 'Entries of calibration' }).getByRole('row')
-  await calibrations.nth(3).waitFor()
-  await page.getByLabel('Search these entries').fill('20000 kg')
-  await expect.poll(() => calibrations.count(), { timeout: WAIT_MS }).toBe(2)
-  await page.getByLabel('Search these entries').fill('30000 kg')
-  await page.getByText(NO_MATCH).waitFor()
-  await page.getByLabel('Name starts with').fill('thermometer')
-  await page.getByText(NO_MATCH).nth(1).waitFor()
-  expect(await page.getByText('Nothing is registered yet.').count()).toBe(0)
+test.skipIf(!isInstalled)(
+  "the logbook page searches entries, and shows the command that retrieves an entry's payload",
+  async () => {
+    const page = await open('logbook')
+    await page.getByText('DCC-26-0017').waitFor()
+    await page.getByLabel('Name starts with').fill('weigh')
+    const entries = page.getByRole('region', { name: 'Entries of weighbridge-2' }).getByRole('row')
+    await entries.getByRole('link', { name: 'calibration' }).click()
+    const calibrations = page.getByRole('region', { name: 'Entries of calibration' }).getByRole('row')
+    await calibrations.nth(3).waitFor()
+    await page.getByLabel('Search these entries').fill('20000 kg')
+    await expect.poll(() => calibrations.count(), { timeout: WAIT_MS }).toBe(2)
+    await page.getByLabel('Search these entries').fill('30000 kg')
+    await page.getByText(NO_MATCH).waitFor()
+    await page.getByLabel('Name starts with').fill('thermometer')
+    await page.getByText(NO_MATCH).nth(1).waitFor()
+    expect(await page.getByText('Nothing is registered yet.').count()).toBe(0)
 
-  await page.goto(`${processes.url(0)}/#/logbook?name=scale-1`)
-  const repair = page.getByRole('row').filter({ hasText: 'repair' })
-  await repair.getByText('How to read it').click()
-  const command = (await repair.getByText('etalon tx content').textContent()) ?? ''
-  const [, transaction = ''] = /^etalon tx content (\w{64}) --key FILE$/.exec(command) ?? []
-  expect((await processes.client(0).content(transaction)).args).toMatchObject({ payload: 'load cell replaced' })
-  await repair.getByRole('link', { name: 'Proof' }).click()
-  await page.getByText('Your browser checked this receipt').waitFor()
-  expect(await page.getByText(command).isVisible()).toBe(true)
-  await close(page)
-})
+    await page.goto(`${processes.url(0)}/#/logbook?name=scale-1`)
+    const repair = page.getByRole('row').filter({ hasText: 'repair' })
+    await repair.getByText('How to read it').click()
+    const command = (await repair.getByText('etalon tx content').textContent()) ?? ''
+    const [, transaction = ''] = /^etalon tx content (\w{64}) --key FILE$/.exec(command) ?? []
+    expect((await processes.client(0).content(transaction)).args).toMatchObject({ payload: 'load cell replaced' })
+    await repair.getByRole('link', { name: 'Proof' }).click()
+    await page.getByText('Your browser checked this receipt').waitFor()
+    expect(await page.getByText(command).isVisible()).toBe(true)
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)('a reader bookmarks a page with its filters, and opens it again', async () => {
   const page = await open('governance?status=approved')
@@ -721,7 +727,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the overview shows pending version switches and admin takeovers, and warns if no quorum has installed a version',
+  'the overview shows pending version switches and admin takeovers, and warns if too few replicas have installed the new version',
   async () => {
     const page = await open('blocks')
     const fuel = { name: 'fuel', version: '9.0.0', from: 100_000, proposal: 7, approved: true }

@@ -37,7 +37,7 @@ describe.skipIf(!isInstalled)('with pki 2.2.0, the dashboard', () => {
     await network?.close(false)
   })
 
-  test('finds an instrument by its serial number, and shows its legal history', async () => {
+  test('finds an instrument by its serial number, and shows its corrections, transfer and verification period', async () => {
     await page.goto(`${network.url(0)}/#/instruments`)
     await page.getByRole('link', { name: 'old', exact: true }).waitFor()
     await page.getByLabel('Serial number').fill('S/<b>7')

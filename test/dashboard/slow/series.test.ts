@@ -53,7 +53,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
   })
   afterAll(() => browser?.close())
 
-  it("checks a smart meter gateway's export, and shows success only once the network attests its key", async () => {
+  it("checks a smart meter gateway's export, and shows success only once a proof shows that the network attests the gateway's key", async () => {
     const gateway = new SmartMeterGateway()
     const xmlOf = (...hours: readonly number[]) => exportXml({ [IMPORT]: hours.map((it) => gateway.reading(it)) })
     writeFileSync(at('export.cms'), inContainer(xmlOf(0, 24, 48), 1_000))
@@ -194,7 +194,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/cannot be checked/)
   })
 
-  it("accepts a plain signed record, and shows success only with the meter's own key", async () => {
+  it("checks a single OCMF record against a bill, and shows success only with the meter's own public key", async () => {
     await open(GOOD)
     writeFileSync(at('charge.ocmf'), oneCharge().records[1]?.record.message ?? '')
     await choose('charge.ocmf')
@@ -212,7 +212,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     expect([await page.locator('.headline.good').count(), await isTooWide()]).toEqual([1, false])
   })
 
-  it('adds up several series once the amount of the bill is given', async () => {
+  it('adds up several series and compares the total with the billed energy', async () => {
     await open(GOOD)
     writeFileSync(at('next.json'), seriesText(household(4), START_MS + 3 * DAY_MS, START_MS + 4 * DAY_MS))
     await choose('series.json', 'next.json')
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
-  it('fits a phone screen when saved with `verify --page`', async () => {
+  it('fits a phone screen when it is saved as a page by `etalon verify --page`', async () => {
     await open(withGap())
     await verify('--billed', '30 kWh', '--page', at('page.html'))
     await page.goto(pathToFileURL(at('page.html')).href)

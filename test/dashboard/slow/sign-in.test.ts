@@ -97,7 +97,7 @@ describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () 
     await page.close()
   })
 
-  test('a member with a wrong clock signs in with a key file, which stays in the browser', async () => {
+  test('a member can sign in with a key file despite a wrong clock, and the private key never leaves the browser', async () => {
     const page = await open('blocks')
     await page.clock.setSystemTime(Date.now() - 3_600_000)
     const choose = (buffer: Buffer) =>

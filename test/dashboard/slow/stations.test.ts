@@ -38,7 +38,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     return oneLine((await card.allInnerTexts()).join())
   }
 
-  test('shows the ranking first, and shows the result of each organization at a station', async () => {
+  test("shows the ranking first, and shows each organization's survey result for a station", async () => {
     const page = await open('#/fuel')
     const first = cardOf(page, 'Station sp/short')
     expect(await shownIn(first)).toMatch(/suspect.* nmi .*-10\.00 ± 1\.00 %.* utility .*-9\.00 ± 1\.80 %/)

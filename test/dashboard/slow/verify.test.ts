@@ -152,11 +152,14 @@ test.skipIf(!isInstalled)('a standalone page shows a QR code of the proof, and n
   expect(await page.locator('.codes img').getAttribute('alt')).toBe('Proof')
 })
 
-test.skipIf(!isInstalled)('a page with a newer proof shows that the key was revoked', async () => {
-  await openAlone(files.reading, files.newer)
-  await says(/^NOT VALID: .*revoked as of/)
-  await page.getByText('NOT entitled: revoked').waitFor()
-})
+test.skipIf(!isInstalled)(
+  'a standalone page that includes a newer instrument proof shows that the key was revoked',
+  async () => {
+    await openAlone(files.reading, files.newer)
+    await says(/^NOT VALID: .*revoked as of/)
+    await page.getByText('NOT entitled: revoked').waitFor()
+  },
+)
 
 test.skipIf(!isInstalled)('the verification page recognizes the type of each file that a reader chooses', async () => {
   await page.goto(`${processes.url(0)}/verify.html`)
@@ -190,7 +193,7 @@ test.skipIf(!isInstalled)('the verification page verifies a single record from a
   await says(/^The record is not proven: the record is not in the batch/)
 })
 
-test.skipIf(!isInstalled)('a standalone page verifies the record that it contains', async () => {
+test.skipIf(!isInstalled)('a standalone page verifies the batch record that is embedded in it', async () => {
   await openAlone(files.record)
   await says(/^Valid: this is record 2 of 2 in a batch of meter-7/)
   await openAlone(files.record, files.newer)
@@ -231,7 +234,7 @@ test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked l
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
 
 test.skipIf(!isInstalled)(
-  'the verification page names the network and the signers for receipts, batch records and state proofs',
+  'the verification page shows the network and the signers for receipts, batch records and state proofs',
   async () => {
     const { network, replicas } = processes.cluster.genesis
     const id = JSON.parse(files.reading).network
@@ -272,7 +275,7 @@ test.skipIf(!isInstalled)('the verification page shows when a record from a batc
 })
 
 test.skipIf(!isInstalled)(
-  'the verification page checks each of several files against the newest state of its instrument',
+  'the verification page checks several files at once, using the newest instrument proof among them',
   async () => {
     writeFileSync(path('changed'), files.fleet.replace('12.5', '92.5'))
     writeFileSync(path('text'), 'Dear inspector')
@@ -335,7 +338,7 @@ test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it',
   await says(/^No readable QR code was found in empty.png/)
 })
 
-test.skipIf(!isInstalled)('a printed receipt states when its proof is too long for a QR code', async () => {
+test.skipIf(!isInstalled)('a printed receipt shows a notice if its proof is too large for a QR code', async () => {
   const printed = await browser.newPage()
   await printed.addInitScript(() => {
     class Expanding extends TransformStream {
@@ -442,18 +445,21 @@ async function show(address: string): Promise<void> {
   await page.goto(`${processes.url(0)}/#/${address}`)
 }
 
-test.skipIf(!isInstalled)('each command that a page shows works on the files that the page saves', async () => {
-  for (const [open, verdicts] of [
-    [() => show(`transaction/${reading}`), ['0 valid', '1 NOT VALID']],
-    [() => show(`transaction/${ofBatch}`), ['0 valid']],
-    [() => show('state/logbook%2Fsubjects%2Fprobe'), ['0 valid']],
-    [() => openAlone(files.refused), ['0 valid receipt of a refused transaction']],
-    [() => openAlone(files.reading, files.newer), ['0 valid', '1 NOT VALID']],
-  ] as const) {
-    await open()
-    expect(await verdictsOfCommands(), page.url()).toEqual(verdicts)
-  }
-})
+test.skipIf(!isInstalled)(
+  'each command that a page shows gives the expected verdict on the files downloaded from that page',
+  async () => {
+    for (const [open, verdicts] of [
+      [() => show(`transaction/${reading}`), ['0 valid', '1 NOT VALID']],
+      [() => show(`transaction/${ofBatch}`), ['0 valid']],
+      [() => show('state/logbook%2Fsubjects%2Fprobe'), ['0 valid']],
+      [() => openAlone(files.refused), ['0 valid receipt of a refused transaction']],
+      [() => openAlone(files.reading, files.newer), ['0 valid', '1 NOT VALID']],
+    ] as const) {
+      await open()
+      expect(await verdictsOfCommands(), page.url()).toEqual(verdicts)
+    }
+  },
+)
 
 const csvButton = (table: string) => page.getByRole('region', { name: table }).getByRole('button', { name: 'CSV' })
 const rowsOf = (file: string) => parse<Record<string, string>>(readFileSync(file), { bom: true, columns: true })

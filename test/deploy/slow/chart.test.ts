@@ -107,7 +107,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     }
   })
 
-  it('applies its options, and lets peers and Prometheus reach a replica that is not ready', () => {
+  it('applies the IPv6 and TLS values, and lets peers and Prometheus reach a replica that is not ready', () => {
     const rendered = render(OPTIONAL)
     const { config, folderOf } = mount(rendered, files.path('pod-with-tls'))
     expect(config.listen).toEqual(['/ip4/0.0.0.0/tcp/4001', '/ip6/::/tcp/4001'])
@@ -122,7 +122,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     for (const { all } of [render(), render('--set=gateway=null')]) expect(all('Deployment')).toEqual([])
   })
 
-  it("adds gateways behind their own Service only, and leaves the replica's StatefulSet unchanged", () => {
+  it("adds gateways that only the gateway Service selects, and leaves the replica's StatefulSet unchanged", () => {
     const { all, one } = render(OPTIONAL, GATEWAYS)
     expect(one('StatefulSet')).toEqual(render(OPTIONAL).one('StatefulSet'))
     const servicesOf = (kind: string) =>
@@ -157,7 +157,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     ['database.url=folder', 'pattern'],
     ['database.url=postgres://a:b@db/a', 'contains a password'],
     ['service=null', '--reset-then-reuse-values'],
-  ])('refuses the setting gateway.%s', (value, advice) => {
+  ])('refuses the invalid value gateway.%s', (value, advice) => {
     const { status, stderr } = helm('template', CHART, ...Object.values(REQUIRED), GATEWAYS, `--set=gateway.${value}`)
     expect([status, stderr]).toEqual([1, expect.stringContaining(advice)])
   })

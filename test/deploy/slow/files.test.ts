@@ -18,7 +18,7 @@ interface Service {
   readonly environment: Readonly<Record<string, string>>
 }
 
-it("the services in compose.yaml create one network and the gateways' files, and persist both", async () => {
+it("the services in compose.yaml create one shared network and the gateways' secrets, and reuse both on the next start", async () => {
   const text = readFileSync('compose.yaml', 'utf8').replaceAll('$$', '$')
   const all = parse(text, { merge: true }).services as Record<string, Service>
   const services = Object.fromEntries(Object.entries(all).filter(([, { profiles }]) => profiles === undefined))
@@ -86,7 +86,7 @@ it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('syste
   expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])
 })
 
-it("a replica's systemd unit waits for the clock once per boot, for a limited time, and then starts anyway", () => {
+it("a replica's systemd unit waits for clock synchronization once per boot, and starts anyway after a timeout", () => {
   const unit = readFileSync('deploy/etalon.service', 'utf8')
   expect(unit).not.toMatch(/^(Wants|Requires|After)=.*time-/m)
   const [, script = ''] = /^ExecStartPre=-\/bin\/sh -c '(.*)'$/m.exec(unit) ?? []

@@ -132,7 +132,7 @@ it('the examples that need a stopped replica print the documented output', async
   expect(differences.filter((text) => text !== undefined)).toEqual([])
 })
 
-it('every example on the skip list exists on the page', () => {
+it('every example that is skipped or has a setup step exists in the CLI reference', () => {
   const commands = stepsOf(page).map(({ command }) => command)
   const starts = [...Object.keys(LEFT_OUT), ...Object.keys(BEFORE)]
   expect(starts.filter((start) => !commands.some((command) => command.startsWith(start)))).toEqual([])

@@ -30,7 +30,7 @@ describe('the Prometheus rules and dashboard', () => {
     expect(unknown).toEqual([])
   })
 
-  it.skipIf(!hasPromtool)('are valid, and raise the expected alerts', () => {
+  it.skipIf(!hasPromtool)("pass promtool's syntax checks and alert tests", () => {
     promtool('check', 'config', 'prometheus.yml')
     promtool('test', 'rules', 'alerts.test.yml')
     const folder = mkdtempSync(join(tmpdir(), 'etalon-rules-'))

@@ -99,7 +99,7 @@ describe('inspector.mjs', () => {
   const inspect = (name: string) =>
     example('inspector.mjs', genesisPath, join(records, name), join(records, 'T2.ocmf.proof.json'))
 
-  it('accepts a record that the example anchored', async () => {
+  it('accepts a record that anchor-batch.mjs anchored', async () => {
     expect((await inspect('T2.ocmf')).stdout).toMatch(/^VALID\n.*\ninstrument {2}station-1\n/)
   })
 

@@ -209,7 +209,7 @@ describe('the migration loop of examples/own-contract/README.md', () => {
     network.deploy(upgrade)
   })
 
-  it('migrates full pages of the largest records in deployed code, with fuel to spare', async () => {
+  it('migrates full pages of maximum-size records in deployed code, with sandbox fuel to spare', async () => {
     await migrate((method, args) => {
       const receipt = network.submit(OWNER, 'weights', method, args)
       expectSpareFuel(upgrade, method, receipt)
@@ -219,13 +219,13 @@ describe('the migration loop of examples/own-contract/README.md', () => {
     expect([...(await page()), ...(await page(ids[99]))]).toEqual(ids)
   })
 
-  it('stops at a refusal', async () => {
+  it('throws if a call is refused', async () => {
     const refused = { status: 'refused', code: 'runtime/contract-fault', detail: 'the code ran out of fuel' } as const
     await expect(migrate(() => refused)).rejects.toThrow('the code ran out of fuel')
   })
 })
 
-it('the taximeter computes the same result for its longest trip in the sandbox and in Node', async () => {
+it('the taximeter computes the same result for a maximum-length trip in the sandbox and in Node', async () => {
   const tariff = JSON.parse(readFileSync('examples/taximeter/tariff.json', 'utf8'))
   const trip = { sections: Array.from({ length: 200 }, (_, i) => ({ pulses: 9_999_991 - i, seconds: 86_399 - i })) }
   const run = runAlgorithm(await fileOf('examples/taximeter/algorithm.ts'), trip, tariff)

@@ -81,7 +81,7 @@ describe('a custom contract', () => {
     expect(await inMemory.query('weights', 'weights')).toEqual(await maker.query('weights', 'weights', {}))
   })
 
-  it('halts only the replica that does not have it installed', async () => {
+  it('causes a replica that lacks it to halt, while the other replicas continue', async () => {
     await Promise.all([0, 1, 2].map((id) => network.start(id, {}, { contracts })))
     const { replica } = await network.start(3)
     await clientOf(2).submit('weights', 'register', { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })
@@ -101,7 +101,7 @@ describe('a custom contract', () => {
   })
 })
 
-it("the example's next version migrates the first version's records through ordinary calls", async () => {
+it('version 1.1.0 of the example contract migrates the records of version 1.0.0 through ordinary calls', async () => {
   const inMemory = new TestNetwork([weightRegistry, weightRegistry11], { versions: { weights: '1.0.0' } })
   const register = (id: string) =>
     inMemory.submit('maker', 'weights', 'register', { id, nominalGram: 100, accuracyClass: 'F1' })

@@ -183,7 +183,7 @@ describe('the replay of recorded histories', () => {
     expect(await replayWith(edits, CONTROLS)).toBe(UNCHANGED)
   })
 
-  it('is not run if a change cannot be planted', async () => {
+  it('fails with an error if the code to be changed is not found in the sources', async () => {
     await expect(replayWith([['no such code', '']], [])).rejects.toThrow('no source file contains `no such code`')
   })
 })

@@ -39,7 +39,7 @@ it('the history generator covers every event and refusal of the measuring progra
   expect(tally.faults).toBe(0)
 })
 
-it('the history generator covers the events and refusals added in measuring 1.3.0, and replays match', async () => {
+it('the history generator covers the events and refusals added in measuring 1.3.0, and its history replays identically', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   const driver = await start(1, entries, tally, '1.3.0')
   await measuringDevicesScenario(driver)
@@ -51,7 +51,7 @@ it('the history generator covers the events and refusals added in measuring 1.3.
   expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
-it('the history generator produces attested results in several views, and replays match', async () => {
+it('the history generator produces attested results in several views, and its history replays identically', async () => {
   const [entries, tally] = [[] as Entry[], new Tally()]
   await runPrograms(new World(await start(2, entries, tally), 2), 12)
   const results = entries.flatMap(([, { transactions = [] }]) =>

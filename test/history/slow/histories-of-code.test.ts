@@ -29,11 +29,14 @@ async function entriesOf(genesis: Genesis, steps: readonly Step[]) {
 const text = brotliDecompressSync(readFileSync(FILE)).toString()
 const { engine, genesis, networks } = JSON.parse(text) as History
 
-it("the engine's recorded history matches its pinned hash", () => {
+it('the sandbox engine and its recorded history match their pinned hashes', () => {
   expect({ history: hashOf(text), engine }).toEqual({ history: PINNED, engine: ENGINE_HASH })
 })
 
-it.each(Object.entries(networks))('the engine gives the recorded results and fuel: %s', async (_, recorded) => {
-  const steps = recorded.map(({ step }) => step)
-  expect(await entriesOf(genesis, steps)).toEqual(recorded)
-})
+it.each(Object.entries(networks))(
+  'the sandbox engine reproduces the recorded results and fuel consumption: %s',
+  async (_, recorded) => {
+    const steps = recorded.map(({ step }) => step)
+    expect(await entriesOf(genesis, steps)).toEqual(recorded)
+  },
+)

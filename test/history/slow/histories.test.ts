@@ -49,7 +49,7 @@ const entriesOf = (name: string): History['entries'] => HISTORIES.get(name)?.ent
 // Other test files run in this process afterwards.
 afterAll(() => HISTORIES.clear())
 
-it('the stored histories are exactly the pinned ones', () => {
+it('the stored histories match the pinned list of names and hashes', () => {
   const hashes = historyNames().map((name) => [
     name,
     createHash('sha256')
@@ -81,14 +81,14 @@ describe.each(historyNames())('the history of %s', (name) => {
     if (found !== undefined) expect.fail(found)
   })
 
-  it('reaches every declared method, query, event and refusal, except those known to be unreachable', () => {
+  it('covers every declared method, query, event and refusal, except those known to be unreachable', () => {
     const reached = reachedBy(entriesOf(name))
     expect(declared.length).toBeGreaterThan(10)
     expect(declared.filter((fact) => !reached.has(fact))).toEqual(Object.keys(UNREACHABLE[name] ?? {}))
   })
 
   if (code === null) return
-  it('belongs to a version in this build, with the same hash and declaration', () => {
+  it('matches the code hash and declared interface of that contract version in this build', () => {
     const versions = THIS_BUILD.BUILT_IN_CONTRACTS.filter((it) => `${it.name}@${it.version}` === name)
     expect(versions.map((it) => THIS_BUILD.codeHashOf(it, THIS_BUILD.suite))).toEqual([code])
     expect(versions.flatMap(declaredBy)).toEqual(declared)
@@ -108,7 +108,7 @@ describe('the recorded histories', () => {
     return new Set(values.flatMap(([, value]) => [...(value ?? '').matchAll(pattern)].map(([, found = '']) => found)))
   }
 
-  it('anchor pki 2.0.0 records in 5 formats and on 10 curves, with 19 kinds of finding', () => {
+  it('include records anchored by pki 2.0.0 in 5 formats and on 10 curves, with 19 kinds of finding', () => {
     const anchored = eventsOf('pki@2.0.0', 'pki/anchored')
     const valuesOf = (member: string) => new Set(anchored.flatMap((event) => event[member]))
     expect(valuesOf('format')).toEqual(new Set(['etalon-1', 'etalon-2', 'fabpki', 'ocmf', 'jws']))
@@ -118,7 +118,7 @@ describe('the recorded histories', () => {
     expect(valuesOf('findings').size).toBe(19)
   })
 
-  it('anchor records of the formats that pki 2.1.0 added', () => {
+  it('include anchored records in the formats that pki 2.1.0 added', () => {
     const formats = new Set(eventsOf('pki@2.1.0', 'pki/anchored').map(({ format }) => format))
     expect([...formats]).toEqual(expect.arrayContaining(['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value']))
   })
@@ -127,13 +127,13 @@ describe('the recorded histories', () => {
     expect(eventsOf('pki@2.2.0', 'pki/anchored').flatMap(({ findings }) => findings)).toContain('verification-expired')
   })
 
-  it('measure with every built-in algorithm', () => {
+  it('include results from every built-in measuring algorithm', () => {
     const results = entriesOf('measuring@1.0.0').flatMap(([, { transactions = [] }]) => transactions)
     const used = results.flatMap((it) => ('result' in it ? (/"algorithm":"([^"]+)"/.exec(it.result)?.[1] ?? []) : []))
     expect(new Set(used)).toEqual(new Set(['brake-1', 'brake-2', 'energy-1', 'speed-1']))
   })
 
-  it('cover every refuel verdict, reason and counting outcome', () => {
+  it('cover every verdict, basis and reason in fuel 1.0.0 findings, and every `counting` value of a refuel', () => {
     const found = (member: string) => stored('fuel@1.0.0', 'fuel/findings/', member)
     expect(found('verdict')).toEqual(new Set(['conforming', 'inconclusive', 'suspect']))
     expect(found('bases')).toEqual(new Set(['sequential', 'posterior', 'cusum']))
@@ -154,7 +154,7 @@ describe('the recorded histories', () => {
     expect([...standings]).toEqual(expect.arrayContaining(['expired', 'before-sale', 'older', 'thinner', 'copy']))
   })
 
-  it('switch from fuel 1.0.0, which has no surveys, to 1.1.0', () => {
+  it('include a switch from fuel 1.0.0, which has no surveys, to 1.1.0', () => {
     const codes = entriesOf('fuel@1.1.0')
       .flatMap(([, { transactions = [] }]) => transactions)
       .flatMap((it) => ('method' in it && it.method === 'fuel.listStations' ? it.code : []))

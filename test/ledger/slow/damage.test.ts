@@ -120,7 +120,7 @@ test('the ledger detects a valid value that is stored under the wrong key', () =
   )
 })
 
-test('the ledger names the damaged row when a read fails', async () => {
+test('the ledger identifies the damaged row in the error when a read fails', async () => {
   const database = memoryDatabase()
   const ledger = await openWith({ database })
   await appendBlocks(ledger, 2)
@@ -195,7 +195,7 @@ test('verification detects wrong, missing and extra index entries and pages', as
   expect(await problemsWith(page, indexKey({ first: 2, bits: 1, page: 0 }))).toEqual(['ledger/wrong-index'])
 })
 
-test('verification continues after its callbacks report problems', async () => {
+test('verification reports the problems found by its certificate and body callbacks, and does not stop at the first one', async () => {
   const database = await written()
   const { problems } = await verifyLedger(
     { database },
@@ -304,7 +304,7 @@ test('the ledger reports corruption instead of starting empty if its LevelDB fil
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   }))
 
-test('the ledger rejects a folder whose network marker is damaged or names another network', () =>
+test("the ledger rejects a folder whose NETWORK file is damaged or has another network's id, and recreates a missing one", () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     for (const [text, code] of [

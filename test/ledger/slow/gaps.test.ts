@@ -111,7 +111,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect(await verifyLedger({ database }, { suite })).toMatchObject({ oldest: 12, older: [{ from: 1, to: 5 }] })
   })
 
-  it("leaves no gap, and keeps the old format, if the snapshot's blocks reach the old tip", async () => {
+  it("leaves no gap, and keeps the storage format version, if the snapshot's blocks overlap the old tip", async () => {
     const database = memoryDatabase()
     const ledger = await ledgerOf(5, database)
     await adopt(ledger, 4, 15)
@@ -119,7 +119,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect([ledger.oldest(), ledger.executedFrom(), await formatOf(database)]).toEqual([1, 16, 5])
   })
 
-  it('raises the format version if it leaves a gap, so that older releases cannot delete the blocks below it', async () => {
+  it('raises the storage format version if it leaves a gap, so that older releases cannot delete the blocks below the gap', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await appendBlocks(ledger, 3, { changes: span(1, 40).map((i) => ({ key: `key/${i}`, value: Uint8Array.of(i) })) })
@@ -160,7 +160,7 @@ describe('rule H1: adopting a snapshot', () => {
 })
 
 describe('rule H2: filling a gap', () => {
-  it('joins the blocks on both sides, and does not change the height at which execution began', async () => {
+  it('joins the blocks on both sides, and does not change the first height that the replica executed itself', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await ledger.fill(descending(9, 11))
@@ -186,7 +186,7 @@ describe('rule H2: filling a gap', () => {
     expect([...oldest]).toEqual([12, 1])
   })
 
-  it('refuses blocks that do not link to their neighbours or have no proof', async () => {
+  it('refuses blocks that do not link to their neighbours or have no certificate', async () => {
     const ledger = await withGap()
     const fork = await ledgerOf(4)
     await fork.append([nextBlock(fork, { transactions: 1 })])
@@ -219,7 +219,7 @@ describe('rule H2: filling a gap', () => {
     expect(await problemsOf(database)).toMatchObject([{ code: 'ledger/wrong-index' }])
   })
 
-  it('does not have to precede a repair of the last block below the gap', async () => {
+  it('is not required before the last block below the gap can be repaired', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     await database.del(heightKey('content', 5))
@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('done by an older release is not undone by backfill, even after a snapshot is adopted', async () => {
+  it('by an older release sets the lower bound for backfill, which is kept after a snapshot is adopted', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)
@@ -254,7 +254,7 @@ describe('pruning', () => {
   })
 })
 
-it('the ledger holds exactly the expected blocks after any series of appends, snapshots, fills, prunes and restarts', async () => {
+it('the ledger contains exactly the expected blocks after any sequence of appends, snapshots, backfills, prunes and restarts', async () => {
   const step = fc.tuple(fc.constantFrom('append', 'adopt', 'fill', 'prune', 'restart'), fc.nat(LAST), fc.nat(6))
   const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 12 }), async (steps) => {
     const database = memoryDatabase()

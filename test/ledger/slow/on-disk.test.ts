@@ -94,8 +94,8 @@ describe('a LevelDB snapshot', () => {
     }))
 })
 
-describe('a checkpoint', () => {
-  it('keeps its state after LevelDB has replaced the files, and leaves the ledger intact', () =>
+describe('a checkpoint of the database files', () => {
+  it('keeps its state after LevelDB has compacted the original files, and leaves the ledger intact', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       const taken = []
@@ -132,7 +132,7 @@ describe('a checkpoint', () => {
       await again.close()
     }))
 
-  it('is retried on the next request if it could not be opened', () =>
+  it('is opened again on the next request if opening it failed', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       await appendBlocks(ledger, 2)
@@ -226,7 +226,7 @@ describe('the block contents database', () => {
       await (await openWith({ path })).close()
     }))
 
-  it('keeps its tables if its CURRENT file is lost', () =>
+  it('keeps its LevelDB table files if its CURRENT file is lost', () =>
     inFolder(async (path) => {
       const table = await withTable(path)
       const before = await readFile(table)

@@ -92,7 +92,7 @@ it('the oldest pinned state is evicted when pins use too much memory, and the ne
   expect(younger.get('k1')).toEqual(Buffer.from('old'))
 })
 
-it('a write reads the old values only while a pinned state exists', async () => {
+it('a write reads the values that it overwrites only while a pinned state exists', async () => {
   const { pins, reads, write } = withRows(2 ** 30)
   await write(1_000)
   expect(reads).toEqual([])

@@ -52,7 +52,7 @@ describe('a snapshot', () => {
     expect(decodeManifest(sha256, encodeManifest(manifest))).toMatchObject({ chunks: { length: chunks.length } })
   })
 
-  it('shows the state at its height while new blocks are appended', async () => {
+  it('keeps the state root of its own height after new blocks are appended', async () => {
     const ledger = await source()
     const snapshot = ledger.snapshot()
     await appendBlocks(ledger, 2, { changes: [{ key: 'key/1', value: utf8('later') }] })
@@ -61,7 +61,7 @@ describe('a snapshot', () => {
     await snapshot.close()
   })
 
-  it('is served for a state with one key and for an empty state', async () => {
+  it('can be served and adopted if the state is empty or has only one or two keys', async () => {
     for (const count of [0, 1, 2]) {
       const ledger = await openWith({ database: memoryDatabase() })
       const keys = ['network/name', 'a', 'b'].slice(0, count).map((key) => ({ key, value: utf8(key) }))
@@ -184,7 +184,7 @@ describe('adopting a snapshot', () => {
     expect(await database.keys(spaceRange('chunk')).all()).toEqual([])
   })
 
-  it('records the height at which execution begins, which older releases did not record', async () => {
+  it('records the first height that the replica executes itself, which is unknown for ledgers from older releases', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
@@ -304,7 +304,7 @@ function crashingAfter(database: Database, writes: number): Database {
 }
 
 describe('pruning', () => {
-  it('removes bodies and keeps headers and certificates, and the ledger verifies', async () => {
+  it('removes block bodies but keeps headers and certificates, and the ledger still passes verification', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)
@@ -385,7 +385,7 @@ describe('the scrub', () => {
     else expect(damage.some(({ height }) => height === undefined)).toBe(true)
   })
 
-  it('detects an intact but outdated row', async () => {
+  it('detects an outdated state row that has a valid checksum', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 1, { changes: [{ key: 'k', value: utf8('old') }] })

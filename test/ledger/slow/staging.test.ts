@@ -119,7 +119,7 @@ describe.each([
     expect(one.tip().hash).toBe(other.tip().hash)
   })
 
-  it('can be extended only from a state that matches or builds on the written chain', async () => {
+  it("can be extended only from a state that equals or builds on the ledger's written tip", async () => {
     const ledger = await open()
     const [one, two] = nextRun(ledger, [{ changes: overlapping(0) }, { changes: overlapping(1) }]) as [
       NewBlock,
@@ -220,7 +220,7 @@ describe('the memory of staged states', () => {
     expect(nextBlock(ledger, {}, above).staged).toBeInstanceOf(StagedTree)
   })
 
-  it('does not grow with the chain', async () => {
+  it('does not grow with the number of written blocks', async () => {
     const ledger = await openWith({ database: memoryDatabase() }, NO_CACHE)
     const refs: WeakRef<StagedState>[] = []
     const top = await grow(ledger, refs)

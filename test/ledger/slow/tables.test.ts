@@ -99,7 +99,7 @@ async function heal(path) {
 
 it('crc32c computes the standard CRC-32C check value', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
 
-describe('a table in the block contents database', () => {
+describe('a LevelDB table file in the block contents database', () => {
   it.each([
     ['a flipped bit', flip((bytes) => offsetOf(bytes, 10)), [10]],
     ['a flipped bit in a compressed page', flip((bytes) => offsetOf(bytes, 80)), [80]],
@@ -116,7 +116,7 @@ describe('a table in the block contents database', () => {
     expect(await heal(path)).toEqual(lost)
   })
 
-  it('stops causing write failures once its zeroed sector has been repaired', async () => {
+  it('with a zeroed sector makes compaction fail until the table is repaired', async () => {
     const { path, table } = copy()
     zero((bytes) => pageBefore(heightKey('content', 90))(bytes), 512)(table)
     expect(isFailedCompaction(await compact(join(path, 'contents')).catch((error) => error))).toBe(true)
@@ -124,7 +124,7 @@ describe('a table in the block contents database', () => {
     expect([lost.includes(90), lost.length <= 4]).toEqual([true, true])
   })
 
-  it('keeps its intact rows and damage marks if the replica crashes right after replacing the table', async () => {
+  it('keeps its intact rows, and its lost blocks stay marked as damaged, after a crash right after the table is replaced', async () => {
     const { path, table } = copy()
     flip((bytes) => offsetOf(bytes, 10))(table)
     truncateSync(table, offsetOf(readFileSync(table), 149))
@@ -147,10 +147,10 @@ describe('a table in the block contents database', () => {
   })
 })
 
-describe('a table in the main database', () => {
+describe('a LevelDB table file in the main database', () => {
   const zeroHeaders = zero(pageBefore(heightKey('header', 60)), 512)
 
-  it('is replaced if it has lost only headers', async () => {
+  it('is repaired if it has lost only block headers', async () => {
     const { path, table } = copy('')
     zeroHeaders(table)
     expect(await heal(path)).toContain(60)
@@ -168,7 +168,7 @@ describe('a table in the main database', () => {
     expect(readFileSync(table).equals(before)).toBe(true)
   })
 
-  it('is left alone while the ledger is open elsewhere', async () => {
+  it('is not repaired while the database is open elsewhere', async () => {
     const { path, table } = copy('')
     const holder = rawDatabase(path)
     await holder.open()
@@ -186,7 +186,7 @@ it.each([
   ['its manifest', (table) => rmSync(join(table, '../CURRENT'))],
   ['its headers', (table) => rmSync(table)],
 ])(
-  'salvage recovers all other blocks from a ledger that lost one block and %s, without modifying it',
+  'salvage reads all other blocks from a ledger that lost one block and %s, without modifying the ledger',
   async (what, damage) => {
     const { path, table } = copy()
     flip((bytes) => offsetOf(bytes, 80))(table)

@@ -53,7 +53,7 @@ describe('a transaction index page', () => {
   })
 })
 
-describe('transaction index runs', () => {
+describe('the runs (block ranges) of the transaction index', () => {
   it('are merged without gaps or overlaps, so that 1,000 blocks need fewer than 20 runs', () => {
     let runs: readonly IndexRun[] = []
     for (let height = 1; height <= 1_000; height++) {
@@ -236,7 +236,7 @@ describe('the transaction index', () => {
     )
   })
 
-  it('rebuilds the lost pages of unmerged runs', async () => {
+  it('rebuilds the lost pages of index runs that have not been merged yet', async () => {
     const losses = fc.oneof(
       step,
       share.map((part) => (model: Model) => model.lose(part)),
@@ -303,7 +303,7 @@ describe('the transaction index', () => {
     expect((await model.database.keys(spaceRange('index')).all()).length).toBeLessThan(40)
   })
 
-  it("finds the transactions of an unmerged run even if the run's pages are damaged", async () => {
+  it("finds the transactions of an unmerged index run even if the run's pages are damaged", async () => {
     const model = await new Model().open()
     await model.append([3, 0, 4, 1])
     const pages = await model.database.keys(spaceRange('index')).all()
@@ -344,7 +344,7 @@ describe('the transaction index', () => {
       expect(await problemsOf(database)).toEqual([])
     })
 
-    it('is eventually written without that block, whose transactions are added after a repair', async () => {
+    it("eventually writes its pages without that block, and adds the block's transactions after a repair", async () => {
       const { block, database, ledger, pages } = await damaged()
       await appendBlocks(ledger, 60)
       expect(await pages()).toBe(2)
@@ -357,7 +357,7 @@ describe('the transaction index', () => {
       expect(await problemsOf(database)).toEqual([])
     })
 
-    it('forgets the damage when the block is pruned', async () => {
+    it('stops reporting the damage once the block is pruned', async () => {
       const { database, ledger, pages } = await damaged()
       await ledger.prune(5)
       expect(ledger.locate(unknown)).toBeUndefined()

@@ -32,8 +32,8 @@ const textsOf = (container: string): unknown => {
 const values = (...contents: readonly string[]): string =>
   `<?xml version="1.0"?><values>${contents.map((it) => `<value>${it}</value>`).join('\n')}</values>`
 
-describe("the transparency software's XML", () => {
-  it('may contain records in any encoding, whatever its attributes declare', () => {
+describe('an XML file for the S.A.F.E. transparency software', () => {
+  it('may contain plain or base64-encoded records, regardless of what its attributes declare', () => {
     const xml = signedMeterValue(strong)
     const contents = [ocmf, base64(ocmf), alfen, base64(alfen), sml, toBase64(bytesOf(sml)), xml]
     const container = values(
@@ -42,7 +42,7 @@ describe("the transparency software's XML", () => {
     expect(textsOf(container)).toEqual([ocmf, ocmf, alfen, alfen, sml, toBase64(bytesOf(sml)), xml])
   })
 
-  it("declares each record's format and key", () => {
+  it('yields the format and public key of each record, and marks encrypted records as such', () => {
     const signed = `<signedData format="OCMF">${ocmf}</signedData><publicKey encoding="hex"> ${strong.key} </publicKey>`
     expect(readContainer(values(signed))).toEqual([{ format: 'ocmf', text: ocmf, publicKey: strong.key }])
     const encrypted = '<encodedData format="OCMF">3082</encodedData>'
@@ -51,7 +51,7 @@ describe("the transparency software's XML", () => {
 })
 
 describe('a Mennekes bill', () => {
-  it('is split into its charging processes, each with its original text', () => {
+  it('is split into its charging sessions, each with its original XML', () => {
     const processes = [mennekesXml(weak), mennekesXml(weak, 340_000)]
     const bill = `<Billing><Customer/><Periods><Period>${processes.join('\n')}</Period></Periods></Billing>`
     expect(textsOf(bill)).toEqual(processes)
@@ -122,7 +122,7 @@ describe('readContainer', () => {
     expect(textsOf(`${first}${first.slice(0, 80)}`)).toBeUndefined()
   })
 
-  it('recognizes input that is not a container', () => {
+  it('returns undefined for input that is not a container of records', () => {
     expect([ocmf, alfen, sml, mennekesXml(weak), '{"a":1}', '', '<a/>'].map(readContainer)).toEqual(
       Array.from({ length: 7 }),
     )

@@ -17,7 +17,7 @@ it.each([
   ['2026-03-01T00:01:00,000 S', null],
   ['2026-03-01T00:01:00,000+15:00 S', null],
 ])(
-  'only offline verification and pki 2.2.0 read the non-standard OCMF time %s, if it has a valid zone',
+  'the non-standard OCMF time %s is parsed only by offline verification and pki 2.2.0, and only if its UTC offset is valid',
   async (TM, timeMs) => {
     const message = recordAt(TM)
     expect(await verifyEvidence(message, { publicKey: key.key })).toMatchObject({

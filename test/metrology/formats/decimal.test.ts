@@ -115,7 +115,7 @@ describe('the decimal library', () => {
     ])
   })
 
-  it('computes integer roots', () => {
+  it('computes integer square roots', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 10n ** 60n }), (n) => {
         const root = integerRoot(n)

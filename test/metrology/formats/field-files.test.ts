@@ -102,9 +102,12 @@ describe('a file of records', () => {
     expect(textsOf([...records, ...elements].join('\n\n'))).toEqual([...records, ...elements])
   })
 
-  it.each([base64, hex, (it: string) => wrapped(base64(it))])('may be one encoded record (%#)', (encoded) => {
-    expect(textsOf(encoded(first))).toEqual([first])
-  })
+  it.each([base64, hex, (it: string) => wrapped(base64(it))])(
+    'may consist of a single record in base64 or hexadecimal (%#)',
+    (encoded) => {
+      expect(textsOf(encoded(first))).toEqual([first])
+    },
+  )
 
   it('is not treated as a container if it holds a single bare record, or none', () => {
     const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
@@ -119,7 +122,7 @@ describe('a file of records', () => {
     ['in an enclosing object', JSON.stringify({ publicKey: toBase64(bytesOf(spki)), key: 'k'.repeat(40), all: both })],
     ['as hexadecimal in base64', each((it) => JSON.stringify({ signedMeterData: it, publicKey: base64(spki) }))],
     ['as a fourth section', each((it) => `${it}|${spki}`)],
-  ])('may state the key %s', (_, file) => {
+  ])('may include the public key %s', (_, file) => {
     expect(verdictsOf(file)).toEqual(['good', 'good'])
   })
 
@@ -149,7 +152,7 @@ describe('a damaged record next to a valid one', () => {
     },
   )
 
-  it('is reported by line number if it cannot be isolated', () => {
+  it('makes the whole file fail with a line number if it cannot be separated from the other records', () => {
     const files = [
       `${ocpp(first)}\n${JSON.stringify(JSON.parse(ocpp(second)), null, 1).slice(0, -90)}`,
       `${first}\n\n${multiLine(2).replace(/OCMF/g, 'OMF')}`,
@@ -185,13 +188,13 @@ describe("chargeIT's JSON", () => {
 })
 
 describe('the limits of a container', () => {
-  it('apply to nested records', () => {
+  it('cap the number of records, even if they are nested in one XML element', () => {
     const many = Array.from({ length: CONTAINER_RECORDS_MAX + 1 }, () => first).join('\n')
     const problem = `the container has more than ${CONTAINER_RECORDS_MAX} records`
     expect([many, values(many)].map(readContainer)).toEqual([{ problem }, { problem }])
   })
 
-  it('include the number of nested encodings around a record', () => {
+  it('cap the number of nested encodings around a record', () => {
     const nested = (levels: number): string => (levels === 0 ? first : base64(nested(levels - 1)))
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 1))).toEqual([first])
     expect(textsOf(nested(CONTAINER_DEPTH_MAX + 2))).toBeUndefined()
@@ -239,7 +242,7 @@ describe('parseKeyText', () => {
     expect(parseKeyText(text)).toMatchObject({ curve: 'p256', key: strong.key })
   })
 
-  it('reads a bare point only if its curve is given', () => {
+  it('reads a raw elliptic curve point only if its curve is given', () => {
     const point = strong.key.replaceAll(/..(?!$)/g, '$&:')
     expect(parseKeyText(point, 'p256')).toMatchObject({ key: strong.key })
     expect(parseKeyText(point)).toEqual({ problem: expect.stringContaining('say the curve') })

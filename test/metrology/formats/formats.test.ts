@@ -142,18 +142,21 @@ describe('the JWS parser', () => {
     signedByNode('EdDSA', 'a payload that is not JSON'),
   ]
 
-  it.each(vectors)('reads a verifiable $alg signature (vector %#)', ({ curve, publicKey, jws: text }) => {
-    const jws = parseJws(text)
-    const key = curve === 'rsa' ? parsePublicKey(publicKey) : parsePublicKey(publicKey, curve)
-    if ('problem' in jws || 'problem' in key) throw new Error('a good one')
-    for (const suite of [nativeSuite, nobleSuite]) {
-      const verdict = (bytes: Uint8Array, signature: Uint8Array) =>
-        checkSignature(suite, key, jws.scheme, bytes, signature)
-      expect(verdict(jws.signed, jws.signature)).toBe('good')
-      expect(verdict(utf8('x'), jws.signature)).toBe('bad')
-      expect(verdict(jws.signed, jws.signature.subarray(1))).toBe('malformed')
-    }
-  })
+  it.each(vectors)(
+    'parses a token whose $alg signature then passes verification (vector %#)',
+    ({ curve, publicKey, jws: text }) => {
+      const jws = parseJws(text)
+      const key = curve === 'rsa' ? parsePublicKey(publicKey) : parsePublicKey(publicKey, curve)
+      if ('problem' in jws || 'problem' in key) throw new Error('a good one')
+      for (const suite of [nativeSuite, nobleSuite]) {
+        const verdict = (bytes: Uint8Array, signature: Uint8Array) =>
+          checkSignature(suite, key, jws.scheme, bytes, signature)
+        expect(verdict(jws.signed, jws.signature)).toBe('good')
+        expect(verdict(utf8('x'), jws.signature)).toBe('bad')
+        expect(verdict(jws.signed, jws.signature.subarray(1))).toBe('malformed')
+      }
+    },
+  )
 
   it('exposes the counter, subject and time', () => {
     expect(parseJws(vectors[0]?.jws ?? '')).toMatchObject({
@@ -197,7 +200,7 @@ describe('the JWS parser', () => {
     ['a counter beyond 2^53', '{"counter":9999999999999999}'],
     ['a duplicate counter', '{"counter":1,"counter":2}'],
     ['a time that is out of range', '{"iat":99999999999999}'],
-  ])('accepts a payload with %s, and adds a note', (_, payload) => {
+  ])('accepts a payload with %s, but returns a note and no counter or time', (_, payload) => {
     const read = parseJws(jwsOf('{"alg":"ES256"}', payload))
     expect(read).toMatchObject({ payload, counter: undefined, timeMs: undefined, notes: [expect.any(String)] })
   })
@@ -207,7 +210,7 @@ describe('the JWS parser', () => {
     ['1772355600.5', 1_772_355_600_500],
     ['1772355600.123456', 1_772_355_600_123],
     ['1.7723556e9', 1_772_355_600_000],
-  ])('reads the time %s, which may have a fraction (RFC 7519, section 2)', (iat, timeMs) => {
+  ])('reads the `iat` claim %s, which may have a fraction (RFC 7519, section 2)', (iat, timeMs) => {
     expect(parseJws(jwsOf('{"alg":"ES256"}', `{"iat":${iat}}`))).toMatchObject({ timeMs, notes: [] })
   })
 
@@ -234,7 +237,7 @@ describe('base64url', () => {
 })
 
 describe('quantities stated in messages', () => {
-  it('have a unit, an uncertainty and an OBIS code, with every digit kept', () => {
+  it('are parsed with their unit, uncertainty and OBIS code, and keep trailing zeros', () => {
     const message = JSON.stringify({
       obis: '1-0:1.8.0',
       value: '1012.30',
@@ -260,7 +263,7 @@ describe('quantities stated in messages', () => {
     '[1]',
     '{"value":1,"value":2,"unit":"\\\\watt"}',
     '{"value":',
-  ])('are absent in %s', (message) => expect(quantityOf(message)).toBeUndefined())
+  ])('are not found in the message %s', (message) => expect(quantityOf(message)).toBeUndefined())
 
   it.each([
     '{"value":1,"unit":"kWh"}',
@@ -268,5 +271,5 @@ describe('quantities stated in messages', () => {
     '{"value":[],"unit":"\\\\watt"}',
     '{"value":1,"unit":"\\\\watt","uncertainty":"0.1"}',
     '{"value":1,"unit":"\\\\watt","obis":"1.8.0"}',
-  ])('are reported as invalid in %s', (message) => expect(quantityOf(message)).toHaveProperty('problem'))
+  ])('are reported as invalid in the message %s', (message) => expect(quantityOf(message)).toHaveProperty('problem'))
 })

@@ -107,7 +107,7 @@ function stalling() {
 }
 
 describe.each(Object.entries(CALLS))('%s gives the correct result even if one voter', (_, call) => {
-  it('poses as the sole founder', () => call(clientWith(founder)))
+  it("pretends to be the network's only voter", () => call(clientWith(founder)))
 
   it('forges view links', () => {
     const forged = changed(({ links }) => ({ view: 9, links: links.map((link) => ({ ...link, replicas: [] })) }))
@@ -130,7 +130,7 @@ describe.each(Object.entries(CALLS))('%s gives the correct result even if one vo
   })
 })
 
-describe('a voter posing as the sole founder', () => {
+describe("a voter that pretends to be the network's only voter", () => {
   it('does not fool a client that has known the network since its first view', async () => {
     expect(veteran.light.newestView).toBe(0)
     veteranAddresses.splice(0, 4, founder, far(0), far(1), far(2))
@@ -142,7 +142,7 @@ describe('a voter posing as the sole founder', () => {
     await expect(client.confirmedQuery(...QUERY)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
 
-  it("does not set a client's clock ahead", async () => {
+  it("cannot move a client's estimate of the network time into the future", async () => {
     const client = clientWith(except(/status/, () => Response.json({ timeMs: Date.now() + 86_400_000 }), founder))
     await client.encode('logbook', 'append', ENTRY)
     expect(client.clockAheadMs).toBeGreaterThanOrEqual(0)
@@ -164,7 +164,7 @@ describe('a voter posing as the sole founder', () => {
     await expect(client.submit('logbook', 'append', ENTRY)).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('cannot stop a block listener by claiming that a future block is pruned', async () => {
+  it("cannot stop a client's block stream by claiming that a block is pruned while another replica is catching up", async () => {
     let asked = 0
     const catchingUp: Address = (url, init) => (asked++ === 0 ? problem('read/behind', 503) : live(0)(url, init))
     const addresses = [
@@ -185,7 +185,7 @@ it('a client with one address marks a refusal as unconfirmed, and still reads an
   for (const name of ['state', 'height', 'submit']) await CALLS[name](client)
 })
 
-it('a client stops asking a slow voter for view links after two pages with one link each', async () => {
+it('a client stops asking a voter for view links after two slow responses with only one link each', async () => {
   let [skippedMs, pages] = [0, 0]
   const dripping = changed(({ view, links }) => {
     skippedMs += 190_000
@@ -197,7 +197,7 @@ it('a client stops asking a slow voter for view links after two pages with one l
   expect(pages).toBe(2)
 })
 
-it("extra data in a voter's view links reaches neither a state file nor an export", async () => {
+it("extra fields in a voter's view links end up in neither a state file nor a block export", async () => {
   const padded = changed(({ view, links }) => ({ view, links: links.map((link) => ({ ...link, note: 'invented' })) }))
   const liar = except(/views/, padded, live(3))
   await CALLS.stateFile(clientWith(liar))
@@ -228,20 +228,20 @@ describe('a gateway', () => {
     ['lies', () => Response.json({ view: 0, links: [], timeMs: Date.now() + 86_400_000 })],
     ['stalls', mute],
     ['sends empty links', () => Response.json({ view: 9, links: Array(shortOrLong(1_000, 1_300_000)).fill({}) })],
-  ])('whose first voter %s', (_, faulty) => {
+  ])('whose first configured voter %s', (_, faulty) => {
     it('still learns of the newest view', async () => {
       const reached = await networkWith(faulty)
       await new Recoveries(reached, 0).learn()
       expect(reached.client.light.newestView).toBe(3)
     })
 
-    it('does not set its network clock ahead', async () => {
+    it('does not move its estimate of the network time into the future', async () => {
       expect(await networkClockOf(await networkWith(faulty)).nowMs()).toBeLessThanOrEqual(Date.now())
     })
   })
 })
 
-describe('a block above the usual size limit', () => {
+describe('a block response above the usual size limit', () => {
   const long: Address = async (url, init) =>
     new Response((await (await live(0)(url, init)).text()) + ' '.repeat(RESPONSE_BYTES_MAX))
   const clientAt = (...blocks: readonly Address[]) =>
@@ -252,7 +252,7 @@ describe('a block above the usual size limit', () => {
   const pruned = () => problem('block/pruned', 410)
   const behind = () => problem('read/behind', 503)
 
-  it('is read from the only replica that has it, even if a lying replica denies that it exists', () =>
+  it('is read from the only replica that has the block, even if a lying replica claims to be behind', () =>
     CALLS.block(clientAt(behind, pruned, pruned, long)))
 
   it("can still be used to prove the chain's height", () => CALLS.height(clientAt(long, long)))
@@ -265,7 +265,7 @@ describe('a block above the usual size limit', () => {
   })
 })
 
-describe('the most expensive response', () => {
+describe('a maliciously inflated response', () => {
   /** A true answer needs about 60 of these operations, and a list at its limit a few hundred. */
   const OPERATIONS_MAX = 1_500
 
@@ -274,37 +274,40 @@ describe('the most expensive response', () => {
     ['a state key', 'state', () => `/v1/state/${encodeURIComponent(KEY)}`, RESPONSE_BYTES_MAX],
     ['a receipt', 'receipt', () => `/v1/transactions/${late.proven.receipt.transaction}`, RESPONSE_BYTES_MAX],
     ['a block', 'block', () => `/v1/blocks/${late.height}/receipts`, RESPONSE_BYTES_MAX],
-  ])('for %s takes a bounded number of decodings, hashes and signature checks', async (what, name, pathOf, bytes) => {
-    let operations = 0
-    const counted =
-      (run) =>
-      (...args) => {
-        operations += 1
-        return run(...args)
+  ])(
+    'to a request for %s costs the client a bounded number of decodings, hashes and signature checks',
+    async (what, name, pathOf, bytes) => {
+      let operations = 0
+      const counted =
+        (run) =>
+        (...args) => {
+          operations += 1
+          return run(...args)
+        }
+      vi.stubGlobal('atob', counted(atob))
+      const suite = {
+        ...nativeSuite,
+        sha256: counted(nativeSuite.sha256),
+        verifyEd25519: counted(nativeSuite.verifyEd25519),
       }
-    vi.stubGlobal('atob', counted(atob))
-    const suite = {
-      ...nativeSuite,
-      sha256: counted(nativeSuite.sha256),
-      verifyEd25519: counted(nativeSuite.verifyEd25519),
-    }
-    const path = pathOf()
-    const genuine = await (await fetch(urls[3] + path)).text()
-    let slowest = { ms: 0, name: '' }
-    // Above 1.1 million characters, a client also limits the number of values.
-    const sizes = shortOrLong([128 * 1024], [1_100_000, bytes])
-    for (const answer of inflated(genuine, ...sizes)) {
-      const costly = vi.fn(() => new Response(answer.text))
-      const liar: Address = (url, init) =>
-        (url.pathname + url.search).startsWith(path) ? costly() : live(3)(url, init)
-      const startMs = performance.now()
-      operations = 0
-      await CALLS[name](clientWith(liar, { suite }))
-      expect(costly, answer.name).toHaveBeenCalledOnce()
-      expect(operations, answer.name).toBeLessThan(OPERATIONS_MAX)
-      const ms = Math.round(performance.now() - startMs)
-      if (ms > slowest.ms) slowest = { ms, name: answer.name }
-    }
-    console.log(`slowest answer for ${what}: ${slowest.name}, ${slowest.ms} ms`)
-  })
+      const path = pathOf()
+      const genuine = await (await fetch(urls[3] + path)).text()
+      let slowest = { ms: 0, name: '' }
+      // Above 1.1 million characters, a client also limits the number of values.
+      const sizes = shortOrLong([128 * 1024], [1_100_000, bytes])
+      for (const answer of inflated(genuine, ...sizes)) {
+        const costly = vi.fn(() => new Response(answer.text))
+        const liar: Address = (url, init) =>
+          (url.pathname + url.search).startsWith(path) ? costly() : live(3)(url, init)
+        const startMs = performance.now()
+        operations = 0
+        await CALLS[name](clientWith(liar, { suite }))
+        expect(costly, answer.name).toHaveBeenCalledOnce()
+        expect(operations, answer.name).toBeLessThan(OPERATIONS_MAX)
+        const ms = Math.round(performance.now() - startMs)
+        if (ms > slowest.ms) slowest = { ms, name: answer.name }
+      }
+      console.log(`slowest answer for ${what}: ${slowest.name}, ${slowest.ms} ms`)
+    },
+  )
 })

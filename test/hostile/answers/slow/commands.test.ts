@@ -48,7 +48,7 @@ it('`etalon status` and `etalon why` tolerate a status in which any field is mis
   }
 })
 
-it('a status response that never ends or contains a huge list is treated as no response', async () => {
+it('a status response that never ends or contains a huge list is rejected with client/unexpected-answer', async () => {
   const rejected = { url: urls[0], error: 'client/unexpected-answer' }
   for (const { name, text } of inflated(JSON.stringify(genuine), shortOrLong(2 ** 20, RESPONSE_BYTES_MAX))) {
     lieInStatus(text)
@@ -74,12 +74,15 @@ it("a replica's malformed status does not block a proposal to remove that replic
   expect(say).toHaveBeenCalledWith(expect.stringContaining('would tolerate 0'))
 })
 
-it.each(['--fresh', '--confirm'])('query %s is not decided by a voter that poses as the sole founder', async (flag) => {
-  lie((url) => {
-    if (url.includes('settled=true')) return Response.json({ height: 0, replica: 0, certificate: null })
-    return Response.json({ view: 0, links: [], height: 1, value: { id: 'invented' } })
-  })
-  const genesis = ['--genesis', join(network.folder, 'genesis.json')]
-  const { stdout } = await etalon('query', 'identity', 'organization', '{"id":"org0"}', flag, ...genesis)
-  expect(stdout).toContain('Organization 0')
-})
+it.each(['--fresh', '--confirm'])(
+  "`etalon query %s` gives the correct result even if one voter pretends to be the network's only voter",
+  async (flag) => {
+    lie((url) => {
+      if (url.includes('settled=true')) return Response.json({ height: 0, replica: 0, certificate: null })
+      return Response.json({ view: 0, links: [], height: 1, value: { id: 'invented' } })
+    })
+    const genesis = ['--genesis', join(network.folder, 'genesis.json')]
+    const { stdout } = await etalon('query', 'identity', 'organization', '{"id":"org0"}', flag, ...genesis)
+    expect(stdout).toContain('Organization 0')
+  },
+)

@@ -45,7 +45,7 @@ it.each<[string, RequestListener | undefined]>([
   ['stalls', undefined],
   ['sends the costliest receipt', (_, response) => response.end(costliest)],
   ['sends the costliest refusal', (_, response) => response.writeHead(403).end(costliest)],
-])('V5: a transaction is forwarded even if the first voter %s', async (payload, listener) => {
+])('V5: an observer forwards a transaction successfully even if the first voter %s', async (payload, listener) => {
   // Time passes only when the faulty voter stalls.
   const timers = new Set<() => void>()
   const after = (_: number, run: () => void) => {
@@ -72,13 +72,13 @@ it.each<[string, RequestListener]>([
   ['lies', refuses],
   ['sends the costliest status', (_, response) => response.end(costliest)],
   ...shortOrLong<[string, RequestListener][]>([], [['stalls', () => undefined]]),
-])('the periodic check reports a voter that %s', async (_, listener) => {
+])("an observer's periodic check of its voters reports a voter that %s", async (_, listener) => {
   const parse = vi.spyOn(JSON, 'parse')
   expect(await checkVoter(await serve(listener), network.genesis.network)).toHaveProperty('problem')
   expect(parse.mock.calls.filter(([text]) => text === costliest).length).toBe(0)
 })
 
-it("a replica rejects worst-case view links from a voter's channel without parsing them", () => {
+it("a replica rejects view links from a voter's channel that would be too expensive to parse, without parsing them", () => {
   const parse = vi.spyOn(JSON, 'parse')
   const reply = encodeWire(wire.ChannelReply, { views: Buffer.from(costliest) })
   expect(decodeChannelAnswer(nativeSuite.sha256, reply)).toBeUndefined()

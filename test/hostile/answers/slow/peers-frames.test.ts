@@ -122,7 +122,7 @@ describe('an up-to-date voter', () => {
     ['a block for a repair', { kind: 'snapshot-reply', reply: { ...noParts, height: 0, blocks: [denseBlock] } }],
     ['a snapshot', { kind: 'snapshot-reply', reply: { ...noParts, height: 1, blocks: [denseBlock] } }],
     ['a block for backfilling', { kind: 'snapshot-reply', reply: { ...noParts, height: HUGE, blocks: [denseBlock] } }],
-  ])('charges a peer for junk sent as %s, without parsing it as JSON (P3)', async (_, frame) => {
+  ])("charges a peer's time budget for junk sent as %s, without parsing the junk as JSON (P3)", async (_, frame) => {
     const { replica, counters } = await site.start()
     const charge = vi.spyOn(replica.peerTime, 'charge')
     const parsed = watchParsing()
@@ -143,7 +143,7 @@ describe('an up-to-date voter', () => {
     expect(replica.status().view).toBe(3)
   })
 
-  it.each(BLOCK_FAULTS)('backfills even if a peer %s', async (_, fault) => {
+  it.each(BLOCK_FAULTS)('backfills missing blocks even if a peer %s', async (_, fault) => {
     const pruned = await site.network.openLedger(VICTIM)
     await pruned.prune(4)
     await pruned.close()
@@ -155,7 +155,7 @@ describe('an up-to-date voter', () => {
   })
 
   it.each(shortOrLong(BLOCK_FAULTS.slice(0, 1), BLOCK_FAULTS))(
-    'repairs a block even if a peer %s',
+    'repairs a damaged block even if a peer %s',
     async (_, fault) => {
       site.strike(fault)
       const { ledger, counters } = await site.start()
@@ -243,7 +243,7 @@ describe('a replica that knows only the founding view', () => {
     ['repeats a chunk', onPart('chunks', ([chunk]) => Array(LIMITS.fetchItemsMax).fill(chunk))],
     ['sends the costliest chunk', withRows(Math.floor(BYTES / 50))],
     ...shortOrLong([], BLOCK_FAULTS),
-  ])('installs a snapshot even if the founder %s', async (_, fault) => {
+  ])('adopts a snapshot even if the founder %s', async (_, fault) => {
     const parsed = watchParsing()
     const strikes = site.strike(fault, claim({ oldest: 5 }))
     const { counters, ledger } = await site.start({ abstains: true })

@@ -68,7 +68,7 @@ describe('V5: the search for voters', () => {
     await sim.pass(2 * ANSWER_MS_MAX)
   })
 
-  it('charges a peer for a worst-case response, without parsing the response (P3)', async () => {
+  it("charges a peer's time budget for a response that would be too expensive to parse, without parsing it (P3)", async () => {
     const parse = vi.spyOn(JSON, 'parse')
     sim.connect(0, () => costliest)
     await sim.pass(SECONDS * 1_000)
@@ -77,7 +77,7 @@ describe('V5: the search for voters', () => {
     expect(parse.mock.calls.filter(([text]) => text.length > MIB)).toHaveLength(0)
   })
 
-  it('shares one budget among all unknown hosts that a peer suggests (P3)', async () => {
+  it('shares one time budget among all unknown hosts that a peer suggests (P3)', async () => {
     for (const address of many(HINTS_MAX)) sim.owners.set(address, STRANGER)
     sim.answers.set(STRANGER, () => costliest)
     sim.connect(0, hinting(many(HINTS_MAX)))
@@ -96,7 +96,7 @@ describe('V5: the search for voters', () => {
     expect([sim.hintsOf(1), sim.hintsOf(2)]).toEqual([[], [at(2)]])
   })
 
-  it('soon stops reacting to a flapping peer, but still reacts to other peers immediately', async () => {
+  it('soon stops restarting for a peer that keeps reconnecting, but still queries a newly connected peer immediately', async () => {
     sim.connect(1, truth)
     for (let second = 0; second < SECONDS; second++) {
       sim.connect(0, truth)
@@ -148,7 +148,7 @@ describe('V5: an address hint', () => {
     expect([sim.hintsOf(2), sim.book.found.length]).toEqual([[at(2)], FOUND_MAX])
   })
 
-  it('from release 0.7.0 is loaded, saved in a compatible format, and expires despite restarts', () => {
+  it('saved by release 0.7.0 is loaded, is saved again in a compatible format, and expires even across restarts', () => {
     const path = join(sim.data, 'addresses')
     writeFileSync(path, `${keyOf(2)} ${at(2)}\n`)
     const running = sim.openBook()

@@ -58,22 +58,25 @@ describe('V5: a connection to a peer', () => {
     expect([a.transport.routeTo(1), a.node.count('routes.hint')]).toEqual(['own', 0])
   })
 
-  it.each(['own', 'inbound'])('moves from a hinted address to the "%s" route once that route works', async (route) => {
-    const { a, b, relay, dead } = await pair()
-    const hints = [dead, relay.address]
-    a.transport.setPeers([{ ...b.info, addresses: [dead], hints }])
-    await until('both use the relay', () => a.transport.routeTo(1) === 'hint' && b.transport.routeTo(0) === 'inbound')
-    relay.frozen = true
-    if (route === 'own') a.transport.setPeers([{ ...b.info, hints }])
-    else b.transport.setPeers([a.info])
-    await until('it has moved', () => a.transport.routeTo(1) === route)
-    await until('frames arrive both ways', () => {
-      a.transport.send(1, 'consensus', new Uint8Array(1))
-      b.transport.send(0, 'consensus', new Uint8Array(1))
-      return a.node.inbox.length > 0 && b.node.inbox.length > 0
-    })
-    expect(a.node.count('routes.improved')).toBe(1)
-  })
+  it.each(['own', 'inbound'])(
+    'switches from a hinted address to the "%s" route once that route works',
+    async (route) => {
+      const { a, b, relay, dead } = await pair()
+      const hints = [dead, relay.address]
+      a.transport.setPeers([{ ...b.info, addresses: [dead], hints }])
+      await until('both use the relay', () => a.transport.routeTo(1) === 'hint' && b.transport.routeTo(0) === 'inbound')
+      relay.frozen = true
+      if (route === 'own') a.transport.setPeers([{ ...b.info, hints }])
+      else b.transport.setPeers([a.info])
+      await until('it has moved', () => a.transport.routeTo(1) === route)
+      await until('frames arrive both ways', () => {
+        a.transport.send(1, 'consensus', new Uint8Array(1))
+        b.transport.send(0, 'consensus', new Uint8Array(1))
+        return a.node.inbox.length > 0 && b.node.inbox.length > 0
+      })
+      expect(a.node.count('routes.improved')).toBe(1)
+    },
+  )
 
   it('tries a good address hint on its second attempt, even if a lying peer keeps supplying new hints', () => {
     const queue = new HintQueue()
