@@ -16,7 +16,7 @@ function setup(records: Map<string, readonly string[]>) {
   return { names: new Names(lookUp, () => time.ms), asked, time }
 }
 
-it('the name resolver looks up an unresponsive name only once, and does not make later callers wait', async () => {
+it('the name resolver does not repeat a DNS lookup that hangs, and does not make later callers wait for it', async () => {
   const { names, asked, time } = setup(new Map([['live', ['192.0.2.1']]]))
   void names.find('silent', HOUR_MS)
   expect(await names.find('live', HOUR_MS)).toEqual(['192.0.2.1'])

@@ -6,7 +6,7 @@ import { AddressBook } from '../../src/node/joining/address-book.js'
 import type { Libp2pTransport } from '../../src/p2p/libp2p-transport.js'
 
 // The method is optional, so the compiler does not notice a wrapper that omits it.
-it("the address book's transport passes a reply's download progress on to the replica", () => {
+it("the address book's transport wrapper delegates arrivingBytes to the underlying transport", () => {
   const data = mkdtempSync(join(tmpdir(), 'etalon-addresses-'))
   onTestFinished(() => rmSync(data, { recursive: true }))
   const inner = { arrivingBytes: (peer: number) => 100 * peer } as Libp2pTransport

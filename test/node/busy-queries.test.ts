@@ -29,14 +29,14 @@ it("one contract's full query queue leaves room for another contract", async () 
   expect(answers.slice(-3)).toMatchObject([{ value: 7 }, { code: 'replica/busy' }, { value: 7 }])
 })
 
-it('an embedding program gets answers to more parallel queries than the queue holds', async () => {
+it('an embedded node retries queries that overflow the query queue, so that all of them succeed', async () => {
   const contract = node.contract(definitionOf('first'))
   const refusedBefore = node.counters.get('refused.replica/busy')
   expect(await Promise.all(Array.from({ length: 100 }, () => contract.ask({})))).toEqual(Array(100).fill(7))
   expect(node.counters.get('refused.replica/busy')).toBeGreaterThan(refusedBefore)
 })
 
-it("an embedding program's query gives up after 45 s", async () => {
+it('an embedded node stops retrying a query after 45 s if the replica stays busy', async () => {
   const now = performance.now.bind(performance)
   const query = vi.spyOn(node.runtime, 'query').mockResolvedValue({ ok: false, code: 'replica/busy', detail: '' })
   vi.spyOn(performance, 'now').mockImplementation(() => now() + (query.mock.calls.length < 2 ? 0 : 45_000))

@@ -27,7 +27,7 @@ async function expectCall({ height, transaction }: { height: number; transaction
   expect(await admin.content(transaction)).toMatchObject(expected)
 }
 
-it('call attribution names the deployed version that ran each call, after upgrades and retirement', async () => {
+it('a call is attributed to the version of the deployed contract that ran it, even after upgrades and retirement', async () => {
   const receipts = []
   for (const version of ['1.0.0', '1.1.0', '2.0.0']) {
     await decide(admin, await uploaded(admin, handWritten(`return '["done","${version}"]'`, { version })))
@@ -37,7 +37,7 @@ it('call attribution names the deployed version that ran each call, after upgrad
   for (const receipt of receipts) await expectCall(receipt, { version: receipt.result })
 })
 
-it('call attribution names the installed version that ran each call, before and after a version switch', async () => {
+it('a call is attributed to the version of the trusted module that ran it, before and after a version switch', async () => {
   const first = await admin.submit('module', 'call', {})
   const { code } = network.nodes[0].runtime.versions.find((it) => it.name === 'module' && it.version === '1.0.0') ?? {}
   const from = first.height + network.genesis.parameters.window + 6
@@ -48,11 +48,11 @@ it('call attribution names the installed version that ran each call, before and 
   for (const receipt of receipts) await expectCall(receipt, { version: receipt.result })
 })
 
-it('call attribution names the client of a vouched call', async () => {
+it('a vouched call is attributed to the client that made it', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('call attribution names a retired signer, but not before its enrolment or under another organization', async () => {
+it('a signed call is attributed to its member even after the key is retired, but not before enrolment or for another organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

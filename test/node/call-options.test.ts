@@ -147,7 +147,7 @@ describe.each([
     await expect(handle().count(args, { minHeight: 1e9, timeoutMs: 20 })).rejects.toMatchObject({ code: 'read/behind' })
   })
 
-  it('finds the outcome of a transaction that is vouched, not yet sent, or expired', async () => {
+  it('returns the receipt from outcome() for a vouched or not yet sent transaction, and undefined for an expired one', async () => {
     const invoice = nextInvoice()
     const vouched = await encode({ organization: 'nmi', client: 'embedded' }, invoice, Date.now() + 55_000)
     const { height } = await network.nodes[0].outcome(vouched)

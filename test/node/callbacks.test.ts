@@ -128,7 +128,7 @@ describe('every submission gets exactly one response', () => {
     expect(node.replica.status().health).toBe('stopped')
   })
 
-  it('whatever stage it has reached when the replica stops', async () => {
+  it('if the replica stops while submissions are at different stages', async () => {
     const { node, encode, submit } = await start()
     const answers: (readonly string[])[] = []
     for (const bytes of await Promise.all(Array.from({ length: 20 }, encode))) {
@@ -139,7 +139,7 @@ describe('every submission gets exactly one response', () => {
     expect(answers).toEqual(answers.map(() => [expect.stringMatching(/^(final|replica\/stopping)$/)]))
   })
 
-  it('if the replica fails between two transactions that were verified together', async () => {
+  it('if the replica halts partway through admitting transactions that were verified together', async () => {
     const { node, encode, submit } = await start()
     const all = await Promise.all([encode(), encode(), encode()])
     vi.spyOn(node.runtime, 'admit')

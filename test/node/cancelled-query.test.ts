@@ -49,7 +49,7 @@ it.each<[string, (signal: AbortSignal) => Promise<unknown>]>([
         signal,
       }),
   ],
-])('an endless scan through %s stops once it is cancelled', async (_, scan) => {
+])('a query with an endless loop, sent through %s, stops once it is cancelled', async (_, scan) => {
   abort = new AbortController()
   ended = undefined
   await expect(scan(abort.signal)).rejects.toThrow('abort')

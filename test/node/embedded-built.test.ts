@@ -44,7 +44,7 @@ it('startNetwork deploys only new versions when a folder is reused, and rejects 
   expect(await nodes[0].contract(probe).ask()).toEqual(['1.1.0', 19])
 })
 
-it('startNetwork rejects a string that is not a built contract, before creating the folder', async () => {
+it("startNetwork rejects a file name in place of a contract's code, before creating the network folder", async () => {
   const started = startNetwork({ folder: at('none'), contracts: ['weights.js'] })
   await expect(started).rejects.toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('not its path') })
   expect(existsSync(at('none'))).toBe(false)

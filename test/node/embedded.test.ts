@@ -101,7 +101,7 @@ describe('an in-process network', () => {
       timeoutMs: 200_000,
     })
 
-  it('gives a node and a client the same typed calls, with receipts that verify', async () => {
+  it('offers the same typed contract API on a node and on a client, with verifiable receipts', async () => {
     const onNode = network.nodes[0].contract(counter)
     const onClient = clientOf('maker').contract(counter)
     const before = await onNode.value()
@@ -219,7 +219,7 @@ describe('an in-process network', () => {
 })
 
 describe('a single-replica network', () => {
-  it('resumes from a named folder, and notifies every caller and reader when it stops', async () => {
+  it('resumes from an existing folder, and ends block iterators and refuses calls and queries once it is stopped', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
@@ -319,7 +319,7 @@ it('a call reports an unknown outcome if its node stops before the call is final
   expect(await outcome).toBeInstanceOf(OutcomeUnknownError)
 })
 
-it('startNetwork refuses an invalid contract definition before it founds a network', async () => {
+it('startNetwork rejects an invalid contract definition, replica count or observer count before creating the network folder', async () => {
   const folder = join(tmpdir(), `etalon-never-${process.pid}`)
   await expect(startNetwork({ contracts: [{ ...counter, name: 'Counter' }], folder })).rejects.toThrow('invalid name')
   await expect(startNetwork({ replicas: 0, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })

@@ -31,11 +31,11 @@ it('a node refuses to start if its config and its key file belong to different r
   })
 })
 
-it('a node refuses to start if its config names the wrong organization', async () => {
+it('a node refuses to start if its config specifies the wrong organization', async () => {
   await expect(start({ organization: 'maker' })).rejects.toMatchObject({ code: 'config/wrong-key' })
 })
 
-it('a node accepts its own replica id and organization', async () => {
+it('a node starts after a key rotation if the replica id and organization in its config match its key file', async () => {
   const node = await start({ organization: 'notified' })
   await node.stop()
 })

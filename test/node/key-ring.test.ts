@@ -52,7 +52,7 @@ describe('a key created for a recovery', () => {
     expect(readReplicaKeys(path).unused).toEqual([])
   })
 
-  it('is never announced for another view', () => {
+  it("is never announced as the replica's next key for an ordinary view change", () => {
     const keys = open()
     keys.retain([first])
     const next = keys.next()
@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('leaves the announced next key in place when activated, until that key is reported as unusable', () => {
+  it('can be activated without changing the announced next key, which is replaced only once it is reported as unusable', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()
@@ -72,7 +72,7 @@ describe('a key created for a recovery', () => {
     expect(keys.next((key) => key === announced)).not.toBe(announced)
   })
 
-  it('is kept when the older keys are erased', () => {
+  it('is kept after activation, when the older keys are erased', () => {
     const keys = open()
     keys.use(made)
     keys.retain([made])

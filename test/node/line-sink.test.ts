@@ -30,7 +30,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout'] }))
 afterEach(() => void vi.useRealTimers())
 
 describe('LineSink', () => {
-  it('keeps the newest lines for a slow reader, and marks the gap', () => {
+  it('keeps the newest lines for a slow reader, and reports how many lines it dropped', () => {
     const out = output(10, 'EAGAIN')
     const lines = Array.from({ length: LOG_BACKLOG_BYTES_MAX / 1024 + 8 }, (_, i) => String(i).padEnd(1023))
     for (const line of lines) out.sink.write(`${line}\n`)
@@ -39,7 +39,7 @@ describe('LineSink', () => {
     expect([begun, reported(notice), rest]).toEqual([lines[0], 7, lines.slice(8)])
   })
 
-  it('drops lines on a full volume, and starts a new line after a truncated one', () => {
+  it('drops lines while the disk is full, and starts a new line after a truncated one', () => {
     const out = output(6, 'ENOSPC')
     for (const text of ['one\n', 'two\n', 'three\nfour\n']) out.sink.write(text)
     expect(out.sink.dropped).toBe(3)

@@ -31,7 +31,7 @@ function reload(live: LiveOptions) {
 }
 
 describe('a config reload', () => {
-  it('replaces tokens, quotas and the log level', () => {
+  it('replaces client tokens, rate limits and the log level', () => {
     const live = new LiveOptions(readConfig(path))
     expect([live.quotaOf('billing'), live.quotaOf('')]).toEqual([5, REQUESTS_PER_SECOND_MAX])
     const clients = [{ name: 'billing', tokenHash: tokenHash('new'), requestsPerSecond: 9 }]
@@ -52,7 +52,7 @@ describe('a config reload', () => {
     expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('reports on every reload which changed options need a restart, and ignores explicit defaults', () => {
+  it('always reports which changed options need a restart, but not those that were only set to their default value', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, reads: 'open', tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })

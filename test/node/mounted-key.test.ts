@@ -36,7 +36,7 @@ describe('a secret file', () => {
 })
 
 describe('a node with a read-only key file', () => {
-  it('treats missing folders as lost votes once firstStartBefore has passed', async () => {
+  it('assumes that it has lost its votes if its data and state folders are missing after firstStartBefore has passed', async () => {
     const files = await create({ stateDir: 'volume/state', data: 'volume/data', firstStartBefore: inHours(1) })
     chmodSync(files.path('keys.json'), 0o400)
     await files.start()
@@ -73,7 +73,7 @@ it('the deployment check warns about a missing or distant firstStartBefore, an I
   expect(warned({}, 256 * MIB)).toEqual(['memory'])
 })
 
-it('a node starts only as many threads as the memory limit allows', () => {
+it('the default number of signature verification workers is capped by the memory limit', () => {
   const machine = 8_192 * MIB
   const limits = [0, 2 ** 64, 256 * MIB, 512 * MIB, 640 * MIB, 704 * MIB].map((limit) =>
     memoryLimitBytes(limit, machine),

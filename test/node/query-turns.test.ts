@@ -4,7 +4,7 @@ import { QueryTurns } from '../../src/node/query-turns.js'
 
 afterEach(() => vi.useRealTimers())
 
-it('the query scheduler gives deployed code a fifth of the time, and refuses queries that do not fit in the queue', async () => {
+it('the query scheduler limits queries of deployed contracts to a fifth of the elapsed time, and refuses those that overflow the queue', async () => {
   vi.useFakeTimers()
   const counters = new CounterMap()
   const turns = new QueryTurns(counters)
@@ -58,7 +58,7 @@ describe("when one contract's queries are heavy, the scheduler", () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it("keeps track of that contract's time even if its queries arrive one at a time", async () => {
+  it('shares the time equally even if the heavy queries arrive one at a time', async () => {
     const { ran, ask } = setUp()
     ask('light', 5, 60)
     void (async () => {
@@ -68,7 +68,7 @@ describe("when one contract's queries are heavy, the scheduler", () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it('gives a new contract no credit for the time before its first query', async () => {
+  it('does not let another contract monopolize the time just because it was idle before', async () => {
     const { ran, ask } = setUp()
     ask('heavy', 100, 20)
     await vi.advanceTimersByTimeAsync(5_000)

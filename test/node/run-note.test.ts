@@ -21,7 +21,7 @@ async function tableIn(data: string): Promise<string> {
 }
 
 describe('startup after a crash', () => {
-  it('refuses to continue with an unreadable table, from the second crash onwards at the latest', async () => {
+  it('fails on an unreadable LevelDB table after the second crash at the latest', async () => {
     const data = at('large')
     const table = await tableIn(data)
     rmSync(table)
@@ -34,7 +34,7 @@ describe('startup after a crash', () => {
     for (const _ of [1, 2]) await expect(withoutTime()).rejects.toMatchObject(refusal)
   })
 
-  it('tolerates an unfinished table and a damaged running.json', async () => {
+  it('tolerates an unfinished LevelDB table and a damaged running.json', async () => {
     const data = at('healthy')
     await tableIn(data)
     writeFileSync(join(data, 'ledger', '000099.ldb'), '')

@@ -33,7 +33,7 @@ describe('the startup check for lost votes', () => {
     expect(check).toThrow('does not hold its last votes')
   })
 
-  it('fails on a machine that received only the key file', async () => {
+  it('fails if only the key file is left, as after copying it to a new machine', async () => {
     await node.stop()
     for (const name of ['data', 'keys.json.used']) rmSync(node.path(name), { recursive: true })
     expect(check).toThrow('does not hold its last votes')

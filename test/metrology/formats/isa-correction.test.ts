@@ -35,7 +35,7 @@ describe.each([
   })
 })
 
-it('an ISA-EDL40P value reads the same whether SML labels its 64 bits as signed or unsigned', () => {
+it('a 64-bit ISA-EDL40P value gives the same reading whether its SML type is a signed or an unsigned integer', () => {
   const [signed, unsigned] = ['59', '69'].map((type) =>
     readCorrected('sml', withField(signed64(20_000), type + 'ff'.repeat(8))),
   )

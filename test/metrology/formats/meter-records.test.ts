@@ -127,13 +127,13 @@ describe('signed records', () => {
     expect([meterFormatOf(text), ...verdicts(read(text), strong)]).toEqual(['pcdf', 'good', 'good'])
   })
 
-  it('with a different major version are flagged', () => {
+  it('are flagged if their format version is unknown', () => {
     expect(read(alfenRecord(weak, { version: '4' })).isVersionKnown).toBe(false)
   })
 })
 
-describe('compensated meters', () => {
-  it('sign a raw and a compensated value, and the latter becomes the reading', () => {
+describe('a record with both a raw and a compensated meter value', () => {
+  it('passes verification, and has the compensated value as its reading', () => {
     const record = read(edl40Sml(strong, { value: 330_000, compensated: 329_000 }))
     expect(record.readings).toMatchObject([{ value: '32900.0' }])
     expect(verdicts(record, strong)).toEqual(['good', 'good'])
@@ -150,13 +150,13 @@ describe('a changed meter value', () => {
     expect(verdicts(pcdf, strong)).toEqual(['bad', 'bad'])
   })
 
-  it("in one of two signed readings invalidates that reading's signature", () => {
+  it('invalidates only its own signature in a record with two separately signed readings', () => {
     const text = mennekesXml(weak).replace('<Value>327500<', '<Value>327400<')
     expect(verdicts(read(text), weak)).toEqual(['bad', 'good', 'bad', 'good'])
   })
 })
 
-describe('SML', () => {
+describe('an SML file', () => {
   it('without a signature is read, with a note that nothing was checked', () => {
     const record = read(householdSml())
     expect([record.seals, record.unchecked]).toEqual([[], 'the SML file contains no signature'])
@@ -227,7 +227,7 @@ describe('malformed records', () => {
 })
 
 describe('OCMF', () => {
-  it('has the same interface as the other formats', () => {
+  it('records are read and verified through the same interface as the other formats', () => {
     const text = ocmfOf(strong, 'ECDSA-secp256r1-SHA256', { FV: '1.0', PG: 'T1', MS: 'M-1', RD: [] })
     expect(read(text)).toMatchObject({ stream: 'ocmf-T', counter: 1, serials: ['M-1'], publicKey: undefined })
     expect(verdicts(read(text), strong)).toEqual(['good', 'good'])

@@ -70,7 +70,7 @@ describe('signed OCMF records', () => {
     ['ECDSA-secp521r1-SHA512', 'p521'],
     ['ECDSA-brainpool512r1-SHA512', 'brainpoolP512r1'],
     ['ECDSA-brainpoolP512r1-SHA512', 'brainpoolP512r1'],
-  ] as const)('may have a curve that the format does not list: %s', (algorithm, curve) => {
+  ] as const)('may use a curve that the OCMF specification does not list: %s', (algorithm, curve) => {
     const key = testKey(curve, 77)
     const record = read(ocmfOf(key, algorithm, { PG: 'T1' }))
     const verify = (payload: string) =>
@@ -117,7 +117,7 @@ it('the known OCMF units have a canonical D-SI form', () => {
 })
 
 describe('the OCMF parser', () => {
-  it('accepts the template from which these tests derive invalid input', () => {
+  it('accepts the valid record on which the invalid test cases are based', () => {
     expect(read(withReading(READING)).readings).toMatchObject([{ value: '1.5' }])
     expect(
       read(build(`{"PG":"T1","RD":[${READING},{"TM":"2018-07-24T13:23:04,000+0200 S"}]}`)).readings[1],
@@ -222,7 +222,7 @@ describe('rare but valid OCMF input', () => {
     expect(read(build(`{"PG":"T1","X":"|","RD":[${READING}]}`))).toMatchObject({ notes: [], counter: 1 })
   })
 
-  it('may have a different minor version, but a different major version is flagged as unknown', () => {
+  it('may have any minor format version, but an unknown major version is flagged', () => {
     const versions = ['"1.4"', '"1"', '"9.0"', '"10.0"', '1']
     expect(versions.map((it) => read(build(`{"FV":${it}}`)).isVersionKnown)).toEqual([true, true, false, false, false])
   })
@@ -314,7 +314,7 @@ describe('field inheritance between OCMF readings', () => {
     expect(parseReadings([first, new Map()]).readings.map(({ meter }) => meter)).toEqual(['G', 'G'])
   })
 
-  it('skips overlong strings', () => {
+  it('gives neither reading a time if the time field of the first one is overlong', () => {
     const { readings } = parseReadings([
       new Map([['TM', `2018-07-24T13:22:04,000+0200${' '.repeat(31_000)}`]]),
       new Map(),

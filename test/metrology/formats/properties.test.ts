@@ -35,11 +35,11 @@ function mutated(samples: readonly string[]): fc.Arbitrary<string> {
 const isRejected = (result: object | undefined): boolean => result === undefined || isProblem(result)
 
 describe.each(Object.entries<Parser>(PARSERS))('the parser of %s', (_, { parse, samples }) => {
-  it('accepts its samples', () => {
+  it('accepts valid sample inputs', () => {
     expect(samples.filter((sample) => isRejected(parse(sample)))).toEqual([])
   })
 
-  it('returns a result or a problem for any text', () => {
+  it('never throws on mutated or random text, and gives a reason for every problem it reports', () => {
     const input = fc.oneof({ arbitrary: mutated(samples), weight: 5 }, fc.string({ unit: 'binary' }))
     const property = fc.property(input, (text) => {
       const result = parse(text)

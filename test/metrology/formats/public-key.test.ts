@@ -137,7 +137,7 @@ describe('SubjectPublicKeyInfo', () => {
   })
 })
 
-describe('bare points', () => {
+describe('raw elliptic curve points', () => {
   it.each(CURVES)('on $curve are parsed only if the curve is given', ({ curve, spki }) => {
     const known = read(spki)
     expect(read(known.key, curve)).toEqual(known)

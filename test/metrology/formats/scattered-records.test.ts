@@ -16,7 +16,7 @@ async function verdictsOf(file: string | object): Promise<string> {
   return verdict.kind === 'records' ? verdict.records.map((it) => it.cryptographic.verdict).join() : verdict.kind
 }
 
-describe('a key stored next to a record', () => {
+describe('a public key stored in the same file as a record', () => {
   it.each<[string, (text: string) => string | object]>([
     ['JSON', (text) => ({ values: [{ text }], info: { PublicKey: spki } })],
     ['XML', (text) => `<a><b>${text}</b><meter key="${spki}"/></a>`],
@@ -50,7 +50,7 @@ describe('an OCMF record in OCPI', () => {
     ['its signature section in base64', `OCMF|${payload}`, btoa(seal)],
     ['the bare signature', payload, JSON.parse(seal).SD],
     ['a copy of the signature', record, JSON.parse(seal).SD],
-  ])('is reassembled from plain_data if signed_data holds only %s', async (_, plain, signed) => {
+  ])('is reassembled from plain_data and signed_data if signed_data contains only %s', async (_, plain, signed) => {
     expect(await verdictsOf(ocpi(plain, signed))).toBe('good')
     expect(await verdictsOf(ocpi(btoa(plain), signed))).toBe('good')
     expect(await verdictsOf(ocpi(altered(plain), signed))).toBe('bad')
@@ -70,7 +70,7 @@ it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])(
   },
 )
 
-it('exceeding the record limit is reported, with a suggestion to split the file', async () => {
+it('a file with more than 1000 records is rejected, with a suggestion to split it', async () => {
   const xml = `<values>${`<value><signedData>${record}</signedData></value>`.repeat(1_002)}</values>`
   await expect(verifyEvidence(xml)).rejects.toMatchObject({
     message: 'the file is too large: the container has more than 1000 records',

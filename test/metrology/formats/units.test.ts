@@ -135,7 +135,7 @@ describe('parseUnit', () => {
     expect(parseUnit(`\\ampere\\tothe{${text}}`)).toMatchObject({ canonical })
   })
 
-  it('enforces its bounds', () => {
+  it('enforces the limits on the number of factors, the exponents and the length of a unit', () => {
     expect(problemOf('\\metre\\second'.repeat(UNIT_FACTORS_MAX / 2))).toBe('')
     expect(problemOf(`${'\\metre\\second'.repeat(UNIT_FACTORS_MAX / 2)}\\metre`)).toBe(
       `a unit has at most ${UNIT_FACTORS_MAX} parts`,

@@ -24,7 +24,7 @@ it.each([
   ['mennekes', 'cafe', samples.mennekesXml(weak)],
   ['signed-meter-value', 'cafe', samples.signedMeterValue(weak)],
   ['etalon-1', undefined, '{"ID":"not a field of the format"}'],
-])('a record in %s format yields the user %s', (format, user, message) => {
+])('userOf, given a record in %s format, returns the user id %s', (format, user, message) => {
   expect(userOf({ format, message })).toBe(user)
   expect(namesUser({ format, message })).toBe(user !== undefined)
 })

@@ -24,7 +24,7 @@ describe('the planted bug', () => {
   })
 })
 
-describe('random walks that follow the rules', () => {
+describe('random walks through the model without a planted bug', () => {
   it.each(VARIANTS)('find no violation: $name', ({ walk }) => {
     const runs = walk.beginning === undefined ? 500 : 60
     // The search must reach decisions to be meaningful.

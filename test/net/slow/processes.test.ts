@@ -55,7 +55,7 @@ function clientOf(names: readonly string[]): string {
     const client = new EtalonClient({ genesis, urls: ${JSON.stringify(names.map(at))}, timeoutMs: 900_000 })`
 }
 
-it('a client skips several unresponsive names, looks up each once, and exits while the lookups hang', async () => {
+it('a client skips hosts whose DNS lookups hang, looks up each at most once, and lets the process exit meanwhile', async () => {
   const { printed, asked } = await run(`${clientOf([...SILENT, 'live.invalid'])}
     const answers = await Promise.all(Array.from({ length: 10 }, () => client.status()))
     const channel = await client.channel()
@@ -97,7 +97,7 @@ it('in the CLI, hanging name lookups do not block a plain socket from connecting
   expect(printed).toBe(`${ADDRESS_MS_MAX}`)
 })
 
-it('a replica whose own name does not resolve still finishes its duplicate process check', async () => {
+it('a replica finishes checking whether another process uses its key, even if its own host names do not resolve', async () => {
   const { printed } = await run(`
     import '${built('base/polyfill')}'
     import { findKeyOwner } from '${built('p2p/key-owner')}'

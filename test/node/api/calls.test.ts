@@ -49,7 +49,7 @@ it('POST /v1/calls executes requests with the same Idempotency-Key once, and req
   expect(new Set([first, other, without, anew].map(({ transaction }) => transaction)).size).toBe(4)
 })
 
-it('POST /v1/calls returns the transaction id immediately if the client does not wait', async () => {
+it('POST /v1/calls?wait=accepted returns 202 with the transaction id, and the receipt can be fetched later', async () => {
   const response = await append('later', '?wait=accepted')
   expect(response.status).toBe(202)
   const { transaction, validUntil } = (await response.json()) as { transaction: string; validUntil: number }

@@ -26,7 +26,7 @@ it("a node exports the transport's counters as dedicated metrics, and also under
     expect(lines).toContain(sample)
 })
 
-it('the metric families describe every counter that a replica has, and nothing else', () => {
+it('COUNTER_FAMILIES lists exactly the counters that the source code uses', () => {
   const sources = readdirSync('src', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !file.startsWith('sim/'))
     .map((file) => readFileSync(join('src', file), 'utf8'))

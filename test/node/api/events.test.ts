@@ -61,7 +61,7 @@ describe('GET /v1/events', () => {
     expect(heights(await following)).toEqual([next + 1])
   })
 
-  it('reports immediately if the start position is ahead of the newest block or belongs to another network', async () => {
+  it('notifies the listener immediately if its start height is ahead of the newest block, or its last event id is from another network', async () => {
     const { finalized } = network.get(0).replica.status()
     const first = async (query: string, last?: string) => {
       const controller = new AbortController()
@@ -121,13 +121,13 @@ describe('GET /v1/events', () => {
     }
   })
 
-  it('refuses invalid heights and names', async () => {
+  it('refuses an invalid start height or contract name', async () => {
     for (const query of ['from=-1', 'from=x', 'from=1.5', `from=${'1'.repeat(16)}`, `contract=${'c'.repeat(65)}`]) {
       await expectProblem(await fetch(`${url}/v1/events?${query}`), 400, 'api/invalid-request')
     }
   })
 
-  it("replays a history that is longer than a listener's queue", async () => {
+  it('replays all blocks even if their total size exceeds the backlog limit for a listener', async () => {
     const channel = await client.channel()
     const references = Array.from({ length: 16 }, (_, i) => `reference ${i} ${'r'.repeat(100)}`)
     const args = { category: 'test', subject: 'events', payload: 'long', references }

@@ -24,7 +24,7 @@ it.each([
   ['etalon_uplink_queued_bytes', 3_000],
   ['etalon_uplink_window_bytes', 4_000],
   ['etalon_uplink_queueing_delay_seconds', 0.05],
-])('the gauge %s reports its status field in base units', async (name, shown) => {
+])('the gauge %s exports the matching uplink status field, in Prometheus base units', async (name, shown) => {
   const uplink = { limited: true, bytesPerS: 2_000, queuedBytes: 3_000, windowBytes: 4_000, queueingDelayMs: 50 }
   const { registry } = metricsOf({ replica: { status: () => ({ uplink }) } } as unknown as ApiModules)
   expect((await registry.getSingleMetricAsString(name)).match(/^etalon.*/gm)).toEqual([`${name} ${shown}`])

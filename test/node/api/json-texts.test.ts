@@ -28,7 +28,7 @@ async function appended(subject: unknown): Promise<unknown> {
   }
 }
 
-describe('strings', () => {
+describe('strings in call arguments', () => {
   it.each([
     'NUL \u0000',
     'escape \u001b[31m',
@@ -55,7 +55,7 @@ describe('queries', () => {
     [deep, 'runtime/invalid-arguments'],
     ['{"id":9007199254740993}', 'api/invalid-request'],
     ['{"id":1,"id":1}', 'api/invalid-request'],
-  ])('refuse %s', async (text, code) => {
+  ])('refuse the JSON arguments %s', async (text, code) => {
     const response = await post(`${url}/v1/query/identity/organization`, text)
     expect(await response.json()).toMatchObject({ code })
   })

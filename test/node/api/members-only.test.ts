@@ -93,7 +93,7 @@ describe('a client with a hardware key', () => {
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 5])
   })
 
-  it('does not ask the device again after a failure', async () => {
+  it('does not ask the device to sign further reads after signing has failed', async () => {
     const { client, signer } = deviceClient(() => {
       throw new Error('wrong PIN')
     })
@@ -157,11 +157,11 @@ it('an unauthorized request gets the same refusal whether or not the item exists
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
 })
 
-it('responses to members are not cacheable', async () => {
+it('responses to authenticated reads are not cacheable', async () => {
   expect((await get(`/v1/transactions/${transaction}`, BEARER)).headers.get('cache-control')).toBe('no-store')
 })
 
-it('a submitter gets a receipt that verifies offline, and can also submit through the channel', async () => {
+it('with members-only reads, a client can still submit over HTTP or the WebSocket channel, and gets a verifiable receipt', async () => {
   const client = network.client(url)
   const { bytes } = await client.encode('logbook', 'append', ENTRY)
   const file = await (await post(`${url}/v1/transactions`, bytes)).text()
@@ -195,7 +195,7 @@ it('public status and health responses do not reveal which state key caused a di
 describe('a read signature', () => {
   const PATH = '/v1/entries?prefix=logbook%2F'
 
-  it('is valid for one path, one query and a short time', async () => {
+  it('is valid only for the signed path and query string, and only for a short time', async () => {
     const headers = await signed(signerOf(1), PATH)
     expect((await get(PATH, headers)).status).toBe(200)
     for (const other of ['/v1/entries?prefix=pki%2F', `${PATH}&limit=1`, '/v1/blocks/1'])

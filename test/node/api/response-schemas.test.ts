@@ -47,7 +47,7 @@ it('the schema generator derives fields, optionality and descriptions from a typ
   })
 })
 
-it('the schema generator reports every field that has no description or no JSON form', () => {
+it('the schema generator reports every field that has no doc comment, or whose type it cannot convert to JSON Schema', () => {
   const source =
     'export interface Answer {\n bare: string\n /** Big. */\n big: bigint\n /** Either. */\n either: string | number }'
   expect(() => schemas(source)).toThrow(

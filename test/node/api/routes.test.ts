@@ -157,7 +157,7 @@ it("the API returns a transaction's content to the organization's clients, which
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })
 
-it("the API returns a transaction's content right after its receipt", async () => {
+it("the API serves a transaction's content as soon as it has returned the receipt", async () => {
   for (let i = 0; i < 4; i++) {
     const { transaction } = await client.submit('logbook', 'append', entry(`entry ${i}`))
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -224,7 +224,7 @@ it('a client follows verified blocks and their events without gaps', async () =>
   expect([...names]).toEqual(['logbook/appended'])
 })
 
-it('the API lets clients cache blocks and receipts, which never change', async () => {
+it('the API lets clients revalidate cached blocks and receipts with an ETag', async () => {
   const receipt = await client.submit('logbook', 'append', entry('kept'))
   for (const path of [`/v1/blocks/${receipt.height}`, `/v1/transactions/${receipt.transaction}`]) {
     const first = await get(path)
@@ -274,7 +274,7 @@ describe('GET /v1/blocks/:height', () => {
     expect(latest.height).toBeGreaterThanOrEqual(height)
   })
 
-  it('returns 404 above the final height and for the genesis, and 400 for an invalid height', async () => {
+  it('returns 404 for height 0 and for a block that does not exist yet, and 400 for an invalid height', async () => {
     for (const height of ['999999999', '999999999999999']) {
       await expectProblem(await get(`/v1/blocks/${height}`), 404, 'block/unknown')
     }
@@ -302,7 +302,7 @@ describe('GET /v1/entries', () => {
     expect(second.entries).toEqual(entries.slice(1, 3))
   })
 
-  it('refuses a prefix without a contract and an excessive limit', async () => {
+  it('refuses a prefix that does not start with a contract name and a slash, and a limit above 100', async () => {
     for (const query of ['prefix=identity', 'prefix=/', '', `prefix=${PREFIX}&limit=101`]) {
       await expectProblem(await get(`/v1/entries?${query}`), 400, 'api/invalid-request')
     }
@@ -310,7 +310,7 @@ describe('GET /v1/entries', () => {
 })
 
 describe('POST /v1/query/:contract/:query', () => {
-  it('returns a value and its height', async () => {
+  it('returns the query result and the block height at which it was read', async () => {
     const response = await post(`${url}/v1/query/identity/organization`, JSON.stringify({ id: 'org1' }))
     expect(response.status).toBe(200)
     expect(await response.json()).toMatchObject({ height: expect.any(Number), value: { id: 'org1' } })
@@ -342,7 +342,7 @@ describe('the route', () => {
     expect(genesis).toEqual(network.genesis)
   })
 
-  it('GET /v1/contracts lists methods and their refusals', async () => {
+  it('GET /v1/contracts lists the contracts, their methods and their refusal codes', async () => {
     const description = JSON.stringify(await (await get('/v1/contracts')).json())
     for (const word of ['logbook', 'append', 'logbook/hash-mismatch', 'identity', 'pki'])
       expect(description).toContain(word)

@@ -55,7 +55,7 @@ it('the error for an oversized JSON call states its size and the limit', async (
   expect(problem.detail).toContain('the arguments have 50043 bytes, and the limit is 49152')
 })
 
-it('the error for an overlong name states its length and the limit', async () => {
+it('the error for an overlong contract name states its length and the limit', async () => {
   await expect(client.submit('c'.repeat(70), 'append', {})).rejects.toThrow('70 characters, and the limit is 64')
 })
 

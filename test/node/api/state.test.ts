@@ -48,13 +48,13 @@ describe('a state proof', () => {
     await client.submit('logbook', 'append', { category: 'test', subject: 's', payload: 'first' })
   })
 
-  it('shows the value of a key', async () => {
+  it('proves the value of a key', async () => {
     const { height, value } = await client.state(PRESENT)
     expect(height).toBeGreaterThan(0)
     expect(value).toMatchObject({ id: 'org2', name: 'Organization 2' })
   })
 
-  it('shows that a key has no value', async () => {
+  it('proves that a key has no value', async () => {
     expect((await client.state(ABSENT)).value).toBeUndefined()
     expect((await client.state('x')).value).toBeUndefined()
     expect((await client.state(`identity/${'ü'.repeat(250)}`)).value).toBeUndefined()

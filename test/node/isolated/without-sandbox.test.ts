@@ -25,7 +25,7 @@ describe.concurrent('the sandbox self-test', () => {
   }
 
   // Each WebAssembly memory reserves 8 to 10 GiB. Newer versions of Node reserve less under a limit, and then both fit.
-  it('fails and releases its memory if there is room for calls but not for queries', async () => {
+  it('fails and releases its memory if the address space fits the sandbox for calls but not the one for queries', async () => {
     const body = `console.log(sandboxProblem())
       console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
     const bootBoth = `import { machineOfCalls, machineOfQueries } from './dist/src/contracts/sandbox/sandbox.js'
@@ -120,7 +120,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect((await asAdmin('measure', 'approve', 'scale', '1.0.0', ...code)).stderr).toMatch(WARNING)
   })
 
-  it('may still run `org advance`, because the added blocks call no deployed code', async () => {
+  it('does not make `org advance` refuse to run, because the added blocks call no deployed code', async () => {
     const states = await reportedReleases([node.url])
     expect(() => refuseStop(states, 100, 8)).not.toThrow()
   })

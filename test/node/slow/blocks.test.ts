@@ -97,7 +97,7 @@ it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
   },
 )
 
-it("the block iterator lets the replica continue while a reader waits, and throws if the reader's next block is pruned", async () => {
+it("the block iterator does not let a slow reader hold up the replica, and throws if that reader's next block is pruned", async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const slow = blocks(1)
@@ -118,7 +118,7 @@ it("the block iterator lets the replica continue while a reader waits, and throw
   expectAllOf(fast.slice(0, last), 1, last)
 })
 
-it('the block iterator throws at the gap that a snapshot leaves, and can resume from the first block after the gap', async () => {
+it('the block iterator throws if the replica skips blocks by adopting a snapshot, and can resume after the skipped blocks', async () => {
   await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const reader = blocks(1)

@@ -10,7 +10,7 @@ import { silent, until } from '../../support/in-process.js'
 import { RealNode } from '../../support/real-node.js'
 
 it.each(['the scrub', 'a compaction'])(
-  'a replica restarts automatically to replace a table that %s has found to be damaged',
+  'a replica restarts automatically to replace a LevelDB table that %s has found to be damaged',
   async (by) => {
     const files = await RealNode.create()
     await files.append(await files.start(), 'old')

@@ -44,7 +44,7 @@ describe('in a network of four with an observer', () => {
     }
   })
 
-  it('concurrent fresh queries share a round, write no block, and leak no abort listener', async () => {
+  it('concurrent `fresh` queries share one round of requests to the voters, create no block, and leak no abort listener', async () => {
     const [node] = network.nodes
     const { signal } = new AbortController()
     const handle = node.contract(register, { fresh: true, signal, timeoutMs })
@@ -124,7 +124,7 @@ describe('in an embedded network without a quorum', () => {
   })
   afterAll(() => network.stop())
 
-  it('a fresh query reports what it was waiting for, and a plain query still succeeds', async () => {
+  it('a `fresh` query fails with an error that lists the missing voter, while a plain query still succeeds', async () => {
     const message = expect.stringMatching(/1 of 2 voters .*replica 1 has not answered/)
     await expect(handle.get({}, { fresh: true, timeoutMs: 50 })).rejects.toMatchObject({
       code: 'client/no-quorum',
@@ -147,7 +147,7 @@ describe('in an embedded network without a quorum', () => {
     expect(network.nodes[0].replica.status().waiting).toBe(0)
   })
 
-  it('an abandoned call reports whether it may still execute', async () => {
+  it('a call that times out or is cancelled reports an unknown outcome only if it was already sent', async () => {
     const timedOut = await handle.who({}, { timeoutMs: 50 }).catch((error) => error)
     expect(timedOut).toBeInstanceOf(OutcomeUnknownError)
     const abort = new AbortController()
@@ -161,7 +161,7 @@ describe('in an embedded network without a quorum', () => {
     expect(network.nodes[0].replica.status().queued).toBeUndefined()
   })
 
-  it('a stopping node ends its waiting queries and queued calls', async () => {
+  it('waiting queries and queued calls fail when their node stops', async () => {
     const waiting = [
       handle.get({}, { fresh: true, timeoutMs }),
       handle.get({}, { minHeight: 99, timeoutMs }),

@@ -46,14 +46,14 @@ describe('the status of an embedded node', () => {
     expectTypeOf(voter.replica.status().quorum).toEqualTypeOf<'present' | 'forming' | 'lost'>()
   })
 
-  it("keeps every field of the replica's own status", () => {
+  it('includes every field of Replica.status() unchanged', () => {
     const own = vi.spyOn(Replica.prototype, 'status')
     // An observer has `silent`, which the view of the network uses for something else.
     const status = observer.replica.status()
     expect(status).toEqual({ ...status, ...own.mock.results[0]?.value })
   })
 
-  it('is not computed for calls, queries or blocks', async () => {
+  it('is computed only on request, not while serving calls, queries or blocks', async () => {
     const releases = vi.spyOn(Replica.prototype, 'releases')
     const next = voter.blocks().next()
     await voter.contract(idle).touch()
@@ -64,7 +64,7 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it('leaves the other properties and methods of node.replica working', () => {
+  it('is added to node.replica without breaking its other properties and methods', () => {
     const onHalt = vi.fn()
     voter.replica.onHalt = onHalt
     expect(voter.replica.onHalt).toBe(onHalt)

@@ -27,7 +27,7 @@ async function networkFiles(): Promise<RealNode> {
   return files
 }
 
-it('a program that bundles etalon runs, reports unavailable features, and keeps its own files apart', async () => {
+it("etalon runs inside an application's bundle, reports unavailable features, and does not mistake the application's files for its own", async () => {
   const folder = temporaryFolder()
   const file = join(folder, 'app/bin/program.mjs')
   const external = (name: string): boolean => !isAbsolute(name) && !/^([.#]|etalon\b)/.test(name)
@@ -49,7 +49,7 @@ it('a program that bundles etalon runs, reports unavailable features, and keeps 
   expect(stderr).not.toContain('"level":30')
 })
 
-it('restarts and failed starts leave nothing behind, and the process ends by itself', async () => {
+it('restarts and failed starts of an embedded node leak no resources, and the process exits by itself', async () => {
   const { stdout } = await run(process.execPath, [PROGRAM, 'restarts', temporaryFolder()])
   const [first, second] = JSON.parse(stdout) as readonly unknown[]
   expect(first).toMatchObject({ failures: ['api/port-in-use', 'p2p/port-in-use'], timers: 0 })

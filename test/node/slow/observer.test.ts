@@ -245,7 +245,7 @@ it("an observer does not report a proxy's refusal as a voter's refusal", async (
   expect(forwarder.problem).toContain('status 403')
 })
 
-it('an observer limits its requests to an unresponsive voter', async () => {
+it('an observer limits the number of pending requests to an unresponsive voter', async () => {
   const { url, paths } = await httpProxy(({ method }) => method === 'POST')
   const { forward } = forwarderTo([url])
   for (let i = 0; i < FORWARDED_REQUESTS_MAX; i++) void forward()
@@ -263,7 +263,7 @@ it('an observer detects if it would forward to another network, another observer
   expect(await problem((await httpProxy(readOnly)).url)).toContain('HTTP status 403')
 })
 
-it('an observer reports unreachable voters before any client notices, and uses new addresses after a reload', async () => {
+it('an observer reports unreachable voters before any transaction is submitted, and uses new addresses after a config reload', async () => {
   const [voter] = observer.voters
   const node = await observer.start([dead, voter])
   await until(() => node.replica.status().observer.forwardTo[0].problem !== undefined, 'the first check')
@@ -317,7 +317,7 @@ it('an observer serves proofs, blocks, an export and a backup', async () => {
   expect(lastJson(backup).height).toBeGreaterThanOrEqual(height)
 })
 
-it('a client does not count an observer when it confirms queries, state or refusals', async () => {
+it('a client does not count an observer towards the quorum that confirms a query result, a state value or a refusal', async () => {
   await observer.start(observer.voters.slice(0, 1))
   const [first, second] = observer.voters
   const mixed = observer.client([observer.url, first])

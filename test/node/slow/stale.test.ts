@@ -51,7 +51,7 @@ function hastyClock() {
 describe('a replica', () => {
   afterEach(() => network.close())
 
-  it('becomes stale once a quorum of voters is unreachable, and logs it', async () => {
+  it('reports itself as stale and logs a warning once a quorum of voters is unreachable', async () => {
     network = await observedNetwork()
     const warnings: string[] = []
     await network.stop(3)
@@ -67,7 +67,7 @@ describe('a replica', () => {
     await until(() => stale(3) === undefined, 'it hears a voter again')
   })
 
-  it('is stale while it lags', async () => {
+  it('reports itself as stale while it is catching up', async () => {
     network = await observedNetwork()
     const release = holdBack(OBSERVER)
     await network.append(0, 'not fetched')
@@ -197,7 +197,7 @@ describe('when an observer is cut off from the voters,', () => {
     expect(healthOf(stamper)).toMatchObject({ healthy: false, failures: [expect.stringContaining(CUT_OFF)] })
   })
 
-  it('a listener is notified of the outage, and an export fails after writing the available blocks', async () => {
+  it('a client that follows blocks gets an onOutage callback, and an export fails after writing the available blocks', async () => {
     const stop = new AbortController()
     const onOutage = (error: unknown) => stop.abort(error)
     const blocks = clientOf([url]).client.blocks({ from: oldTip + 1, wait: true, onOutage, signal: stop.signal })
@@ -236,7 +236,7 @@ describe('when only one of four voters is running,', () => {
   const clientOf = (more = {}) =>
     new EtalonClient({ genesis: network.genesis, urls: [url], clock: hastyClock(), timeoutMs: 200_000, ...more })
 
-  it('a program written for 0.6.0 reads all blocks, and gets a warning', async () => {
+  it('a client can still read all blocks up to client.height(), as in 0.6.0, and gets a staleness warning', async () => {
     const warnings: Error[] = []
     const client = clientOf({ suite: nativeSuite, onStale: (warning: Error) => void warnings.push(warning) })
     const heights: number[] = []

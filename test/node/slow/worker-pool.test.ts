@@ -18,7 +18,7 @@ function job(isValid: boolean, index: number): SignatureJob {
   return { keyType: 'ed25519', publicKey: ed25519PublicKey(SEED), message, signature }
 }
 
-describe('signature workers', () => {
+describe('signature verification workers', () => {
   it.each([
     { replicas: 1, cores: 1, workers: 0 },
     { replicas: 1, cores: 2, workers: 1 },

@@ -86,7 +86,7 @@ describe('a request', () => {
     return answer
   }
 
-  it('must arrive in time, so that slow senders do not hold connections', async () => {
+  it('times out with 408 if its body arrives too slowly', async () => {
     const socket = connectTo(await network.serve(0, { requestMs: 200 }))
     const head = ['POST /v1/transactions HTTP/1.1', 'host: a', 'content-type: application/json', 'content-length: 9']
     socket.write(`${head.join('\r\n')}\r\n\r\n`)
@@ -121,7 +121,7 @@ describe('a request', () => {
   })
 })
 
-it("the API applies a client's individual quota if one is configured", async () => {
+it("the API applies a client's own rate limit if one is configured", async () => {
   const node = await RealNode.create()
   try {
     const token = 'secret'

@@ -51,7 +51,7 @@ it('a replica URL may end with a slash', async () => {
   ;(await slashed.channel()).close()
 })
 
-describe('the channel', () => {
+describe('the WebSocket channel', () => {
   it('accepts 1,000 transactions at once and proves that each is final', async () => {
     const channel = await client.channel()
     const encoded = await Promise.all(
@@ -71,7 +71,7 @@ describe('the channel', () => {
     process.stderr.write(`channel: 1000 transactions in ${heights.size} blocks, ${took.toFixed(0)} ms\n`)
   })
 
-  it('reports refusals by code, next to the receipts of other transactions', async () => {
+  it('returns an error code for each refused transaction, and still finalizes a valid one sent with them', async () => {
     const channel = await client.channel()
     const good = await client.encode('logbook', 'append', entry('good'))
     const unknown = await client.encode('nothing', 'append', entry('bad'))
@@ -104,7 +104,7 @@ describe('the channel', () => {
     channel.close()
   })
 
-  it('does not open with a wrong token or at another path', async () => {
+  it('refuses a connection with a wrong token or to a wrong path', async () => {
     await expect(open('/v1/channel', { authorization: 'Bearer wrong' })).rejects.toThrow('401')
     await expect(open('/v1/channel', { authorization: 'Basic x' })).rejects.toThrow('401')
     await expect(open('/v1/other')).rejects.toThrow('404')

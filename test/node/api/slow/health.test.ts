@@ -28,7 +28,7 @@ function claim(leads: readonly number[], silentForMs = 0): void {
   vi.spyOn(replica, 'peers').mockReturnValue(peers)
 }
 
-it('a replica is alive, but neither ready nor healthy, while f + 1 peers are more than a window ahead', async () => {
+it('a replica is alive, but neither ready nor healthy, while f + 1 peers are more than `window` blocks ahead', async () => {
   const behind = network.genesis.parameters.window + 1
   claim([behind, 0, 1_000])
   expect(await codes()).toEqual([200, 503, 503])
@@ -36,7 +36,7 @@ it('a replica is alive, but neither ready nor healthy, while f + 1 peers are mor
   expect(await json('health')).toMatchObject({ healthy: false, health: 'running', quorum: 'present', behind })
 })
 
-it('a replica stays ready if peers are at most a window ahead, only one is far ahead, or their reports are stale', async () => {
+it('a replica stays ready if its peers are at most `window` blocks ahead, only one is far ahead, or their reports are stale', async () => {
   const { window } = network.genesis.parameters
   claim([window, window, window])
   await expectSoon([200, 200, 200])

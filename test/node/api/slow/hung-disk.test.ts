@@ -4,7 +4,7 @@ import { inProcess } from '../../../cli/support.js'
 import { hangWrites } from '../../../support/hung-ledger.js'
 import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.js'
 
-it('a replica that falls behind on a hung disk does not claim to be catching up', async () => {
+it('a replica that falls behind because its disk is hung reports the disk, and does not claim to be catching up', async () => {
   const network = await InProcessNetwork.start(4, PATIENT)
   const { ledger, replica } = network.get(3)
   const release = hangWrites(ledger)

@@ -240,12 +240,12 @@ describe('the OpenAPI document', () => {
     for (const path of ['/v1/health', '/v1/ready']) await call(observer, path, 503)
   })
 
-  it('is checked by these tests against a successful response from every route', () => {
+  it('has been checked against a 200 response from every route by the preceding tests', () => {
     expect(served.size).toBeGreaterThan(20)
     expect([...served].filter((route) => !seen.has(`${route} 200`))).toEqual([])
   })
 
-  it('describes the body of every POST route, and names the schema of every JSON response', () => {
+  it('describes the body of every POST route, and uses a $ref for the schema of every JSON response', () => {
     for (const [path, methods] of Object.entries(document.paths)) {
       if (methods.post !== undefined) expect(methods.post, path).toHaveProperty('requestBody.content')
       const responses = Object.values(methods).flatMap((it) => Object.values(it.responses))

@@ -4,7 +4,7 @@ import { EtalonClient } from '../../../../src/client/index.js'
 import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 
-it('under overload, the API queues submissions, reports the queue length, and finally refuses them as busy', async () => {
+it('under overload, the API queues submissions, reports the queue length, and eventually refuses the queued submissions as busy', async () => {
   // Without a quorum, accepted transactions never free their slots.
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
@@ -36,7 +36,7 @@ it('under overload, the API queues submissions, reports the queue length, and fi
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('\netalon_submissions_queued_total 7\n')
 })
 
-it("a replica's admission capacity is based on an equal share of each block", async () => {
+it("each of two replicas counts half of a block's transactions as its share for admission control", async () => {
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
   const finished = vi.spyOn(Admission.prototype, 'finished')

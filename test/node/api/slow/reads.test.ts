@@ -69,7 +69,7 @@ describe('reads with minHeight', () => {
     expect(again.height).toBe(receipt.height)
   })
 
-  it('fail with a retry time if the height is not reached', async () => {
+  it('fail with 503 and a retry delay if the height is not reached', async () => {
     await network.append(0, 'one')
     const paths = [`/v1/state/${encodeURIComponent(KEY)}`, `/v1/transactions/${'00'.repeat(32)}`]
     const answers = paths.map((path) => fetch(`${urls[0]}${path}?minHeight=999`))
@@ -97,7 +97,7 @@ describe('reads with minHeight', () => {
     expect(asked[1]).toContain(`minHeight=${receipt.height}`)
   })
 
-  it('fail in the client if the response is below the requested height', async () => {
+  it('are rejected by the client if the replica responds with state from a lower height', async () => {
     await network.append(0, 'one')
     const real = fetch
     vi.stubGlobal('fetch', (url: string, init: RequestInit) => real(url.replace(/\?minHeight=.*/, ''), init))
@@ -159,7 +159,7 @@ function stubbed(now: { height: number; executed: number; finalized: number }) {
   }
 }
 
-describe('waiting reads', () => {
+describe('reads that wait for a block', () => {
   it('are answered once the last final block is written, even if no further block becomes final', async () => {
     const chain = stubbed({ height: 1, executed: 3, finalized: 2 })
     const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
@@ -174,7 +174,7 @@ describe('waiting reads', () => {
     gate.close()
   })
 
-  it('for a quorum read are answered once the speculative blocks are final or rolled back', async () => {
+  it('as part of a quorum read are answered once the speculatively executed blocks are final or rolled back', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
       const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)

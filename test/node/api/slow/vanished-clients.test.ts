@@ -45,7 +45,7 @@ function listen(url: string, address: string): Promise<IncomingMessage> {
   })
 }
 
-describe('a channel', () => {
+describe('a WebSocket channel', () => {
   it('sends an empty response to an empty request', async () => {
     const socket = await channel(await network.serve(0), ONE)
     expect(await emptyRequest(socket)).toMatchObject({ blocks: [], refusals: [] })
@@ -69,7 +69,7 @@ describe('a channel', () => {
     await eventually(() => channel(url, ONE).then(Boolean, () => false), 'a free place')
   })
 
-  it("is attributed to the socket's address, not the forwarded address, unless the proxy is trusted", async () => {
+  it("counts towards the limit of the socket's address, not the forwarded address, if the proxy is not trusted", async () => {
     const url = await network.serve(0)
     await many(CHANNELS_MAX, () => channel(url, ONE))
     await expect(channel(url, OTHER)).rejects.toThrow('503')
@@ -77,7 +77,7 @@ describe('a channel', () => {
 })
 
 describe('a new event stream', () => {
-  it('evicts the oldest stream within the limit that was reached, whether per-address or global', async () => {
+  it('evicts the oldest stream from its address at the per-address limit, and the oldest of all at the global limit', async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)

@@ -72,7 +72,7 @@ describe('a state file', () => {
   const fresh = () => new LightClient(network.genesis, nativeSuite)
   const read = (text: string) => readStateFile(fresh(), nativeSuite.sha256, text)
 
-  it('contains the links to its view, and is verified with the genesis alone', async () => {
+  it('contains the view links that are needed to verify it from the genesis file alone', async () => {
     const client = newClient()
     await client.submit('logbook', 'append', entry('before the file'))
     const text = await client.stateFile('governance/register')
@@ -102,7 +102,7 @@ describe('a state file', () => {
     },
   )
 
-  it('may be reformatted', async () => {
+  it('still verifies after its JSON is reformatted', async () => {
     const text = await newClient().stateFile('identity/organizations/org0')
     expect(read(JSON.stringify(JSON.parse(text), undefined, 4).replaceAll('\n', '\r\n'))).toEqual(read(text))
   })
@@ -127,7 +127,7 @@ describe('a state file', () => {
 })
 
 describe('V5: a light client', () => {
-  it('accepts links in order only, each proven by the previous view', async () => {
+  it('accepts view links only in order, and only if each is proven by the previous view', async () => {
     const [one, two] = (await links()) as [ViewLink, ViewLink]
     const light = () => new LightClient(network.genesis, nativeSuite)
     expect(light().follow([one, two])).toBeUndefined()

@@ -97,7 +97,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-describe('the approval of a program', () => {
+describe('the approval of a measuring program', () => {
   it.each([
     ['C', 'measure/vector-differs'],
     ['R', 'measure/vector-differs'],
@@ -157,7 +157,7 @@ describe('the SDK', () => {
     expect(saw).toHaveLength(2)
   })
 
-  it('sends nothing if it has too few addresses', async () => {
+  it('sends no raw data if it knows fewer than f + 1 replica URLs', async () => {
     const { measure, saw } = clientOf('utility', {}, 1)
     await expect(measure()).rejects.toThrow('needs at least 2 addresses')
     expect(saw).toEqual([])
@@ -240,11 +240,11 @@ describe('the SDK', () => {
 })
 
 describe('the attestation service', () => {
-  it("is open only to the system's operator", async () => {
+  it('serves only the organization that operates the measuring system', async () => {
     await expect(clientOf('maker').measure()).rejects.toMatchObject({ code: 'measuring/not-operator' })
   })
 
-  it('signs nothing for a retired system', async () => {
+  it('signs nothing for a retired measuring system', async () => {
     await done('utility', 'measure', 'register', 'scrapped', 'heat')
     const { client, measure } = clientOf()
     const { height } = await client.submit('measuring', 'retire', { system: 'scrapped', reason: 'replaced' })
@@ -310,11 +310,11 @@ describe('the attestation service', () => {
   })
 })
 
-describe('a result', () => {
+describe('a measurement result', () => {
   const receipt = at('result.json')
   const genesis = ['--genesis', join(up, 'genesis.json')]
 
-  it('is saved with everything that a dispute needs, including who attested it', async () => {
+  it('is saved with its raw data, program, salt and parameters, and its receipt lists the attesting replicas', async () => {
     const measured = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`, '--out', receipt)
     const saved = (name: string) => readFileSync(`${receipt}.data/${name}`)
     expect([saved('raw-data'), saved('program.wasm')]).toEqual([readFileSync(at('raw')), readFileSync(at('heat.wasm'))])
@@ -333,7 +333,7 @@ describe('a result', () => {
   })
 
   // The last test of this group checks that the raw data of these requests did not reach the ledger.
-  it('is refused if the system or the version is mistyped', async () => {
+  it('is refused if the measuring system or the program version is unknown', async () => {
     const json = JSON.stringify({ secret: SECRET })
     expect((await done('utility', 'measure', 'run', 'flat', '1.0.9', json)).result).toMatchObject({ reason: 'unknown' })
     expect(lastJson(await as('utility', 'measure', 'run', 'flats', '1.0.0', json))).toMatchObject({
@@ -400,7 +400,7 @@ describe('a result', () => {
     expect(await inProcess('measure', 'reevaluate', at('net.json'), ...genesis)).toMatchObject({ exit: 0 })
   })
 
-  it("is recomputed from the ledger's program after the version is withdrawn", async () => {
+  it('can be recomputed with the program stored on the ledger, even after that version is withdrawn', async () => {
     await done(
       'notified',
       'tx',

@@ -26,7 +26,7 @@ const VECTOR = '(v128.const i64x2 0 0)'
 const header = (...bytes: readonly number[]) => Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...bytes)
 const withCode = (...code: readonly number[]) => header(10, code.length + 4, 1, code.length + 2, 0, ...code, 0x0b)
 
-describe('the check for profile 1', () => {
+describe('the check for WebAssembly profile 1', () => {
   it.each([
     ['exception handling', '(func try nop catch_all end)'],
     ['exception handling', '(tag)'],
@@ -193,19 +193,19 @@ describe('poll_oneoff', () => {
     expect(valuesIn(withProfile(polling(...subscriptions)))).toEqual(expected)
   })
 
-  it('reports an event for every subscription if the program has no profile', () => {
+  it('reports an event for every subscription if the program has no WebAssembly profile', () => {
     expect(valuesIn(withoutProfile(polling(clock(1n, 9n), stream(2n, 1n, 3n))))).toEqual([0n, 2n, 1n, 2n])
   })
 })
 
 describe('the standard streams', () => {
-  it('can be closed only by a program that has a profile', () => {
+  it('can be closed only by a program that has a WebAssembly profile', () => {
     const file = commandPrinting([], '', '(drop (call $close (i32.const 1)))')
     expect(withoutProfile(file)).toHaveProperty('result')
     expect(withProfile(file)).toHaveProperty('failed')
   })
 
-  it('deliver all raw data in short reads, however many buffers a read has', () => {
+  it('deliver all raw data when short reads are simulated, even if a read uses several buffers', () => {
     const read = `(block (result i64) (drop (call $read ${ZERO} (i32.const 1024) (i32.const 2) (i32.const 64))) (i64.load (i32.const 64)))`
     const file = commandPrinting(Array(4).fill(read), wordsAt(1_024, [(1n << 32n) + 2_048n, (99n << 32n) + 2_049n]))
     const rawData = utf8('12345')
@@ -214,7 +214,7 @@ describe('the standard streams', () => {
   })
 })
 
-describe('a result', () => {
+describe("a program's result", () => {
   const resultOf = (count: number, unit = '1') => ({
     values: Array.from({ length: count }, (_, i) => ({ name: `h${i}`, value: '1', unit })),
     checks: [],
@@ -229,7 +229,7 @@ describe('a result', () => {
     )({ ...INPUT, rawData: utf8('{}') }),
   ]
 
-  it('can have up to 256 values if the program has a profile, and up to 32 otherwise', () => {
+  it('can have up to 256 values if the program has a WebAssembly profile, and up to 32 otherwise', () => {
     for (const it of outcomes(resultOf(256), 1)) expect(it).toMatchObject({ result: resultOf(256) })
     for (const it of [...outcomes(resultOf(257), 1), ...outcomes(resultOf(33))])
       expect(it).toMatchObject({ failed: expect.stringContaining('malformed') })
@@ -241,7 +241,7 @@ describe('a result', () => {
   })
 })
 
-describe('a failure', () => {
+describe('a program failure', () => {
   const exiting = (status: number, text: string) =>
     assemble(
       commandText(
@@ -286,7 +286,7 @@ describe('the program runner process', () => {
   })
 })
 
-describe('the stack', () => {
+describe("a program's stack", () => {
   const layout = (stackTop: number, dataAt: number) =>
     assemble(`(module (memory 32) (global (mut i32) (i32.const ${stackTop})) (data (i32.const ${dataAt}) "abc"))`)
 

@@ -66,7 +66,7 @@ describe('a WASI program', () => {
 describe('a measuring program in JavaScript', () => {
   const run = loadProgram('js', utf8(NET))
 
-  it('takes JSON with decimals and a byte order mark', () => {
+  it('accepts JSON raw data with decimals and a byte order mark', () => {
     expect(run(inputOf('\uFEFF{"gram": 700.5}\r\n', '{"tare":200}'))).toMatchObject({
       result: { values: [{ value: '500.5' }] },
     })
@@ -79,7 +79,7 @@ describe('a measuring program in JavaScript', () => {
     })
   })
 
-  it('gets more fuel than a call in a block does', () => {
+  it('gets more sandbox fuel than a contract call in a block does', () => {
     const file = fileOf(`for (let n = 1e6; n > 0; n--); return '["problem","finished"]'`)
     expect(loadProgram('js', utf8(file))(inputOf('{}'))).toEqual({ rejected: 'finished' })
   })
@@ -142,7 +142,7 @@ describe('the scheduler for program runs', () => {
     return { turns, begun, request, end }
   }
 
-  it('serves the organizations in turn', async () => {
+  it('serves the organizations round-robin', async () => {
     const { begun, request, end } = turnsOf(1)
     for (const job of ['a1', 'a2', 'a3', 'b1', 'b2', 'c1']) void request(job)
     for (const job of ['a1', 'b1', 'c1', 'a2', 'b2']) await end(job)
@@ -156,7 +156,7 @@ describe('the scheduler for program runs', () => {
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it('stops a process between organizations, so that no process sees the raw data of two of them', async () => {
+  it('stops a process before serving another organization, so that no process sees the raw data of two organizations', async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
@@ -179,7 +179,7 @@ describe('the scheduler for program runs', () => {
     expect([begun, await dropped]).toEqual([['a1', 'a3'], 'replica/stopping'])
   })
 
-  it("limits each organization's open requests and raw data", () => {
+  it('limits the number of pending requests and the size of their raw data for each organization', () => {
     const { turns } = turnsOf(1)
     const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
     expect(() => turns.admit('a', 1)).toThrow('too many measurements of a')
