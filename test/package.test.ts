@@ -18,7 +18,7 @@ describe('the npm package', () => {
     expect([...files].filter((path) => path.startsWith('dist/src/sim/') || path.endsWith('.map'))).toEqual([])
   })
 
-  it('contains the command line only in bundled form', () => {
+  it('contains the CLI only in bundled form', () => {
     expect([...files].filter((path) => /^dist\/src\/(cli|apps\/(gateway|operations))\//.test(path))).toEqual([])
   })
 
@@ -41,7 +41,7 @@ describe('the npm package', () => {
     expect([...tracked, ...compiled].filter((path) => !files.has(path))).toEqual([])
   })
 
-  it('contains every file that its pages link to', () => {
+  it('contains every file that its Markdown pages link to', () => {
     const pages = [...files].filter((path) => path.endsWith('.md') && !path.startsWith('node_modules/'))
     expect(pages.length).toBeGreaterThan(20)
     expect(pages.flatMap((page) => linksOutside(files, page, readFileSync(page, 'utf8')))).toEqual([])
@@ -55,7 +55,7 @@ describe('the npm package', () => {
     ])
   })
 
-  it('contains the program, the entry points, and every file that its modules import', () => {
+  it('contains the CLI executable, the entry points, and every file that its modules import', () => {
     const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
       bin: { etalon: string }
       exports: Record<string, Record<string, string>>
@@ -67,11 +67,11 @@ describe('the npm package', () => {
     expect(imported.filter((path) => !files.has(path))).toEqual([])
   })
 
-  it('contains a program that is still executable after a build', () => {
+  it('has a CLI script whose executable bits are set after a build', () => {
     expect(statSync('dist/bundle/cli/main.js').mode & 0o111).toBe(0o111)
   })
 
-  it('depends on every package that its program and its entry points load', () => {
+  it('declares a dependency on every package that its CLI and its entry points import', () => {
     const { exports, dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
     const entries = Object.values<{ default: string }>(exports).map((entry) => normalize(entry.default))
     const modules = new Set([...entries, ...[...files].filter((path) => /^dist\/bundle\/.*\.js$/.test(path))])
@@ -88,7 +88,7 @@ describe('the lock file', () => {
   const text = readFileSync('package-lock.json', 'utf8')
   const { packages } = JSON.parse(text) as { packages: Record<string, { engines?: { node?: string } }> }
 
-  it('does not name a registry', () => {
+  it('contains no "resolved" registry URLs', () => {
     expect(text).not.toContain('"resolved"')
   })
 

@@ -9,7 +9,7 @@ import { RealNode } from '../support/real-node.js'
 const files = await RealNode.create()
 afterAll(() => files.close())
 
-it('a node keeps its start counter in the state folder instead of beside the key file if stateDir is set', async () => {
+it('if stateDir is set, a node stores its start counter in that folder instead of next to the key file', async () => {
   files.configure({ stateDir: 'state' })
   const config = readConfig(files.path('config.json'))
   const before = readdirSync(dirname(config.keys)).sort()
@@ -23,7 +23,7 @@ it('a node keeps its start counter in the state folder instead of beside the key
   expect(readdirSync(dirname(config.keys)).sort()).toEqual([...new Set([...before, 'data', 'state'])].sort())
 })
 
-it('a node starts with a read-only key file, and adds new keys to the copy in the state folder', async () => {
+it('a node starts with a read-only key file, and `etalon keys add` writes to a copy of that file in the state folder', async () => {
   const secret = files.path('secret')
   mkdirSync(secret, { mode: 0o700 })
   renameSync(files.path('keys.json'), files.path('secret/keys.json'))

@@ -8,7 +8,7 @@ const derOf = (pem: string): Uint8Array => new X509Certificate(pem).raw
 describe('a TLS handshake certificate', () => {
   afterEach(() => void vi.useRealTimers())
 
-  it('proves the peer id of the transport key', async () => {
+  it('identifies its owner by the peer id of the transport key that it was created with', async () => {
     const key = await generateTransportKey()
     const { cert } = await createCertificate(key)
     expect((await certificateOwner(derOf(cert))).toString()).toBe(peerIdOf(key))

@@ -52,7 +52,7 @@ it('the transport dials only the requested IP version if a DNS name has both IPv
   await connected()
 })
 
-it("the transport dials a peer even when more dials are hanging than libp2p's default limit", async () => {
+it("the transport connects to a peer even while 60 other dials hang, which exceeds libp2p's default limit", async () => {
   const { a, b, connected } = await pair()
   const sockets: Socket[] = []
   const silent = createServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, '127.0.0.1')

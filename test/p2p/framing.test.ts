@@ -22,7 +22,7 @@ function pull(decoder: FrameDecoder): Uint8Array[] {
 }
 
 describe('FrameDecoder', () => {
-  it('restores all frames, however the bytes are split', () => {
+  it('decodes all frames, however the bytes are split', () => {
     const frames = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 })
     fc.assert(
       fc.property(frames, fc.array(fc.nat(600), { maxLength: 30 }), fc.boolean(), (input, cuts, pullOften) => {
@@ -44,7 +44,7 @@ describe('FrameDecoder', () => {
     )
   })
 
-  it('restores large frames from chunks of any size', () => {
+  it('reassembles large frames from chunks of any size', () => {
     const frames = [700_000, 3, 0, 300_000, LIMIT].map(frameOf)
     const bytes = encode(...frames)
     for (const chunkSize of [1_000, 65_536, 262_143, bytes.length]) {
@@ -80,7 +80,7 @@ describe('FrameDecoder', () => {
     expect((frame as Uint8Array).buffer).toBe(chunk.buffer)
   })
 
-  it('rejects a length above the limit as soon as it is read, and everything after it', () => {
+  it('rejects an oversized frame as soon as its length prefix is read, and decodes no later frames', () => {
     for (const length of [LIMIT + 1, 2 ** 31, 2 ** 32 - 1]) {
       const decoder = new FrameDecoder(LIMIT)
       const header = new Uint8Array(FRAME_HEADER_BYTES)

@@ -16,7 +16,7 @@ describe('a transport key', () => {
     }
   })
 
-  it('has the peer id that libp2p derives from a known seed', async () => {
+  it('created from an all-zero seed has the expected libp2p peer id', async () => {
     const key = await decodeTransportKey(new Uint8Array(32))
     expect(peerIdOf(key)).toBe('12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN')
   })
@@ -28,7 +28,7 @@ describe('a transport key', () => {
     }
   })
 
-  it('has a peer id that isTransportPeerId distinguishes from other strings', async () => {
+  it('has a peer id that passes isTransportPeerId, while other strings do not', async () => {
     expect(isTransportPeerId(peerIdOf(await generateTransportKey()))).toBe(true)
     for (const text of ['', 'peer', '12D3KooW', 'QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n']) {
       expect(isTransportPeerId(text)).toBe(false)

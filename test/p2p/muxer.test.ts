@@ -29,7 +29,7 @@ function attacked(): { readonly peer: MessageStream; readonly own: MessageStream
 }
 
 describe('the multiplexer', () => {
-  it('transfers more than one window of data in both directions', async () => {
+  it('transfers more data than one flow-control window in both directions', async () => {
     const [left, right] = multiaddrConnectionPair()
     const [a, b] = [left, right].map((end) => muxer(OPTIONS)().createStreamMuxer(end))
     const received: number[] = []
@@ -78,7 +78,7 @@ describe('the multiplexer', () => {
     expect(own.status).not.toBe('open')
   })
 
-  it('resets streams above the limit, and keeps the others', async () => {
+  it('refuses inbound streams beyond the limit, and keeps the connection open', async () => {
     const { peer, own, streams } = attacked()
     for (const number of [1, 3, 5]) peer.send(message(0, number, 0))
     await turns()
@@ -148,19 +148,22 @@ describe('the multiplexer', () => {
     ['data for an unknown stream', 100, Buffer.concat([message(1, 7, 60_000), Buffer.alloc(60_000)])],
     ['messages without data', 10, Buffer.concat(Array(1_000).fill(message(2, 7, 0)))],
     ['small chunks', 1_000, message(2, 7, 0)],
-  ])('P4: pauses a connection that sends %s until its budget recovers', async (_, times, chunk) => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
-    onTestFinished(() => void vi.useRealTimers())
-    const [, own] = multiaddrConnectionPair()
-    const onPause = vi.fn()
-    const mux = muxer({ ...OPTIONS, onPause })().createStreamMuxer(own) as Muxer
-    for (let i = 0; i < times; i++) mux.onData(chunk)
-    await vi.advanceTimersByTimeAsync(100)
-    expect(own).toHaveProperty('readStatus', 'paused')
-    await vi.advanceTimersByTimeAsync(1_000)
-    expect(own).toHaveProperty('readStatus', 'readable')
-    expect(onPause).toHaveBeenCalledOnce()
-  })
+  ])(
+    "P4: stops reading from a peer that floods it with %s, and resumes once the peer's budget has refilled",
+    async (_, times, chunk) => {
+      vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
+      onTestFinished(() => void vi.useRealTimers())
+      const [, own] = multiaddrConnectionPair()
+      const onPause = vi.fn()
+      const mux = muxer({ ...OPTIONS, onPause })().createStreamMuxer(own) as Muxer
+      for (let i = 0; i < times; i++) mux.onData(chunk)
+      await vi.advanceTimersByTimeAsync(100)
+      expect(own).toHaveProperty('readStatus', 'paused')
+      await vi.advanceTimersByTimeAsync(1_000)
+      expect(own).toHaveProperty('readStatus', 'readable')
+      expect(onPause).toHaveBeenCalledOnce()
+    },
+  )
 
   it('keeps the connection open when data arrives for an unknown stream', async () => {
     const { peer, own } = attacked()

@@ -82,7 +82,7 @@ describe('Outbox', () => {
     )
   })
 
-  it('exceeds its budget by at most one write', () => {
+  it('exceeds the byte budget of a flush by at most one write', () => {
     const { outbox } = createOutbox()
     const end = new FakeEnd()
     outbox.offer(frameOf(4_000_000))
@@ -104,7 +104,7 @@ describe('Outbox', () => {
     expect(counters.snapshot()['sendRefused.oversize.batch']).toBe(1)
   })
 
-  it('drops everything on a discard, including a partly written frame, and then works normally', () => {
+  it('drops all queued frames on discard(), including a partly written one, and then sends new frames intact', () => {
     const { outbox, counters } = createOutbox()
     const end = new FakeEnd()
     for (const frame of [frameOf(1_000_000), frameOf(5), frameOf(6)]) outbox.offer(frame)
@@ -143,7 +143,7 @@ describe('OutgoingLink', () => {
     expect(ends.consensus.writes).toHaveLength(1)
   })
 
-  it('writes consensus frames first, and starves no class, while the connection accepts one write at a time', () => {
+  it('writes consensus frames first on a congested connection, and then shares the writes equally among the other traffic classes', () => {
     const { link, ends, runTurn } = createLink()
     link.open(ends)
     const order: string[] = []

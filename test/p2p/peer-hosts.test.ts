@@ -39,7 +39,7 @@ function setup(records: Map<string, readonly string[]>) {
 }
 
 describe('PeerHosts', () => {
-  it("tracks a name's DNS records, and keeps them while the resolver fails", async () => {
+  it("follows changes to a host name's DNS records, and keeps the last known addresses while lookups fail", async () => {
     const records = new Map([['a.example', ['192.0.2.1', '2001:DB8:0:0::1']]])
     const { hosts, later } = setup(records)
     hosts.replace([['missing.example'], ['a.example'], ['192.0.2.9']])
@@ -53,7 +53,7 @@ describe('PeerHosts', () => {
     expect(await later()).toEqual(['192.0.2.9'])
   })
 
-  it("warns once about a failing name and counts each failure, even while another name's lookup hangs", async () => {
+  it("warns once about a host name that fails to resolve and counts each failure, even while another name's lookup hangs", async () => {
     const records = new Map([['a.example', ['192.0.2.1']]])
     const { hosts, later, counters, warned } = setup(records)
     hosts.replace([['silent.example'], ['a.example']])
@@ -83,7 +83,7 @@ describe('PeerHosts', () => {
   })
 })
 
-it('a transport admits a peer with a DNS name even while it refuses all unknown hosts', async () => {
+it('a transport that refuses all unknown hosts still accepts a connection from a peer that is configured by DNS name', async () => {
   const fabric = new Libp2pFabric('both', { strangersPerSecondMax: 0 })
   onTestFinished(() => fabric.close())
   const [a, b] = [await fabric.open(1), await fabric.open(2)]

@@ -45,7 +45,7 @@ describe('PendingGate', () => {
     expect([count('pendingSocket'), count('handshake')]).toEqual([2, 0])
   })
 
-  it("reserves slots for peers' hosts", () => {
+  it("gives each known peer's host its own handshake slots, which unknown hosts cannot take", () => {
     const { gate, cut, socket } = setup()
     gate.setPeerHosts(new Set(['p', 'q']))
     const peers = [socket('p'), socket('p'), socket('q')]
@@ -56,7 +56,7 @@ describe('PendingGate', () => {
     expect(cut.at(-1)).toBe(peers[0])
   })
 
-  it("frees a socket's slot once the socket has authenticated", () => {
+  it('records no eviction or failed handshake for sockets that authenticate and then close', () => {
     const { gate, cut, socket, count } = setup()
     for (let i = 0; i < 9; i++) {
       const stranger = socket(`s${i}`)

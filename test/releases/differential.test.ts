@@ -37,15 +37,18 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
   })
 
   // One seed has one number of endorsements, and with none of them nothing can be endorsed.
-  it.runIf(SEEDS.length >= 3)('are compared on a successful call to every method and query', () => {
-    const calls = [...newest.values()].flatMap(({ name, methods, queries }) => [
-      ...Object.keys(methods).map((method) => `method ${name}.${method}`),
-      ...Object.keys(queries).map((query) => `query ${name}.${query}`),
-    ])
-    expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
-  })
+  it.runIf(SEEDS.length >= 3)(
+    'are compared on a workload that calls every method and query successfully at least once',
+    () => {
+      const calls = [...newest.values()].flatMap(({ name, methods, queries }) => [
+        ...Object.keys(methods).map((method) => `method ${name}.${method}`),
+        ...Object.keys(queries).map((query) => `query ${name}.${query}`),
+      ])
+      expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
+    },
+  )
 
-  it('fail the comparison, with the seed and the call, if one build rejects every Ed25519 signature', async () => {
+  it('are reported as different, with the seed and the first differing call, if one build rejects every Ed25519 signature', async () => {
     const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
     await expect(compareSeed(released, deaf, 7, new Tally(), versions)).rejects.toThrow(
       /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,

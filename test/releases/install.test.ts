@@ -194,7 +194,7 @@ describe.each(WAYS)('the package installed %s', (way) => {
     )
   })
 
-  it.each(RELEASES)('runs the program in the README of %s', async (release) => {
+  it.each(RELEASES)('runs the example program from the README of release %s', async (release) => {
     const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
     cpSync(join(here.app, '.etalon/up/maker/admin.key.json'), join(here.app, 'admin.key.json'))

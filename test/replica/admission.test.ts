@@ -32,7 +32,7 @@ describe("a replica's admission queue", () => {
     expect(lengthMax()).toBeCloseTo(5_000, -2)
   })
 
-  it('converges to an equal share of the capacity of an overloaded network', () => {
+  it('converges to the same size on every replica when the network is overloaded', () => {
     const replicas = [3_000, 3_000, 4_000, 10_000].map((perSecond) => ({
       perSecond,
       queue: new Admission({ monotonicMs: () => nowMs }),

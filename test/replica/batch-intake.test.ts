@@ -117,21 +117,18 @@ describe('P2: the batch intake', () => {
     expect(begun.at(-1)).toMatchObject({ lane: VICTIM, number: 1 })
   })
 
-  it.each([0, 3, 6])(
-    'makes a batch in lane %i wait for at most as many batches as there are flooded lanes',
-    async (lane) => {
-      const { begun, give, end } = intake()
-      const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
-      for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
-      const before = begun.length
-      void give(full(lane, 1))
-      for (let i = 0; !begun.some((batch) => batch.lane === lane); i++)
-        await end(begun[i] ?? expect.fail('none under way'))
-      expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
-    },
-  )
+  it.each([0, 3, 6])('makes a batch in lane %i wait for at most one batch per flooded lane', async (lane) => {
+    const { begun, give, end } = intake()
+    const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
+    for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
+    const before = begun.length
+    void give(full(lane, 1))
+    for (let i = 0; !begun.some((batch) => batch.lane === lane); i++)
+      await end(begun[i] ?? expect.fail('none under way'))
+    expect(begun.length - before).toBeLessThanOrEqual(flooded.length + 1)
+  })
 
-  it('pauses reads from an author who is too far ahead, but not from other peers', async () => {
+  it('stops reading from an author that has too many batches awaiting verification, but keeps reading from other peers', async () => {
     const { begun, give, end } = intake()
     const held: (void | Promise<void>)[] = []
     for (let number = 1; held.at(-1) === undefined; number++) {
@@ -149,7 +146,7 @@ describe('P2: the batch intake', () => {
     expect(goesOn).toBe(true)
   })
 
-  it('drops a forwarded batch whose lane is too far ahead, unless a proposal references that batch', () => {
+  it('drops a forwarded batch if its lane has too many batches awaiting verification, unless a proposal references that batch', () => {
     const { one, give, named } = intake()
     for (let number = 1; number <= 18; number++) void give(full(FLOOD, number))
     const [left, wanted] = [full(FLOOD, 50), full(FLOOD, 51)]
@@ -202,7 +199,7 @@ describe('P2: the batch intake', () => {
   })
 })
 
-describe('P2: batches with costly signatures', () => {
+describe('P2: batches whose signatures are expensive to verify', () => {
   function signed(number: number): Batch {
     const batch = full(FLOOD, number, 100, 1_000)
     const authentication = { mode: 'signed', keyType: 'p256', publicKey: '' } as const
@@ -232,7 +229,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([7])
   })
 
-  it('are charged to their author once when skipped, and again when verified', () => {
+  it("are charged to their author's time budget once when skipped, however often they arrive, and again when verified", () => {
     const { begun, give, held, paid } = intake()
     for (let i = 0; i < 3; i++) void give(signed(2))
     expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([0, 30])

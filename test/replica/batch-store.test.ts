@@ -3,7 +3,7 @@ import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/protocol/co
 import { BatchStore } from '../../src/replica/intake/batch-store.js'
 import { CONTEXT, encodedTransaction } from '../protocol/codec/samples.js'
 
-it('N1a: a lane keeps 16 full batches in decoded form, and decodes further ones on demand', () => {
+it('N1a: the batch store keeps 16 full batches per lane in decoded form, and decodes further ones on demand', () => {
   const store = new BatchStore(CONTEXT)
   const transactions = Array(512).fill(encodedTransaction('vouched'))
   const add = (lane: number, number: number) => {

@@ -51,7 +51,7 @@ describe('the block difference report', () => {
     expect(compare(block({}, [change('c', '1')]), block({ stateRoot: ROOT }))).toEqual({ field: 'stateRoot' })
   })
 
-  it('ignores a response about a different header', () => {
+  it("is not produced if the peer's summary is for an unexpected header, or if the blocks are identical", () => {
     const [own, peer] = [block({}), block({ stateRoot: ROOT })]
     expect(differenceOf(sha256, own, summaryOf(sha256, peer), own.sealed.hash)).toBeUndefined()
     expect(compare(own, own)).toBeUndefined()

@@ -123,7 +123,7 @@ describe('T6: downloading blocks', () => {
     expect(to - from + 1).toBe(count)
   })
 
-  it('requests the next blocks at once if a peer sent fewer than requested', () => {
+  it('requests the next blocks immediately if a peer sent fewer than requested', () => {
     expect(new Downloading([{ ...GOOD, blocksMax: 1 }], 20).run()).toBe(20 * STEP_MS)
   })
 

@@ -164,7 +164,7 @@ const tip = () => ledger.tip().header.height
 const since = (mark: number) => told.slice(mark)
 
 describe('speculative blocks', () => {
-  it('are rolled back if the value at a lower height changes, and kept if that value is only repeated', async () => {
+  it('are rolled back if a different value is executed at a lower height, and kept if the same value is submitted again', async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     await run(1, [a, b, c])
     expect(counters.get('blocks-executed')).toBe(3)
@@ -233,7 +233,7 @@ describe('a certificate', () => {
     expect(chain.finalBlock(1)?.finality.certificate.cid).toBe(2)
   })
 
-  it('stops the replica if it names a block that differs from the locally executed one', async () => {
+  it('for a block that differs from the locally executed one causes an error', async () => {
     await run(1, [valueAt(1)])
     const [other] = await peerBlocks([valueAt(2)])
     expect(() => chain.makeFinal(certify(other))).toThrow('final with another block')

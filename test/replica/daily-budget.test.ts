@@ -71,7 +71,7 @@ it("the daily budget exempts votes, key changes, revocations, expiry proofs and 
   expect(new Set(methods.filter((name) => isExempt(call(name)))).size).toBe(21)
 })
 
-it('the daily budget limits each exempt method separately, so a flood of one blocks neither others nor admins', () => {
+it("the daily budget limits each exempt method separately, so a flood of calls to one method blocks neither the other methods nor an admin's calls", () => {
   const { accepts, add } = budgetOf(1_000)
   const flood = call('identity.retire', { length: 1024 * 1024 })
   expect(Array.from({ length: 5 }, () => accepts(flood))).toEqual([true, true, true, true, false])

@@ -45,7 +45,7 @@ function reader() {
 }
 
 describe('F2: a fresh read', () => {
-  it('needs a quorum of distinct members whose reported heights are final locally', async () => {
+  it('completes only when a quorum of distinct voters has reported heights that this replica has finalized', async () => {
     const { reads, begin, wait, answer, reach } = reader()
     const read = begin()
     await wait()
@@ -99,7 +99,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('does not trust a view that has ended according to the view links', async () => {
+  it('does not complete with a quorum from the current view if the replica knows of a newer view', async () => {
     const { reads, begin, wait, answer, views, second } = reader()
     views.newest = second
     const read = begin()
@@ -131,7 +131,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('keeps asking until it is cancelled, but skips peers whose release is too old to respond', async () => {
+  it('repeats its request to unresponsive peers until it is cancelled, but skips peers whose release is too old to respond', async () => {
     const { reads, begin, wait, answer, sent, peers } = reader()
     peers.note(3, statusOf({ final: 5, release: { version: '0.6.0', contracts: [] } }), 0)
     const read = begin()

@@ -33,7 +33,7 @@ function live(start: number, head: LanePlace, room = () => Infinity): { readonly
   return { lane, pack }
 }
 
-it('a restarted author never reuses an incarnation, even if none of its batches executed', () => {
+it('a restarted replica never reuses an incarnation of its lane, even if none of its batches executed', () => {
   // The head is ahead of the start counter, because a view change began another incarnation.
   const head = { incarnation: 6, number: 4 }
   const used = [6, 7, 8].map((start) => live(start, head).pack())
@@ -44,21 +44,21 @@ it('a restarted author never reuses an incarnation, even if none of its batches 
   }
 })
 
-it('an author that restarts after a view change uses a new incarnation', () => {
+it('a replica that restarts after a view change moves its lane to a higher incarnation', () => {
   const head = { incarnation: 0, number: 0 }
   const before = live(1, head)
   before.lane.renew()
   expect(live(2, head).pack().incarnation).toBeGreaterThan(before.pack().incarnation)
 })
 
-it("an author continues above its lane's head if the start counter was lost", () => {
+it("a replica that lost its start counter still picks a higher incarnation than that of its lane's head", () => {
   const head = live(9, { incarnation: 0, number: 0 }).pack()
   const [first, second] = [live(1, head).pack(), live(2, head).pack()]
   expect(first.incarnation).toBeGreaterThan(head.incarnation)
   expect(second.incarnation).toBeGreaterThan(first.incarnation)
 })
 
-it('an author starts a new incarnation if catch-up shows that an earlier process already used its number', () => {
+it('a restarted replica moves its lane to a higher incarnation if catch-up shows that the current one was used before the restart', () => {
   const NOTHING = { incarnation: 0, number: 0 }
   // Both lives are the first start by their own count: the second one has only the key file.
   const earlier = live(1, NOTHING)
@@ -68,7 +68,7 @@ it('an author starts a new incarnation if catch-up shows that an earlier process
   expect(pack().incarnation).toBeGreaterThan(head.incarnation)
 })
 
-it('L9: an author withdraws only transactions that are about to expire and have never been sent in a batch', () => {
+it('L9: a replica withdraws from its lane only those transactions that are about to expire and have never been sent in a batch', () => {
   let room = Infinity
   const { lane, pack } = live(1, { incarnation: 0, number: 0 }, () => room)
   pack()

@@ -18,7 +18,7 @@ function missing(statuses: readonly Partial<Status>[], seconds = 10): readonly s
   return watch.missing.map(({ replica, unheard }) => `${replica} misses ${unheard.map((it) => it.replica)}`)
 }
 
-it('the link monitor reports a link only once it has been missing for a while', () => {
+it('the link monitor reports a broken link between two replicas only after 10 seconds', () => {
   const statuses = [broken(2), broken(), broken()]
   expect([missing(statuses, 9), missing(statuses)]).toEqual([[], ['1 misses 2']])
 })
@@ -33,6 +33,6 @@ it("the link monitor infers a 0.7.0 peer's missing links from the round-trip tim
   expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
 })
 
-it('the link monitor ignores claims about non-members, repeated claims, and claims from other views', () => {
+it('the link monitor ignores broken-link reports that concern non-members, are duplicates, or come from another view', () => {
   expect(missing([broken(1, 77, 2, 2), { ...broken(3), view: 1 }, broken()])).toEqual(['1 misses 2'])
 })

@@ -18,8 +18,8 @@ const heard = (...peers: readonly (Status | undefined)[]): Heard => ({
   ),
 })
 
-describe('T4: the state of the network', () => {
-  it('is `present` while a quorum votes, and lists the members that abstain', () => {
+describe("T4: the network's quorum status", () => {
+  it('is `present` while enough members vote, and comes with a list of the members that abstain', () => {
     const seen = networkView(view, SELF, heard(status(), status(), status('barred', 33)), NOW_MS)
     expect(seen).toEqual({
       voting: 3,
@@ -29,7 +29,7 @@ describe('T4: the state of the network', () => {
     })
   })
 
-  it('is `forming` while too few vote, but the absent members may return', () => {
+  it('is `forming` while too few members vote, but the absent members may return', () => {
     const seen = networkView(view, SELF, heard(status(), undefined, undefined), NOW_MS)
     expect(seen).toMatchObject({ voting: 2, quorum: 'forming' })
     expect(seen.advice).toContain('missing: maker, utility.')

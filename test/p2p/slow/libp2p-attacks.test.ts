@@ -92,7 +92,7 @@ async function expectAlive(a: TestNode, b: TestNode): Promise<void> {
 }
 
 describe('an unknown peer', () => {
-  it('with its own key is refused after the handshake, and is counted', async () => {
+  it('is refused after the handshake because its key is not in the view, and the refusal is counted', async () => {
     const [a, b] = await honestPair()
     const stranger = await hostileHost(await generateTransportKey())
     const attempt = dial(stranger, a).then((connection) => connection.newStream(PROTOCOLS.consensus))
@@ -127,7 +127,7 @@ describe('sockets without a handshake', () => {
     await expectAlive(a, late)
   })
 
-  it("do not lock out an honest replica when they come from a peer's host and outnumber the slots", async () => {
+  it("do not lock out an honest replica when they come from a known peer's host and exceed that host's limit on pending sockets", async () => {
     // Only eviction may free a slot, however long it takes to open the sockets.
     const fabric = createFabric({ handshakeMsMax: 3_600_000 })
     const [a, b] = await honestPair(fabric)
@@ -166,7 +166,7 @@ describe('a hostile peer', () => {
     return bytes
   }
 
-  it('cannot choose another multiplexer', async () => {
+  it('cannot connect with a different stream multiplexer (yamux)', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostileHost(await generateTransportKey(), '/yamux/1.0.0')
     a.transport.setPeers([b.info(), { ...b.info(), id: 3, peerId: hostile.peerId.toString(), addresses: [] }])
@@ -242,7 +242,7 @@ describe('a hostile peer', () => {
     },
   )
 
-  it('that sends random bytes as frames harms only itself', async () => {
+  it('that sends random bytes is charged with a violation, and honest peers are unaffected', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const stream = await (await dial(hostile, a)).newStream(PROTOCOLS.batch)
@@ -251,7 +251,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('cannot open a second stream of the same class, or a stream for another protocol', async () => {
+  it('cannot open a second stream for the same traffic class, or a stream for an unsupported protocol', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const connection = await dial(hostile, a)

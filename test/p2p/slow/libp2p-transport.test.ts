@@ -58,7 +58,7 @@ describe('libp2p transport', () => {
     expect(tls.transport.connected()).toEqual([3])
   })
 
-  it('reports the port that the system chose', async () => {
+  it('reports the port that the operating system assigned when listening on port 0', async () => {
     const node = await open(1)
     expect(node.transport.addresses()).toHaveLength(1)
     expect(node.transport.addresses()[0]).toMatch(/^\/ip4\/127\.0\.0\.1\/tcp\/[1-9]\d*\/p2p\/12D3KooW/)
@@ -76,7 +76,7 @@ describe('libp2p transport', () => {
     await second.transport.stop()
   })
 
-  it('reports an address that it cannot listen on', async () => {
+  it('fails to start with p2p/cannot-listen if the listen address is not local or is malformed', async () => {
     const elsewhere = await create(1, '/ip4/192.0.2.1/tcp/4001')
     await expect(elsewhere.start()).rejects.toMatchObject({ code: 'p2p/cannot-listen' })
     const malformed = await create(1, 'localhost:4001')
@@ -95,7 +95,7 @@ describe('libp2p transport', () => {
     expect(a.count('dialFailures')).toBeGreaterThan(0)
   })
 
-  it("stays connected to a peer that has taken over another peer's address", async () => {
+  it('keeps its connection to a peer while dialling a replaced replica that is still listed at the same address', async () => {
     const [a, b] = [await open(1), await open(2)]
     await mesh(a, b)
     // Only a connection that is in use survives a newer one.

@@ -147,7 +147,7 @@ it.each(['tls', 'noise'])(
 describe('P4: when all connections come from one address', () => {
   const patient = { handshakeMsMax: 600_000 }
 
-  it('a peer connects even when unknown hosts have used up their handshake budget', async () => {
+  it('a known peer can connect even while the rate limit refuses all handshakes from unknown hosts', async () => {
     const listener = await open(0, { limits: { ...patient, strangersPerSecondMax: 0 } })
     await dial(listener)
     await (await stranger(listener, { 'etalon-ticket': 'guessed' })).closed
@@ -231,14 +231,14 @@ describe('etalon doctor', () => {
     expect(JSON.stringify(findings)).not.toContain('hunter')
   })
 
-  it('accepts the expected peer at the address in `peers`', async () => {
+  it('reports an address from the `peers` option as working if the expected peer answers there', async () => {
     const node = await open(0)
     const peers = { 0: [local(portOf(node))] }
     expect((await checkLinks({ peers }, [{ ...node.info(), addresses: [] }])).working).toEqual(peers[0])
   })
 })
 
-it('a new replica listens on plain WebSocket for a reverse proxy, in addition to TCP', () => {
+it('listenAddresses maps a public wss address to a local ws port for a reverse proxy, and keeps the ports of TCP and ws addresses', () => {
   expect(listenAddresses(['/dns4/a.test/tcp/443/wss', '/dns4/a.test/tcp/4001', '/dns6/a.test/tcp/4002/ws'])).toEqual([
     local(4011),
     '/ip4/0.0.0.0/tcp/4001',

@@ -7,7 +7,7 @@ const hasServers = hasMosquitto && hasPostgres
 if (!hasServers) console.warn('Mosquitto or PostgreSQL is not installed, so the test of shared gateways is skipped')
 
 describe.skipIf(!hasServers)('three gateways that share PostgreSQL', () => {
-  it('anchor each reading exactly once, even if they are paused and killed and the database fails over', async (context) => {
+  it('anchor each reading exactly once, even if gateways are paused and killed and the database fails over', async (context) => {
     const lines: string[] = []
     context.onTestFailed(() => console.error(lines.join('\n')))
     const result = await tryFailover({ meters: 12, minutes: 0, rate: 10 }, (line) => lines.push(line))

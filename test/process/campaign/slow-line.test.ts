@@ -95,7 +95,7 @@ test.each(SPEEDS_MBIT)(
   },
 )
 
-describe('after two voters have pruned', () => {
+describe('after two voters have pruned their blocks', () => {
   beforeAll(async () => {
     await processes.cluster.stopReplica(SLOW)
     // A snapshot comes with the blocks of the deduplication window and two consensus windows, so these must be small.

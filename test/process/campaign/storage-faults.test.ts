@@ -25,7 +25,7 @@ describe.skipIf(!hasStrace).concurrent('real storage faults', () => {
     expect(result, log).toMatchObject({ status: 0, reactions })
   })
 
-  it('expose a planted bug in which the log acknowledges a record before writing it', async () => {
+  it('expose a planted bug in which the write-ahead log acknowledges a record before writing it', async () => {
     const point = 'contents/\\d+.log write pool 1 EIO'
     const { result, log } = await storage('--planted', '--episode', 'first-start', '--match', point)
     expect(result, log).toMatchObject({ status: 1, violations: [expect.stringContaining('lost promise')] })

@@ -31,7 +31,7 @@ async function talk(replica: ReplicaProcess): Promise<void> {
 }
 
 describe('a replica whose log cannot be written', () => {
-  it('keeps serving while the log reader stalls, reports the gap, and flushes its last lines when it crashes', async () => {
+  it('keeps serving while the log reader stalls, reports how many lines it dropped, and flushes its last lines when it crashes', async () => {
     const replica = await new ReplicaProcess(node, talker, ['ignore', 'ignore', 'pipe']).started()
     replica.child.stderr?.pause()
     await talk(replica)

@@ -5,7 +5,7 @@ import { inProcess } from '../../cli/support.js'
 import { RealNode } from '../../support/real-node.js'
 import { ReplicaProcess } from '../../support/replica-process.js'
 
-it('after a SIGBUS crash, startup replaces a damaged block table, but exits with status 4 for a damaged state table', async () => {
+it('after a SIGBUS crash, a replica starts despite a damaged LevelDB file of blocks, but exits with status 4 if a state file is damaged', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   const first = await node.start()

@@ -129,7 +129,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('twice')).toEqual([[1, 98, 98]])
   })
 
-  it('refuses tables from another network, version or chain, and leaves them unchanged', async () => {
+  it('refuses existing tables that have a different network, start height, chain or schema version, and leaves them unchanged', async () => {
     await run('other', chainOf(10))
     await expect(run('other', chainOf(20), { network: 'bb' })).rejects.toMatchObject(
       failure('feed/other-network', 'bb'),
@@ -141,7 +141,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('other')).toEqual([[1, 10, 10]])
   })
 
-  it('fails if the blocks it needs are pruned, and can start above them with --from', async () => {
+  it('fails if the blocks it needs are pruned, and can start at a later height with --from', async () => {
     await expect(run('late', chainOf(50, 30))).rejects.toMatchObject({
       ...failure('block/pruned', 'needs block 1,'),
       remedy: expect.stringContaining('--from 30'),
@@ -220,7 +220,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('quiet')).toEqual([[1, 12, 12]])
   })
 
-  it("reports a failure while another session's lock blocks its commit, and leaves no abandoned connection behind", async () => {
+  it("reports a database failure while another session's lock blocks its write, and leaves no abandoned connection behind", async () => {
     const { tip, log, progress } = await following('locked', 5)
     const analyst = new pg.Client(postgres.url())
     await analyst.connect()
@@ -237,7 +237,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(log.slice(1)).toEqual(['the feed has reconnected'])
   })
 
-  it("commits even if that takes longer than the database's timeouts", async () => {
+  it("commits a write that takes longer than the database's configured timeouts", async () => {
     await postgres.query('CREATE DATABASE limited')
     const target = { url: postgres.url('limited') }
     await run('public', chainOf(5), target)
@@ -276,7 +276,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(feed.child.exitCode).toBe(1)
   })
 
-  it('does not echo a URL that it cannot parse', async () => {
+  it('does not print the password of a database URL that it cannot parse', async () => {
     const stderr = await new Promise((resolve) => {
       execFile(process.execPath, [ETALON, 'feed', 'postgres://a:se#cret@127.0.0.1/b'], (_, __, text) => resolve(text))
     })

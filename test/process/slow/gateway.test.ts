@@ -24,7 +24,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
   }
 
   it.each(shortOrLong([false], [false, true]))(
-    'anchors each reading exactly once, even if the gateway, the broker and the replica are killed (single: %s)',
+    'anchors each reading exactly once, even if the gateway, the broker and the replica are killed (anchored individually: %s)',
     async (single) => {
       const result = await benchGateway({ meters: 20, readings: 5, single, kill: true, wait: '0s' }, () => undefined)
       const exact = { anchoredOnce: 100, anchoredInAll: 100, proofsValid: 100, setAside: 0 }
@@ -33,7 +33,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
   )
 
   it.each([5, 4] as const)(
-    'leaves messages at the broker while its backlog is full, and fetches them after a restart (protocol %i)',
+    'leaves messages at the broker while its backlog is full, and fetches them after a restart (MQTT protocol version %i)',
     async (protocolVersion) => {
       const broker = await startBroker()
       let isAway = false
@@ -60,7 +60,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
     },
   )
 
-  it('connects with TLS, a certificate and a password, and takes the instrument from the topic', async () => {
+  it('connects with TLS, a client certificate and a password, and reads the instrument id from the MQTT topic', async () => {
     const folder = world.newFolder()
     mkdirSync(folder)
     const [server, own] = [writeCertificate(folder, 'localhost'), writeCertificate(folder, 'gateway')]

@@ -50,7 +50,7 @@ describe('V5: after the founders have left and a recovery has changed a transpor
   })
   afterAll(() => network.close(hasFailed))
 
-  it('an observer that is given one URL reaches all voters, including a voter that has moved unannounced', async () => {
+  it("an observer that is given one voter's URL reaches all voters, including one that changed its address without announcing it", async () => {
     await observer.configure({ observer: { forwardTo: [first.url] } }).start()
     await network.settle([observer])
 
@@ -93,7 +93,7 @@ describe('V5: after the founders have left and a recovery has changed a transpor
     await network.settle([observer])
   })
 
-  it('an entry in `peers` overrides a discovered address', async () => {
+  it('an address in the `peers` option overrides a discovered address', async () => {
     const unused = network.sites[0]?.address ?? ''
     await observer.configure({ peers: { ...via(first).peers, [moved.id]: [unused] } }).start()
     const isFound = (line: string) => line.startsWith('found a peer') && line.includes(moved.address)

@@ -65,7 +65,7 @@ it('if two processes use the same key, both processes and a peer report it, and 
   await expectOutput(`etalon status ${first} --wait 3m`, /^2 +maker +running/m)
 })
 
-it('a single-replica network rotates its key', async () => {
+it('the only replica of a network can rotate its consensus key', async () => {
   await terminal.run('stop nmi; stop notified-2; stop maker; stop utility')
   const run = async (command: string, expected: RegExp) =>
     expect(await terminal.run(withPorts(command))).toMatch(expected)

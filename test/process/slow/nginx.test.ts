@@ -77,7 +77,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration,',
     await processes?.close(false)
   })
 
-  it('an event reaches the listener without being buffered', async () => {
+  it('a server-sent event reaches the client without being buffered', async () => {
     const events = await send('/etalon/v1/events', { headers: await signed('/v1/events') })
     expect(events.statusCode).toBe(200)
     let text = ''
@@ -134,7 +134,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration,',
     expect(await textOf(await send(`/etalon${path}`, { method: 'POST', headers }, body))).toContain('match inputHash')
   })
 
-  it('each client has its own rate limit, whatever address it claims', async () => {
+  it('each client has its own rate limit, whatever address it sends in X-Forwarded-For', async () => {
     const from = (localAddress: string, claimed = '10.0.0.1') =>
       statusOf('/etalon/v1/genesis', { localAddress, headers: { 'x-forwarded-for': claimed } })
     let claims = 0

@@ -86,7 +86,7 @@ describe('etalon meter readings', () => {
   const counters = async (...args: readonly string[]) =>
     (await listed(...args)).records.map(({ counter }) => counter ?? 'batch')
 
-  it('gives each reading its verdict and reason', async () => {
+  it('lists each reading with the expected verdict and reason', async () => {
     const found = new Map<unknown, Verdict>()
     for (const instrument of instruments()) {
       for (const { transaction, legal, reason } of (await listed(instrument)).records)
@@ -100,7 +100,7 @@ describe('etalon meter readings', () => {
     expect(stderr).toContain('5 NOT VALID')
   })
 
-  it('states that batched records are not listed, and never calls a list complete', async () => {
+  it('states that batched records are not listed, and never claims that the list is complete', async () => {
     const [some, none] = [await run('stolen'), await run('in-fleet')]
     expect(some.stderr).toMatch(
       /individually anchored records: 6, .*\nbatches: 1, with 718 records that are not listed/,
@@ -233,7 +233,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await table().getByText('the record is dated before the revocation').waitFor()
   })
 
-  it('exports CSV with the older columns first, then the signed time and a note on omitted records', async () => {
+  it('exports a CSV file with the signed time and a note on omitted records after the columns of earlier releases', async () => {
     const rows = await csvOf('stolen?signedFrom=2026-02-11&signedTo=2026-02-28')
     expect(Object.keys(rows[0] ?? {}).join()).toBe(
       'Time,Counter,Last counter of the batch,Value,Unit,Expanded uncertainty,Key at that time,Findings,Transaction,' +

@@ -68,7 +68,7 @@ describe('`etalon contracts` with a trusted module', () => {
   })
 })
 
-describe('a stopped replica with a module', () => {
+describe('a stopped replica that uses a trusted module', () => {
   let without: string
   const verify = (...args: string[]) => etalon('ledger', 'verify', '--replay', ...args, '--json')
 
@@ -77,7 +77,7 @@ describe('a stopped replica with a module', () => {
     without = configWith('without', { contracts: undefined })
   })
 
-  it('replays its ledger', async () => {
+  it('can replay its ledger only if the module is available', async () => {
     const valid = { holds: true, replayed: true, transactions: 1 }
     expect(lastJson(await verify('--config', CONFIG))).toMatchObject(valid)
     const folder = ['--data', at('network', 'nmi', 'data'), '--genesis', GENESIS]
@@ -86,7 +86,7 @@ describe('a stopped replica with a module', () => {
     expectMissing(await etalon('ledger', 'verify', '--config', without))
   })
 
-  it('is backed up and restored', async () => {
+  it('can be backed up and restored only if the module is available', async () => {
     expectMissing(await etalon('backup', '--config', without, '--out', at('backup')))
     expect((await etalon('backup', '--config', CONFIG, '--out', at('backup'))).exit).toBe(0)
     expectMissing(
@@ -98,7 +98,7 @@ describe('a stopped replica with a module', () => {
     expect(lastJson(await verify('--config', restored))).toMatchObject({ holds: true, replayed: true })
   })
 
-  it('exports a snapshot that another replica imports', async () => {
+  it('can export and import a snapshot only if the module is available', async () => {
     expectMissing(await etalon('snapshot', 'export', at('snapshot'), '--config', without))
     expect((await etalon('snapshot', 'export', at('snapshot'), '--config', CONFIG)).exit).toBe(0)
     const lacking = configWith('b', { data: 'imported', contracts: [] })

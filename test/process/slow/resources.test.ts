@@ -66,7 +66,7 @@ describe('a replica', () => {
     await closeAll()
   })
 
-  it('buffers a bounded number of bytes for listeners that never read', async () => {
+  it('buffers a bounded number of bytes for event stream clients that never read', async () => {
     await open(230, 'GET /v1/events?from=1 HTTP/1.1\r\nhost: x\r\n\r\n')
     for (const socket of sockets) socket.pause()
     const before = replica.memory()

@@ -110,7 +110,7 @@ describe('`etalon up` with a module and a persistent folder', () => {
   }
   const genesis = () => readFileSync(at('up', 'genesis.json'), 'utf8')
 
-  it('names the contract in the genesis, and prints the error that a query throws', async () => {
+  it("lists the module's contract in the genesis file, and prints the error that a query throws", async () => {
     writeFileSync(MODULE, FIRST)
     await start(at(), [...(await options()), '--module', 'tally.mjs'], (text) =>
       text.includes('contract   tally 1.0.0'),
@@ -127,7 +127,7 @@ describe('`etalon up` with a module and a persistent folder', () => {
     expect(stderr).not.toContain('failed')
   })
 
-  it('reports that a newer version is not active', async () => {
+  it('reports that a newer contract version in the module needs a vote or --fresh', async () => {
     const { exit, stderr } = await up(edited('[tally]', "[tally, nextVersion(tally, { version: '1.1.0' })]"))
     expect([exit, stderr]).toEqual([0, expect.stringContaining('tally 1.0.0; 1.1.0 requires a vote or --fresh')])
   })
@@ -137,7 +137,7 @@ describe('`etalon up` with a module and a persistent folder', () => {
     ['a changed version number', edited('1.0.0', '1.0.1')],
     ['an additional contract', edited('[tally]', "[tally, { ...tally, name: 'other' }]")],
     ['a changed initial state', edited('reads: []', "reads: [], genesis: () => [{ key: 'a', value: 1 }]")],
-  ])('refuses %s, and explains how to continue', async (_, text) => {
+  ])('refuses to restart if the edited module has %s, and suggests --fresh', async (_, text) => {
     const { exit, stderr } = await up(text, '--module', MODULE)
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/^error cluster\/other-contracts: .*\n.*--fresh/)])
   })
@@ -161,7 +161,7 @@ describe('`etalon up` with a module and a persistent folder', () => {
     expect(readFileSync(inside, 'utf8')).toBe(FIRST)
   })
 
-  it('starts over with --fresh', async () => {
+  it('creates a new network from the edited module with --fresh', async () => {
     const { exit, stderr } = await up(edited('1.0.0', '1.0.1'), '--module', MODULE, '--fresh')
     expect([exit, stderr]).toEqual([0, expect.stringContaining('contract   tally 1.0.1\n')])
   })

@@ -169,7 +169,7 @@ test('the commands in the README and the tour print the documented output in the
   })
 })
 
-test('`etalon up --for` exits on its own', async () => {
+test('`etalon up --for` exits on its own after the given duration', async () => {
   expect(await up('1s')).toMatchObject({ code: 0, result: { replicas: 4, divergent: 0 } })
 })
 

@@ -13,7 +13,7 @@ beforeAll(async () => {
 })
 afterAll(() => network?.close(failed))
 
-it("a replica runs a module contract's tasks in a worker thread, and reports a task that throws", async () => {
+it("a replica runs a trusted module's tasks in a worker thread, and reports a task that throws as a contract fault", async () => {
   const client = network.client(0)
   const channel = await client.channel()
   const context = { networkId: client.light.networkId, sha256: nativeSuite.sha256 }

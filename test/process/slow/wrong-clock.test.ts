@@ -19,8 +19,8 @@ const entry = { category: 'test', subject: 'clock', payload: 'p' }
 const clockOf = async (id: number) =>
   (await processes.status(id)) as unknown as { clockAheadMs: number; problem?: string }
 
-describe('a replica with a wrong clock', () => {
-  it('detects the skew, warns its operator, and is not healthy', async () => {
+describe("if one replica's clock is ten minutes ahead,", () => {
+  it('that replica detects the skew, warns its operator, and fails its health check', async () => {
     await eventually(async () => {
       const { clockAheadMs, problem = '' } = await clockOf(WRONG)
       const isTold = /^replica\/clock-wrong: .* ahead of those of the other replicas/.test(problem)
@@ -33,11 +33,11 @@ describe('a replica with a wrong clock', () => {
     }, 'a right clock')
   })
 
-  it("still accepts its clients' transactions, by using the network's time", async () => {
+  it("that replica still accepts its clients' transactions", async () => {
     expect((await processes.client(WRONG).submit('logbook', 'append', entry)).status).toBe('done')
   })
 
-  it('does not prevent a client with a wrong clock from submitting through another replica', async () => {
+  it('a client whose own clock is an hour behind detects its skew, and can submit through another replica', async () => {
     const now = Date.now
     const spy = vi.spyOn(Date, 'now').mockImplementation(() => now() - 3_600_000)
     const client = processes.client(0)

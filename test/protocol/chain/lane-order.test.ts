@@ -4,7 +4,7 @@ import { isBehind, NO_PLACE, takeInOrder } from '../../../src/protocol/chain/ind
 const batch = (lane: number, incarnation: number, number: number) => ({ lane, incarnation, number })
 
 describe('L1: the lane order', () => {
-  it('continues with the next number, or with the first number of a later incarnation', () => {
+  it("accepts only a lane's next batch number, or batch 1 of a later incarnation", () => {
     const heads = new Map([[1, { incarnation: 2, number: 3 }]])
     const next = [batch(1, 2, 5), batch(1, 2, 4), batch(1, 1, 5), batch(1, 4, 2), batch(1, 4, 1), batch(1, 3, 1)]
     expect(takeInOrder(next, heads)).toEqual([batch(1, 2, 4), batch(1, 4, 1)])

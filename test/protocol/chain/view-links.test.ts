@@ -35,7 +35,7 @@ const checks = (problem?: string): RecoveryChecks => ({
 })
 
 describe('V2: a link to the next view', () => {
-  it("is proven by the previous view's last header, which is final and names the new view", () => {
+  it("is valid if the previous view's last header is final and contains the new view's hash", () => {
     expect(linkProblem(LINK, NEXT_HASH, OLD, checks())).toBeUndefined()
   })
 
@@ -51,7 +51,7 @@ describe('V2: a link to the next view', () => {
     expect(linkProblem({ ...LINK, ...changes }, NEXT_HASH, OLD, checks())).toContain(words)
   })
 
-  it('is invalid if the header names another view, or the certificate is not valid', () => {
+  it("is invalid if the header contains another view's hash, or the certificate is not valid", () => {
     expect(linkProblem(LINK, digestOf('another'), OLD, checks())).toContain('names another view')
     expect(linkProblem(LINK, NEXT_HASH, OLD, checks('two signatures'))).toContain('two signatures')
   })

@@ -33,11 +33,11 @@ describe("ExactReader's string decoding", () => {
     fc.assert(property, cases(1_000))
   })
 
-  it('distinguishes names that share a cache slot', () => {
+  it('distinguishes strings that share a cache slot', () => {
     for (let i = 0; i < 3_000; i++) expectSame(utf8(`meter-${i}`))
   })
 
-  it('refuses the Latin-1 encoding of a name, even after reading the same name as UTF-8', () => {
+  it('refuses the Latin-1 encoding of a string, even after reading the same string as UTF-8', () => {
     for (let i = 0; i < 10_000; i++) {
       const name = `${i}${String.fromCharCode(0xa0 + (i % 89))}`
       expectSame(utf8(name))

@@ -106,7 +106,7 @@ describe('parsing a QR code', () => {
     expect(await parseReceiptCode(sha256, digits)).toBeUndefined()
   })
 
-  it('finds a receipt if the message is complete', async () => {
+  it('finds a receipt in a message that has a network id, a header and the receipt bytes', async () => {
     expect(await parseReceiptCode(sha256, packed(message(headerAt(7))))).toContain('etalon-receipt-1')
   })
 

@@ -319,7 +319,7 @@ describe('the wire format is pinned byte for byte for', () => {
     for (const [name, bytes] of records) expect(plain(decodeLogRecord(bytes)), name).toEqual(plain(RECORDS[name]))
   })
 
-  it('the messages of the channel', () => {
+  it('the requests and responses of the client WebSocket channel', () => {
     const request = encodeChannelRequest(SUBMISSIONS)
     const answer = encodeChannelAnswer(ANSWER)
     compare(
@@ -331,8 +331,8 @@ describe('the wire format is pinned byte for byte for', () => {
   })
 })
 
-describe('signed and hashed data is pinned byte for byte for', () => {
-  it('statements', () => {
+describe('the test vectors match byte for byte for', () => {
+  it('the bytes that are signed for transactions, consensus messages and batches', () => {
     const bodies = Object.entries(TRANSACTION_FIELDS).map(([kind, fields]) => {
       const id = transactionId(sha256, NETWORK_ID, encodeTransactionBody(NETWORK_ID, fields))
       return [`transaction, ${kind}`, transactionStatement(id)] as const
@@ -352,7 +352,7 @@ describe('signed and hashed data is pinned byte for byte for', () => {
     compare('statements.json', hexOf({ ...Object.fromEntries([...bodies, ...messages]), batch, largest }))
   })
 
-  it('signatures over statements, which are deterministic', () => {
+  it('deterministic Ed25519 and P-256 signatures', () => {
     const statement = transactionStatement(sha256(utf8('transaction')))
     compare(
       'signatures.json',

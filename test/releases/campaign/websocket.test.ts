@@ -10,7 +10,7 @@ import { importReleased, releaseFolder } from '../builds.js'
 
 const at = temporaryFolder()
 
-it('0.7.0 connects to a member that lists a WebSocket address before TCP, and to one with no address', async () => {
+it('a 0.7.0 replica connects to a peer that lists a WebSocket address before its TCP address, and to a peer with no address', async () => {
   const [tcp, otherTcp, ws, ...apis] = await freePorts(6)
   const local = (port) => `/ip4/127.0.0.1/tcp/${port}`
   const members = Object.entries({ old: [local(tcp)], both: [`${local(ws)}/ws`, local(otherTcp)], hidden: ['none'] })

@@ -58,7 +58,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect(await etalon('restore stored\\backup --config stored\\network\\notified\\config.json')).toContain('restored')
   })
 
-  it('rejects a key file outside the user profile as too open, and suggests an icacls command', async () => {
+  it('rejects a key file outside the user profile because other users can read it, and suggests an icacls command', async () => {
     cpSync(at('stored/network/nmi/admin.key.json'), at('../../../open.key.json'))
     const { exit, printed } = await attempt('keys show C:\\open.key.json')
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])

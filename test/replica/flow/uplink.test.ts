@@ -126,13 +126,13 @@ describe('L9: a burst of transactions', () => {
     return line
   }
 
-  it('goes into one batch if the window admits all of it', () => {
+  it('goes into one batch if all of it fits in the send window', () => {
     const { uplink } = idleLine()
     const bytes = Math.floor(uplink.windowBytes)
     expect(uplink.room(bytes)).toBe(bytes)
   })
 
-  it('is split if it exceeds the free part of the window', () => {
+  it('is split if it exceeds the free part of the send window', () => {
     const line = idleLine()
     const bytes = Math.floor(line.uplink.windowBytes)
     expect(line.uplink.room(bytes + 1)).toBeLessThan(bytes / 2)
@@ -154,7 +154,7 @@ describe('L9: acknowledgements', () => {
     expect(line.frames.map(({ sequence }) => sequence)).toEqual(Array(150).fill(undefined))
   })
 
-  it('open the window only if they come from a quorum of members and cover data that was sent', () => {
+  it('open the send window only if they come from a quorum of members and cover data that was sent', () => {
     const line = new Line()
     line.publish(100_000)
     const claims = [
@@ -214,7 +214,7 @@ describe('L9: a batch is sent again', () => {
 })
 
 describe('the uplink', () => {
-  it('is reported as the bottleneck while transactions wait for it, and limits admission', () => {
+  it("is reported as the bottleneck while it is saturated, and then limits admission to a few seconds' worth of bytes", () => {
     const line = new Line()
     line.saturate(5_001)
     const { limited, bytesPerS } = line.uplink.status(0)

@@ -73,7 +73,7 @@ describe('rules H1 and H2: a full replica with a gap', () => {
     expect(await verified(network, 3)).toMatchObject({ oldest: 1 })
   })
 
-  it('rejects forged blocks, pauses while disk space is low, and does not refetch what the operator pruned', async () => {
+  it('rejects forged blocks, pauses backfill while disk space is low, and does not refetch what the operator pruned', async () => {
     await withGap()
     const { oldest } = await verified(network, 3)
     network.freeBytes = 1_000 * 1024 ** 2

@@ -123,7 +123,7 @@ beforeAll(async () => {
 
 afterAll(() => network.close())
 
-describe('rule H4: an import above the tip', () => {
+describe("rule H4: an import of blocks above the ledger's tip", () => {
   it('executes the blocks across a view change and a recovery, and can be repeated', async () => {
     const ledger = await emptyLedger()
     await importInto(ledger, upTo(4))
@@ -133,7 +133,7 @@ describe('rule H4: an import above the tip', () => {
   })
 
   it.each(['a forged certificate', "a forged author's signature"] as const)(
-    'stops below a block with %s',
+    'stops just before a block with %s',
     async (forgery) => {
       const ledger = await emptyLedger()
       await expect(importInto(ledger, withBlock(3, FORGERIES[forgery]))).rejects.toMatchObject({
@@ -188,7 +188,7 @@ describe('rule H4: an import above the tip', () => {
   })
 })
 
-it("rule H2: a source cannot skip a height by mixing a block's parts with a whole copy of that block", () => {
+it('rule H2: a peer cannot make backfill skip a height by sending a whole copy of a block between the parts of that block', () => {
   const context = contextIn(source)
   const descent = new BlockDescent(context, new Ingress(context, modules()), 3, undefined)
   const { record, receipts } = source.whole(3) ?? expect.fail()
@@ -200,7 +200,7 @@ it("rule H2: a source cannot skip a height by mixing a block's parts with a whol
   expect(parts.map((part) => descent.take(part))).toEqual(['part', 'part', undefined])
 })
 
-describe('rule H4: an import below the tip', () => {
+describe("rule H4: an import of blocks below the ledger's tip", () => {
   it('repairs rows with undetected damage, but never from a forged source', async () => {
     await importInto(await emptyLedger(), source)
     const ledger = await network.openLedger(TARGET)
@@ -218,7 +218,7 @@ describe('rule H4: an import below the tip', () => {
     expect([ledger.damaged(), (await verified(network, TARGET)).blocks]).toEqual([[], tip])
   })
 
-  it('fills a gap from several copies, even if the oldest blocks come first', async () => {
+  it('fills a gap from several sources, even if the oldest blocks come first', async () => {
     const ledger = await fromSnapshot()
     await importInto(ledger, upTo(4))
     expect(ledger.held()[0]).toEqual({ from: 1, to: 4 })

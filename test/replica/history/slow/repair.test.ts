@@ -119,7 +119,7 @@ it('H6: a replica pauses execution until a damaged block in its deduplication wi
   expect(status(3).problem).toBeUndefined()
 })
 
-it('H6: a sole replica resumes once the transactions in its damaged block have expired', async () => {
+it('H6: the only replica of a network resumes execution once the transactions in its damaged block have expired', async () => {
   const [first] = await start(1, 2)
   await network.stop(0)
   await spoil(0, [1])
