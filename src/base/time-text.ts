@@ -2,7 +2,7 @@
 const LAST_DATE = 8_640_000_000_000_000
 
 /**
- * A time as ISO 8601, or as a number of milliseconds if it is too far in the future for a date. Transactions and
+ * Formats a time as ISO 8601, or as a number of milliseconds if it is outside the range of `Date`. Transactions and
  * records may contain such times.
  * @example timeText(0) // '1970-01-01T00:00:00.000Z'
  */

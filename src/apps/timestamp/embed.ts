@@ -22,7 +22,9 @@ export interface Completed {
   readonly expiresMs: number
   /** The reason why a validator would not trust the token now, if any. */
   readonly distrust: string | undefined
-  /** Whether a revocation list is missing, but may become available in a later download. */
+  /**
+   * Whether a revocation list or an issuer's certificate is missing and a download failed, so that a retry may help.
+   */
   readonly awaitsList: boolean
 }
 
@@ -103,7 +105,10 @@ export class Embedder {
     return chain
   }
 
-  /** Tries the URLs in order, and returns the first response that can be parsed. Errors are appended to `failures`. */
+  /**
+   * Tries the URLs in order, and returns the first response that can be parsed, or `undefined` if there is none. Errors
+   * are appended to `failures`.
+   */
   async #first<T>(urls: readonly string[], read: (answer: Buffer) => T, failures: string[]): Promise<T | undefined> {
     for (const url of urls) {
       if (!this.#downloads.has(url)) this.#downloads.set(url, download(url).then(read))
@@ -118,8 +123,8 @@ export class Embedder {
 }
 
 /**
- * Returns the reason why a stored token cannot prove on its own that its chain was unrevoked at `atMs`, or `undefined`
- * if it can.
+ * Returns why a stored token lacks the data to check its chain for revocation at `atMs`, or `undefined` if nothing is
+ * missing. A revoked chain also gives `undefined`.
  */
 export function missingDataInToken(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
   const token = readToken(bytes)

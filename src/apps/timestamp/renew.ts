@@ -36,7 +36,7 @@ export interface RenewalModules {
   readonly authorities: readonly Authority[]
   readonly embedder: Embedder
   readonly logger: Logger
-  /** Receives the errors about rounds that could not be renewed. One error may cover several rounds. */
+  /** Called with an error when a round cannot be renewed. One error may cover several rounds. */
   readonly onFailure: (error: unknown) => void
 }
 

@@ -102,7 +102,10 @@ export class Stamper {
     if (isDue && mayTry('renewal')) await this.renew('due', false)
   }
 
-  /** Returns the time at which the next stamp of an authority is due, or infinity if it has stamped all blocks. */
+  /**
+   * Returns the time at which the next stamp of an authority is due, or infinity if no blocks are known to be waiting
+   * for its stamp.
+   */
   dueMs(name: string): number {
     const last = this.summary.stamped.get(name)
     return Math.max(
@@ -193,8 +196,7 @@ export class Stamper {
       const written = (): number => this.counts.stamped + this.counts.renewed
       const before = written()
       await run(embedder).finally(() => {
-        // Keep the recorded problems of the previous stamp, unless this run wrote a new stamp or found problems of its
-        // own.
+        // Replace the problems recorded for this task only if this run wrote a new stamp or found problems of its own.
         if (written() > before || embedder.missingData.size > 0) this.missingData.set(task, [...embedder.missingData])
         for (const why of embedder.missingData)
           this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')

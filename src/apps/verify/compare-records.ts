@@ -13,7 +13,7 @@ import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 export interface CheckedRecord {
   readonly signed: SignedRecord
   readonly curve: string
-  /** The key that signed the record, or `undefined` unless the signature is good. */
+  /** The key that signed the record, if the signature is good. Otherwise `undefined`. */
   readonly signer: string | undefined
 }
 

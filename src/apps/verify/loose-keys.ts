@@ -38,8 +38,8 @@ export class LooseKeys {
   }
 
   /**
-   * Returns the key that made a signature. If the file assigns no keys to records and contains only one key on this
-   * curve, that key is returned without being tested.
+   * Returns the key that made a signature, or `undefined` if none is found within the limit on trials. If the file
+   * assigns no keys to records and contains only one key on this curve, that key is returned without being tested.
    */
   find(curve: KeyCurve | undefined, hasSigned: (key: PublicKey) => boolean): PublicKey | undefined {
     const keys = this.#byCurve.get(curve) ?? this.#keysOn(curve)

@@ -45,7 +45,7 @@ export interface NamedText {
  * Verifies a receipt. For an anchored record, the receipt's own verdict on the key reflects only the events known when
  * the record was anchored.
  * @param proof a newer state file of the instrument, which may reveal a later revocation. It is used to judge the key
- * only if the result has `verdicts`.
+ * only if the transaction anchored a single record, or recorded a measuring result of signed raw data.
  * @throws EtalonError `receipt/other-network`, `receipt/not-proven`, and those of `readInstrumentState`
  */
 export function verifyReceipt(light: LightClient, text: string, proof?: NamedText): ReceiptVerdict {

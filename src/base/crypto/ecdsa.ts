@@ -121,8 +121,8 @@ export interface CurvePoint {
 }
 
 /**
- * Parses a compressed or uncompressed point of a curve. Returns `undefined` when it is not on the curve. Takes about 1
- * ms when compressed.
+ * Parses a compressed or uncompressed point of a curve. Returns `undefined` if it is malformed or not on the curve. A
+ * compressed point takes about 1 ms.
  */
 export function curvePoint(curve: EcdsaCurve, encoded: Uint8Array): CurvePoint | undefined {
   if (!isPointForm(curve, encoded)) return undefined

@@ -30,7 +30,8 @@ export function usesShaInstructions(): boolean {
 
 /**
  * Returns whether the process has an address space limit (`ulimit -v`). A WebAssembly memory reserves up to 10 GiB, so
- * a limited address space must be left to the sandbox, which has no fallback.
+ * under such a limit the kernel is not loaded. That leaves the address space to the sandbox, which cannot work without
+ * WebAssembly.
  */
 function isAddressSpaceLimited(): boolean {
   const limits = '/proc/self/limits'

@@ -29,7 +29,7 @@ export function resizeKeyCache(bytesMax: number): void {
 }
 
 /**
- * Imports a public key, or returns it from the cache.
+ * Imports a public key, or returns it from the cache. Returns `undefined` if OpenSSL rejects it.
  * @param prefix the DER bytes that precede the point in a SubjectPublicKeyInfo
  */
 function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {

@@ -11,8 +11,8 @@ export function isLowSignature(compact: Uint8Array): boolean {
 }
 
 /**
- * Parses a compressed or uncompressed point of the curve. Returns `undefined` when it is not on the curve. Takes about
- * 1 ms when compressed.
+ * Parses a compressed or uncompressed point of the curve. Returns `undefined` if it is malformed or not on the curve. A
+ * compressed point takes about 1 ms.
  */
 export function p256Point(encoded: Uint8Array): CurvePoint | undefined {
   return curvePoint('p256', encoded)

@@ -81,7 +81,10 @@ export function modulusProblem(n: bigint): string | undefined {
   return n % 2n === 0n ? 'N is even' : undefined
 }
 
-/** Returns a small factor of N, or `undefined` if it has none. The latter case takes about 6,500 divisions. */
+/**
+ * Returns a prime factor of N below `SMALL_FACTOR_MAX`, or `undefined` if there is none. A full search takes about
+ * 6,500 divisions.
+ */
 export function smallFactorOf(n: bigint): bigint | undefined {
   smallPrimes ??= primesBelow(SMALL_FACTOR_MAX)
   return smallPrimes.find((prime) => n % prime === 0n)
@@ -130,7 +133,9 @@ export function ciphertextProblem(n: bigint, c: bigint): 'out-of-range' | 'not-a
   return greatestCommonDivisor(n, c % n) === 1n ? undefined : 'not-a-unit'
 }
 
-/** Returns whether a ciphertext encrypts m, which anyone can check once r is known. Takes one power modulo N². */
+/**
+ * Returns whether a ciphertext encrypts m, which anyone can check once r is known. Costs one exponentiation modulo N².
+ */
 export function verifyOpening(n: bigint, c: bigint, m: bigint, r: bigint): boolean {
   if (m < 0n || m >= n || r <= 0n || r >= n) return false
   return paillierEncrypt(n, m, r) === c

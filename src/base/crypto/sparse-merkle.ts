@@ -55,8 +55,8 @@ export function bitAt(keyHash: Uint8Array, depth: number): 0 | 1 {
 
 /**
  * Verifies that a key has a value under a state root, or has none if `value` is `undefined`.
- * @param proof siblings from the root down (`undefined` is an empty subtree); `other` is the leaf found in place of the
- *   key
+ * @param proof `siblings` are ordered from the root down, with `undefined` for an empty subtree. In a proof of absence,
+ * `other` is the leaf at which the key's path ends, if there is one.
  */
 export function verifyStateProof(
   sha256: Sha256,

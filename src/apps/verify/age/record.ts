@@ -3,7 +3,7 @@ import { digest, HASH_IDS, type HashName, nodeOf } from './hash-tree.js'
 
 /** Evidence records (RFC 4998), in the form that docs/reference/proofs.md specifies. */
 
-/** A token, and the reduced hash tree that leads to the hash in it. */
+/** A time stamp token, and the reduced hash tree whose root the token covers. */
 export interface Stamp {
   readonly tree: readonly (readonly Buffer[])[]
   readonly token: Buffer
@@ -99,7 +99,8 @@ export const renewedHashes = (hash: HashName, earlier: readonly { readonly token
   earlier.map(({ token }) => digest(hash, token))
 
 /**
- * Returns the root of a reduced tree, or `undefined` if the tree is malformed or its first list lacks a hash in `own`.
+ * Returns the root of a reduced tree, or `undefined` if the tree is malformed or its first list does not contain all
+ * the hashes in `own`.
  */
 export function rootOf(hash: HashName, own: readonly Buffer[], tree: Stamp['tree']): Buffer | undefined {
   const [first = own.slice(0, 1), ...above] = tree

@@ -18,8 +18,8 @@ export interface StatedTime {
   readonly signed: string | null
   readonly verdict: BillVerdict['verdict']
   /**
-   * Set if the stated start or end of charging differs from the signed time, but counts as a match because the signed
-   * time lies between it and the start or end of the OICP session.
+   * Set if the stated start or end of charging differs from the signed time, but still counts as a match. This happens
+   * in OICP if the signed time lies between the stated time and the corresponding boundary of the session.
    */
   readonly withinSession?: true
 }
@@ -145,8 +145,8 @@ function judge(
   const sessionLongerMs =
     name === 'start' ? signed.start - timeIn(detail.sessionStart) : timeIn(detail.sessionEnd) - signed.end
   if (isIdleOicp && sessionLongerMs >= -apartMsMax) return { verdict: 'matches', withinSession: true }
-  // The excess duration is used below because, unlike a single time, it does not depend on how the meter's clock is
-  // set.
+  // The checks below use the excess duration because, unlike a time of day, a duration does not depend on how the
+  // meter's clock is set.
   const excessMs = name === 'hours' ? longer.hours : longer.start + longer.end
   if (isRelative) {
     const isTooLong = isLonger && excessMs > apartMsMax && detail.idleHours <= 0

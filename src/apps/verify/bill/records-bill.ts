@@ -39,7 +39,8 @@ const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
 
 /**
  * Returns the signed energy for each key that has charges matching the bill line. If there is no such key, it returns
- * the first key's result, whose findings explain the mismatch.
+ * the first key's result, whose findings explain the mismatch. It returns a `Problem` if the records cannot be used,
+ * for example because a signature is bad.
  * @param scope `detail` if the records come from one charge detail record
  */
 export function energiesIn(
@@ -81,8 +82,8 @@ function countedByKey(checked: readonly Checked[], scope: string): ReadonlyMap<s
   for (const [index, { record }] of byTime.entries()) {
     if (record?.signer === undefined) return { problem: 'A record has no good signature.' }
     const { bare, signed, signer } = record
-    // A charge detail record claims that its signed records form one session. An empty session id expresses that claim,
-    // without treating the records as provably linked.
+    // A charge detail record claims that its signed records form one session. The empty session id stands for that
+    // claim, which is weaker than a signed session id.
     const session = sessionOf(bare.format, signed) ?? (scope === 'detail' ? '' : undefined)
     // Records without a counter get non-consecutive numbers, so that they never count as adjacent.
     const counter = signed.counter ?? 2 * index

@@ -64,7 +64,8 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   if (listed.length > REFERENCES_MAX) throw new Unsupported(`more than ${REFERENCES_MAX} references`)
   const references = listed.map(readReference)
   const signed = canonical(document, canonicalizationOf(only(info, DS, 'CanonicalizationMethod')), info)
-  // Besides `SignedInfo`, only these referenced elements of the signature are signed. Anyone can change the rest.
+  // Within the signature element, only `SignedInfo` and the elements that it references are signed. Anyone can change
+  // the rest.
   const parts = references.flatMap(({ id, isEnveloped }) =>
     id === undefined || isEnveloped ? [] : (elementWithId(document, id) ?? []),
   )

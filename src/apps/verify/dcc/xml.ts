@@ -149,11 +149,11 @@ function endOfTag(text: string, start: number): number {
 export const select = (from: XmlNode, path: string, namespace: string): readonly XmlElement[] =>
   from.find(path, { n: namespace }).filter((node) => node instanceof XmlElement)
 
-/** Returns the child elements with a name. */
+/** Returns the child elements with the given namespace and name. */
 export const children = (parent: XmlElement, namespace: string, name: string): readonly XmlElement[] =>
   select(parent, `n:${name}`, namespace)
 
-/** Returns the value of an attribute without a namespace. */
+/** Returns the value of an attribute that has no namespace, or `undefined` if it is absent. */
 export const attributeOf = (element: XmlElement | undefined, name: string): string | undefined =>
   element?.get(`@${name}`)?.content
 

@@ -10,8 +10,8 @@ import type { StationWithResults } from './evidence.js'
 export const ODDS_MAX = 1_000_000
 
 /**
- * Returns the odds as the N in "N to 1", whichever side they favour, to two significant digits. They are rounded down,
- * so that they never appear to reach a threshold that the evidence falls short of.
+ * Returns the odds as the N in "N to 1", whichever side they favour, to two significant digits and at most `ODDS_MAX`.
+ * They are rounded down, so that they never appear to reach a threshold that the evidence falls short of.
  * @param evidenceMilli the natural logarithm of the odds, in thousandths
  */
 export function roundedOdds(evidenceMilli: number): number {
@@ -27,8 +27,8 @@ export function roundedOdds(evidenceMilli: number): number {
 export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
 
 /**
- * Returns the deviation over the last three months, in ppm, if the station is accused and that deviation is clearly
- * worse than the overall one. Otherwise returns `undefined`.
+ * Returns the deviation over the last three months, in ppm, if the station is a lead or suspect and that deviation is
+ * clearly worse than the overall one. Otherwise returns `undefined`.
  */
 export function worseLately(finding: StationFinding): number | undefined {
   const { stationVerdict, recentPpm = 0, deviationPpm, uncertaintyPpm } = finding
@@ -58,8 +58,8 @@ export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection
 }
 
 /**
- * Returns the earliest expiry time among the results that currently count. Results for all products are included, since
- * any of them can change the verdict.
+ * Returns the earliest expiry time among the results that count at `timeMs`, or infinity if none does. Results for all
+ * products are included, since any of them can change the verdict.
  */
 export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {
   const counting = station.results.filter((it) => standingOf(it, station, timeMs) === 'counts')

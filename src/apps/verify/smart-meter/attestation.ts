@@ -53,7 +53,7 @@ export function attestKeys(
 }
 
 /**
- * Judges a key by the newest proof that contains it.
+ * Judges a key using the newest proof that contains it. Returns `null` if no proof does.
  * @param timesMs times of the key's readings, sorted
  * @param period spans the readings of all keys
  * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`

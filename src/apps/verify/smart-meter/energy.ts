@@ -31,7 +31,10 @@ function around(readings: readonly StatedReading[], boundaryMs: number): readonl
   return apartMs(nearest) <= BOUNDARY_APART_MS_MAX ? [nearest, nearest] : [before, after]
 }
 
-/** Returns the first two adjacent readings in which the register falls or has two values for one time, if any. */
+/**
+ * Returns the first pair of adjacent readings that contradict each other, because the register falls or has two values
+ * at the same time. Returns an empty array if there is no such pair.
+ */
 function contradictionIn(readings: readonly StatedReading[]): readonly StatedReading[] {
   const index = readings.findIndex(({ timeMs, kWh }, at) => {
     const next = readings[at + 1]
@@ -52,7 +55,7 @@ export const shown = ({ timeMs, kWh }: StatedReading): { timeMs: number; kWh: st
  * Returns the energy in a period. The result can be trusted only after the caller has verified the signatures of the
  * readings in `used`.
  * @param readings sorted by time
- * @param isMerged the readings come from several exports, which must also agree outside the period
+ * @param isMerged whether the readings come from several exports, which must also agree outside the period
  */
 export function energyBetween(
   register: string,

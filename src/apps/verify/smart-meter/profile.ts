@@ -127,8 +127,8 @@ function readProfile(text: string, count: () => void): readonly Column[] {
 }
 
 /**
- * Returns the valid readings, and the times of all entries, both sorted. Status 3 repeats an old value and status 4
- * marks an invalid one, so only status 0 counts.
+ * Returns the valid readings, and the times of all entries whose time is readable, both in time order. Status 3 repeats
+ * an old value and status 4 marks an invalid one, so only status 0 counts.
  * @throws EtalonError `receipt/not-a-receipt`
  */
 export function readingsOf(columns: readonly Column[]): { readings: StatedReading[]; timesMs: number[] } {

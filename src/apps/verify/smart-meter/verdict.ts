@@ -42,7 +42,7 @@ export interface SmartMeterVerdict {
   /** The period. Defaults to the times of the register's first and last entries. */
   readonly fromMs: number | null
   readonly toMs: number | null
-  /** Number of the register's entries, including those that were not checked. */
+  /** Number of the register's entries with a readable time, including those that were not checked. */
   readonly entries: number
   /** The readings that the verdict rests on. No other signature was checked. */
   readonly checked: readonly {

@@ -94,7 +94,7 @@ const MODULUS_BITS_MIN = 2048
  */
 const CURVE_BITS_MIN = 224
 
-/** Returns why a public key is too weak, or `undefined` if it is strong enough. */
+/** Returns why a public key is weak or of unknown strength, or `undefined` if it is strong enough. */
 export function keyFlawOf({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): string | undefined {
   if (type === 'ed25519' || type === 'ed448') return undefined
   const { modulusLength, publicExponent, namedCurve } = asymmetricKeyDetails ?? {}

@@ -34,7 +34,10 @@ export interface Search {
   readonly limit: string | undefined
 }
 
-/** Finds the chains from a signer to the anchors, valid or not. */
+/**
+ * Finds the chains from a signer to the anchors. It verifies their signatures, and leaves the other checks to
+ * `chainFlawOf`.
+ */
 export function findChains(
   signer: Profile,
   others: readonly X509Certificate[],

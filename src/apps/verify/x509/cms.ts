@@ -61,8 +61,8 @@ export function openSigned(bytes: Uint8Array): SignedContainer {
 }
 
 /**
- * Returns the certificates in a "certs-only" message (RFC 5280, section 4.2.2.1). For a signed file it returns none, so
- * that nobody makes its signer a trust anchor by mistake.
+ * Returns the certificates in a "certs-only" message (RFC 5280, section 4.2.2.1). For a signed file it returns an empty
+ * list, so that nobody makes the file's signer a trust anchor by mistake.
  * @returns `undefined` if the bytes are not a container
  * @throws Error if the container cannot be read
  */

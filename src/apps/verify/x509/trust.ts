@@ -22,7 +22,8 @@ export interface SigningTime {
   /** The signing time stated by the signer. Anyone who has the key can state any time. */
   readonly claimedMs: number | undefined
   /**
-   * A time at which the signature is known to have existed: now, or the time at which the network registered the file.
+   * A time at which the signature is known to have existed, such as now, the time at which the network registered the
+   * file, or the time at which a time stamp was renewed.
    */
   readonly provenMs: number
   /** Only for a time stamp: the time that it states, plus its accuracy. */
@@ -73,7 +74,10 @@ export interface NamedBytes {
   readonly bytes: Uint8Array
 }
 
-/** Reads trust anchors and revocation lists, if there are any. @throws EtalonError `dcc/bad-trust-file` */
+/**
+ * Reads trust anchors and revocation lists. Returns `undefined` if both arguments are `undefined`.
+ * @throws EtalonError `dcc/bad-trust-file`
+ */
 export function trustStoreOf(
   anchors: readonly NamedBytes[] | undefined,
   lists: readonly NamedBytes[] | undefined,

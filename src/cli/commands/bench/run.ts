@@ -178,7 +178,10 @@ function moduleName(path: string): string {
   return `${basename(path).replace(/[^\w.]/g, '_')}#${hash}`
 }
 
-/** Parses a square matrix whose rows are separated by semicolons, slashes or line breaks. */
+/**
+ * Validates a square matrix whose rows are separated by semicolons, slashes or line breaks, and returns it in a normal
+ * form such as `0 45/45 0`.
+ */
 function readDelays(text: string): string {
   const lines = text.split(/[;/\n]/).filter((line) => line.trim() !== '')
   const rows = lines.map((line) =>

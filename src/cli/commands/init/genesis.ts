@@ -56,8 +56,8 @@ export const genesis = declared.action(async (paths, options) => {
 const FOUNDERS_MIN = 4
 
 /**
- * Warns if too few founders run a replica. Every proof starts from the genesis, so the founders' keys matter no matter
- * how large the network grows.
+ * Warns if too few founders run a replica. Every proof starts from the genesis, so the founders' keys must be trusted
+ * however large the network grows.
  */
 function warnOfFewFounders({ replicas }: Genesis): void {
   // The number of replicas equals the number of founders that run one, because a genesis has at most one replica per

@@ -16,7 +16,8 @@ interface Sources {
 
 /**
  * Judges the instrument behind a disputed result. It uses the newest available state, which may include a later
- * revocation.
+ * revocation. Returns `undefined` if no instrument signed the raw data, or if an older result cannot be judged because
+ * no state is available.
  */
 export async function disputedVerdicts(
   receipt: AnchoringReceipt,

@@ -29,12 +29,12 @@ interface Measurement {
   /** The record of the requested version. Absent if the software has no such version. */
   readonly used: SoftwareRecord | undefined
   /**
-   * The height at which `used` was read. Replicas wait for it, so that one that is behind does not report the version
-   * as missing.
+   * The height at which `used` was read. A replica that is behind waits for this height, instead of reporting the
+   * version as missing.
    */
   readonly minHeight: Height
   readonly rawData: Uint8Array
-  /** Returns the instrument's counter and signature. */
+  /** Returns the instrument's counter and signature, or `undefined` if the raw data is unsigned. */
   sign(inputHash: Digest): { readonly counter: number; readonly signature: string } | undefined
 }
 

@@ -55,7 +55,9 @@ export const anchorBatch = submitting('anchor-batch')
 
 const PROOF = 'file written by `etalon meter proof`'
 
-/** Extracts one record of a batch with its proof, for the person it concerns. */
+/**
+ * Extracts one record of a batch with its proof, so that a customer can verify the record without seeing the others.
+ */
 export const extract = reading('extract')
   .description('extract one record from a batch, with its proofs')
   .argument('<records>', 'file of the anchored records')

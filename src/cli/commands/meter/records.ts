@@ -205,7 +205,10 @@ export const verifyRecord = withRecordOptions(
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
 
-/** Runs a call with a record, and adds a hint if the network refuses it because it does not support the format yet. */
+/**
+ * Runs a call with a record, and prints a hint if the call is refused and the record's format may be too new for the
+ * network.
+ */
 export async function explainingFormat<T>(format: string | undefined, call: () => Promise<T>): Promise<T> {
   try {
     return await call()
