@@ -76,8 +76,12 @@ describe('commitments', () => {
     })
     fc.assert(
       fc.property(reading, reading, (a, b) => {
-        const same = readingStatement(a, 'n') === readingStatement(b, 'n')
-        expect(same).toBe(JSON.stringify(a) === JSON.stringify(b))
+        // Two random readings differ in several fields, which would hide a field that the statement omits.
+        const variants = Object.entries(b).map(([field, value]) => ({ ...a, [field]: value }))
+        for (const other of [b, ...variants]) {
+          const same = readingStatement(a, 'n') === readingStatement(other, 'n')
+          expect(same).toBe(JSON.stringify(a) === JSON.stringify(other))
+        }
       }),
     )
   })

@@ -79,13 +79,13 @@ describe('T1: at startup, a replica', () => {
   })
 
   it('does not propose as leader until enough peers have responded', () => {
-    const leader = asking({ self: 1 })
     const one = new OneReplica(1, { ownVotes: 'ask' })
     one.giveBatch(1)
     expect(sent(one.wait(500), 'propose')).toEqual([])
+    expect(silent(one)).toBe('asking')
     one.step({ kind: 'told', from: 0, messages: [] })
     expect(sent(one.step({ kind: 'told', from: 3, messages: [] }), 'propose')).toMatchObject([{ height: 1 }])
-    expect(silent(leader)).toBe('asking')
+    expect(silent(one)).toBeUndefined()
   })
 
   it('sends no STOPDATA until enough peers have responded', () => {

@@ -42,7 +42,6 @@ describe('R4: STOPDATA', () => {
     ])
     const proofs = all(effects, 'send').find(({ message }) => message.kind === 'stop-data')?.proofs ?? []
     expect(proofs.map(({ kind, cid: height }) => `${kind} ${height}`)).toEqual(['accept 1', 'write 2', 'write 3'])
-    expect(placeOf(effects, 'regency', 'record')).toBeGreaterThanOrEqual(0)
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
   })
 
@@ -151,7 +150,6 @@ describe('R6: SYNC', () => {
     const [sync] = sent(effects, 'sync')
     expect(sync?.stopData.map(({ sender }) => sender)).toEqual([0, 2, 3])
     expect(sync?.proofs.map(({ kind, cid: height }) => `${kind} ${height}`)).toEqual(['accept 1', 'write 2', 'write 3'])
-    expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'sync', 'message'))
   })
 
   it('omits a STOPDATA with an unproven base or lock, so that a false claim cannot block the leader change', () => {

@@ -113,7 +113,6 @@ describe('N2a: WRITE', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 2; height++) one.giveBatch(height)
     const first = one.propose(1)
-    expect(placeOf(first, 'regency', 'record')).toBeGreaterThanOrEqual(0)
     expect(placeOf(first, 'regency', 'record')).toBeLessThan(placeOf(first, 'write', 'message'))
     expect(kinds(one.propose(2))).not.toContain('persist')
   })

@@ -182,7 +182,7 @@ describe('the data folder', () => {
   it('is refused if its path, or the path of its ledger folder, is a regular file', async () => {
     writeFileSync(node.path('a-file'), 'x')
     node.configure({ data: 'a-file' })
-    await expect(node.start()).rejects.toThrow()
+    await expect(node.start()).rejects.toMatchObject({ code: 'EEXIST', path: node.path('a-file') })
     mkdirSync(node.path('half'))
     writeFileSync(node.path('half', 'ledger'), 'x')
     node.configure({ data: 'half' })

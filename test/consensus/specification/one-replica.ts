@@ -338,15 +338,20 @@ export function all<K extends Effect['kind']>(
 
 export const kinds = (effects: readonly Effect[]): string[] => effects.map(({ kind }) => kind)
 
-/** Returns the positions of records and messages among the effects, to compare which comes first. */
+/**
+ * Returns the position of a record or message among the effects, to compare which comes first.
+ * @throws Error if there is none, because -1 would count as coming first
+ */
 export function placeOf(
   effects: readonly Effect[],
   of: WalRecord['kind'] | Message['kind'],
   what: 'record' | 'message',
 ): number {
-  return effects.findIndex((effect) =>
+  const place = effects.findIndex((effect) =>
     what === 'record'
       ? effect.kind === 'persist' && effect.record.kind === of
       : effect.kind === 'send' && effect.message.kind === of,
   )
+  if (place < 0) throw new Error(`the effects have no ${of} ${what}`)
+  return place
 }
