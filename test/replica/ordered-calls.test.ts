@@ -39,7 +39,7 @@ async function stalled() {
 const ascending = (positions: number[]) => positions.toSorted((a, b) => a - b)
 
 describe('L8: the call queue', () => {
-  it("keeps one caller's calls in order under overload, and lets other callers take turns", async () => {
+  it("keeps one caller's calls in order under overload, and does not make another caller wait for all of them", async () => {
     const { network, replica, send, finish, fillUp } = await stalled()
     const burst = await fillUp()
     for (let i = 0; i < 100; i++) burst.push(await send())
@@ -93,7 +93,7 @@ describe('L8: the call queue', () => {
     expect([queued.place.withdraw(), network.get(0).replica.status().queued]).toEqual([true, undefined])
   })
 
-  it('fails all calls when the replica stops, and allows withdrawing only those that were never admitted', async () => {
+  it('fails all calls when the replica stops, and lets a call be withdrawn only if it was never admitted', async () => {
     const { network, encode, enqueue, fillUp } = await stalled()
     const calls = await fillUp()
     const transaction = await encode()
@@ -109,7 +109,7 @@ describe('L8: the call queue', () => {
   })
 })
 
-it('L8: signed transactions are admitted in the order of arrival, whichever worker finishes first', async () => {
+it('L8: signature checks report their results in the order in which the transactions arrived, whichever worker finishes first', async () => {
   const [workers, verdicts] = [[], []]
   const ingress = { verifyTransactions: (all) => new Promise((done) => workers.push(() => done(all.map(Boolean)))) }
   const checks = new SignatureChecks({ ingress, clock: { soon: setImmediate } }, (it, isValid) =>

@@ -28,7 +28,7 @@ it.each([0, 1, 2, 3, 40, 300])(
   },
 )
 
-it('a partial state never mistakes a withheld key for an absent one', () => {
+it('a partial state throws if the data for a key is missing, instead of reporting the key as absent', () => {
   const state = new PartialState(sha256, stateRootOf(sha256, [{ key: 'test/key', value: utf8('1') }]), [])
   expect(() => state.get('test/key')).toThrow('is missing')
   expect(state.isIncomplete).toBe(true)

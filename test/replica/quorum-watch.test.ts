@@ -7,7 +7,7 @@ import { silent } from '../support/in-process.js'
 
 const at = (quorum: NetworkView['quorum']): NetworkView => ({ voting: 1, needed: 3, silent: [], quorum })
 
-it('the quorum monitor draws no conclusion from silent peers right after startup', () => {
+it('the quorum monitor does not warn of a missing quorum until the startup grace period has ended', () => {
   let nowMs = 1_000
   const warnings: string[] = []
   const clock = { monotonicMs: () => nowMs, nowMs: () => nowMs, after: () => () => undefined, soon: () => undefined }

@@ -39,7 +39,7 @@ it.each([
   expect(parts.readiness.statement()).toBeUndefined()
 })
 
-it('V4: a replica reports that it has caught up unless f + 1 members are ahead', () => {
+it('V4: a candidate reports that it is ready unless f + 1 members report a higher final height', () => {
   const { readiness, peers } = candidate()
   const claimsMore = (peer: number) => peers.note(peer, { final: Number.MAX_SAFE_INTEGER } as Status, 0)
   claimsMore(3)

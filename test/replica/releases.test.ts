@@ -63,13 +63,13 @@ describe('missing contract versions', () => {
     ])
   })
 
-  it('exclude the versions in an expired proposal', () => {
+  it('are not reported for an expired proposal', () => {
     const chain = proposed()
     chain.timeMs = 1_000_001
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('are reported for a silent member only until the approved version takes effect', () => {
+  it('are reported for a member that has sent no status only until the approved version takes effect', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]
@@ -97,7 +97,7 @@ describe('the list of members without a sandbox', () => {
   const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
   const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
 
-  it('includes only members that report the problem, never silent members or those on an older release', () => {
+  it('includes only members that report a missing sandbox, not those that sent no status or run an older release', () => {
     const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,

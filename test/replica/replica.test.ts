@@ -18,7 +18,7 @@ describe('a network of replicas', () => {
     }
   })
 
-  it('accepts a vouched transaction only from the named client, at a replica of its organization', async () => {
+  it("accepts a vouched transaction only from the client named in it, and only at a replica of that client's organization", async () => {
     network = await InProcessNetwork.start(4)
     const args = { category: 'test', subject: 'subject', payload: 'vouched' }
     const own = await network.encode({ organization: 'org1', client: 'meter-reader' }, 'logbook', 'append', args)
@@ -55,7 +55,7 @@ describe('a network of replicas', () => {
     expect(await others.at(-1)).toMatchObject({ code: 'replica/busy' })
   })
 
-  it('returns the first receipt when the same bytes are submitted again, to any replica', async () => {
+  it('reports the same block when the same transaction is submitted again, to any replica', async () => {
     network = await InProcessNetwork.start(4)
     const args = { category: 'test', subject: 'subject', payload: 'once' }
     const transaction = await network.encode(network.identity(0), 'logbook', 'append', args)
@@ -122,7 +122,7 @@ describe('a network of replicas', () => {
     }
   })
 
-  it('resumes with the same data after all replicas have stopped', async () => {
+  it('finalizes new blocks after all replicas are stopped and restarted', async () => {
     network = await InProcessNetwork.start(4)
     expect(await network.append(0, 'before')).toMatchObject({ kind: 'final' })
     const height = await network.written([0])

@@ -48,7 +48,7 @@ it.each([
   [3, 50, 0.05, 'thorough'],
   [40, 2, 0.05, 'quick'],
 ])(
-  'a scrub pass that is %i days old and takes %i ms per step uses %f of a core in %s mode',
+  'a scrub pass that began %i days ago and takes %i ms per step uses %f of a CPU core in %s mode',
   async (days, stepMs, expected, mode) => {
     const { share, modes } = await scrubbing({ days, stepMs })
     expect(share).toBeCloseTo(expected, 3)
@@ -56,7 +56,7 @@ it.each([
   },
 )
 
-it('the scrub speeds up after damage, requests a restart for a damaged table, and halts only for damaged state', async () => {
+it('the scrub speeds up after finding damage, reports a damaged database table, and halts the replica only for damaged state', async () => {
   const { share, events } = await scrubbing({
     days: 0,
     damage: [{ height: 3 }, { table: '000005.ldb' }, { detail: 'state' }],
@@ -70,7 +70,7 @@ it('the scrub retries every minute while too many files are open', async () => {
   expect([events, counters.get('scrub.postponed')]).toEqual([[], 4])
 })
 
-it('the scrub counts failed saves, and neither halts nor slows down', async () => {
+it('the scrub counts failures to save its progress, and neither halts the replica nor slows down', async () => {
   const { events, counters, share } = await scrubbing({ days: 3, failedSaves: [2, 0, 1] })
   expect([events, counters.get('scrub.unsaved')]).toEqual([[], 3])
   expect(share).toBeCloseTo(0.05, 3)

@@ -28,7 +28,7 @@ const retained = (...superseded: number[]) => [...leases.retain(superseded, CURR
 const report = (peer: number, final: number) => peers.note(peer, statusOf({ final }), nowMs)
 
 describe('T6: a superseded snapshot', () => {
-  it('is retained only if a peer is using it, and is counted once', () => {
+  it('is retained only if a peer is using it, and increments the `snapshot.retained` counter only once', () => {
     leases.renew(1, 20)
     expect(retained(10, 20, 30)).toEqual([20])
     expect(retained(20)).toEqual([20])
@@ -56,14 +56,14 @@ describe('T6: a superseded snapshot', () => {
     expect(warnings).toEqual([])
   })
 
-  it('is retained for a peer that was between the two current snapshots when it requested the newer one', () => {
+  it('is retained for a peer that requested it while it was the newest snapshot, even if that peer was already past the previous one', () => {
     report(1, CURRENT + 5)
     leases.renew(1, CURRENT + 10)
     expect(retained()).toEqual([])
     expect([...leases.retain([CURRENT + 10], CURRENT + 20)]).toEqual([CURRENT + 10])
   })
 
-  it('is dropped when its peer switches to another snapshot, so one peer cannot occupy both slots', () => {
+  it('is dropped when its peer switches to another snapshot, so each peer can have only one retained', () => {
     leases.renew(1, 10)
     leases.renew(1, 20)
     leases.renew(2, 30)

@@ -33,7 +33,7 @@ describe('a replica', () => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it('T3: falls back to a snapshot after a recovery if one peer has pruned the next block and f others lag', () => {
+  it("T3: falls back to a snapshot to reach a recovery's base height if one peer has pruned the next block and f others lack it too", () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)

@@ -4,7 +4,7 @@ import { decodeFrame } from '../../src/protocol/codec/frame.js'
 import { StatusSender } from '../../src/replica/status/status-sender.js'
 import { statusOf } from '../consensus/specification/one-replica.js'
 
-it('T2: a probe repeats the last status, but with the current final height and requested regency', () => {
+it('T2: a status sent as a ping reports the current final height and requested regency, not those of the previous status', () => {
   const sent = []
   const modules = {
     chain: { final: 9 },

@@ -16,7 +16,7 @@ function record(id: number, from: number): ViewRecord {
   return { id, from, replicas, bounds: genesisBounds(genesis.parameters) }
 }
 
-it('the view schedule derives the same view for a height from speculative blocks as from final ones', () => {
+it('the view schedule gives the same view for a height whether it reads the view from the state or has already stored it', () => {
   const [second, third] = [record(1, 20), record(2, 30)]
   const rows = new Map<string, Uint8Array>()
   for (const one of [second, third]) rows.set(governanceKeys.view(one.id), utf8(JSON.stringify(one)))

@@ -8,7 +8,7 @@ const ambush = (at: number, target: number, accept: 0 | 1) =>
   ({ kind: 'ambush', at, until: at + 3_000, targets: [target], parameters: { accept, holdMs: 100 } }) as const
 
 describe('the ambush fault', () => {
-  it('isolates its target when the expected vote is sent, without causing a violation', async () => {
+  it('isolates its target after a WRITE or ACCEPT triggers it, and causes no violation', async () => {
     const faults = [ambush(1_000, 0, 0), ambush(5_000, 1, 0), ambush(9_000, 2, 1), ambush(13_000, 3, 0)]
     const rounds = [{ lastsMs: 20_000, restMs: 1_000, faults }]
     const { result, transcript } = await runSeed(3, HOURS, { n: 4, link: GOOD_LINK, rounds })
@@ -19,7 +19,7 @@ describe('the ambush fault', () => {
     expect(sprung.some((line) => line.includes('by ACCEPT'))).toBe(true)
   })
 
-  it('appears only with at least four replicas, and is combined only with full disks and stalled ledgers', () => {
+  it('is planned only for four or more replicas, and shares a round only with `disk-full` and `stalled-ledger` faults', () => {
     let rounds = 0
     for (let seed = 1; seed <= 100; seed++) {
       // This scenario combines an ambush with a restart on purpose.

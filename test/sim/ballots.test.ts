@@ -17,7 +17,7 @@ it('the simulator counts a height as decided once a quorum of replicas has sent 
   expect(ballots.note(3, 0, accept(1, 1, 'x'), 3)).toBeUndefined()
 })
 
-it('the allowed time to serve a transaction grows with faulty leaders and slow links', () => {
+it("the liveness check's deadline for serving a transaction grows with faulty leaders and slow links", () => {
   const terms = { n: 4, faulty: 0, window: 8, dedupWindowMs: 60_000, roundTripMs: 4, proposalMs: 0 }
   expect(serviceMsMax(terms)).toBe(8_000)
   expect(serviceMsMax({ ...terms, faulty: 1 })).toBe(4_000 + 12_000 + 2_000 + 8_000)

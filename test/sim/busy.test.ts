@@ -43,7 +43,7 @@ describe('N4: execution that takes CPU time', () => {
     expect(counts.get('blocks-from-peers')).toBeGreaterThan(1)
   })
 
-  it('is reported if it blocks the event loop', () => {
+  it('is reported by the simulator if it blocks the event loop', () => {
     const runtime = {
       *execution() {
         for (let i = 0; i < 3; i++) yield

@@ -32,7 +32,7 @@ it('the exactly-once check detects a duplicate transaction within a block and ac
   expect(new ExactlyOnce().check(1, ['t1', 't1'])).toContain('t1')
 })
 
-it('the bounds check detects sizes above the limits', () => {
+it('the bounds check detects a replica with too many open instances, held batches or waiting transactions', () => {
   const bounds = boundsOf(4, 8, 64, 100)
   const status = { openInstances: 24 + 64 + 64, pendingBatches: 5, heldBatches: 5, waiting: 100 } as ReplicaStatus
   expect(boundProblem(status, bounds)).toBeUndefined()
@@ -41,7 +41,7 @@ it('the bounds check detects sizes above the limits', () => {
   expect(boundProblem({ ...status, waiting: 101 }, bounds)).toContain('waiting')
 })
 
-it('the leftover check detects resources that are still in use at the end', () => {
+it('the leftover check detects batches and transactions that a replica still holds at the end of a run', () => {
   const status = { openInstances: 0, pendingBatches: 0, heldBatches: 0, waiting: 0 } as ReplicaStatus
   expect(leftoverProblem(status)).toBeUndefined()
   for (const name of ['pendingBatches', 'heldBatches', 'waiting']) {

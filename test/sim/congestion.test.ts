@@ -21,7 +21,7 @@ it('adding congestion leaves the rest of a plan unchanged', () => {
   expect({ ...rest, rounds: others }).toEqual(makePlan(3, 0.2, { dense: true }))
 })
 
-it('congestion throttles an upload until the fault heals', async () => {
+it('the congestion fault delays uploaded transactions until it is healed', async () => {
   const random = new Random(1)
   const world = new World({ n: 2, random, link: GOOD_LINK })
   const workload = new Workload(world, random, () => undefined)

@@ -28,7 +28,7 @@ it('a mutated plan is valid: it has no additional permanent failures, and every 
   expect(changed).toBeGreaterThan(250)
 })
 
-it('the corpus counts the new states that each plan reaches, and proposes the same mutation for the same seed', () => {
+it('the fuzzing corpus counts the new states that each plan reaches, and proposes the same mutated plan for the same seed', () => {
   const corpus = new Corpus()
   expect(corpus.propose(1)).toBeUndefined()
   expect(corpus.learn(makePlan(1, 0.1), ['a', 'b'])).toBe(2)

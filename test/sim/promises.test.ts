@@ -47,7 +47,7 @@ const sync = (regency: number, ...of: readonly StopData[]) =>
   ({ kind: 'sync', regency, stopData: of.map((one, sender) => signedBy(sender, one)), proofs: [] }) as const
 
 describe('the message checker', () => {
-  it('lets a replica repeat a message, vote differently in another slot, and start over in another view', () => {
+  it('lets a replica repeat a message, and vote differently at another height, in another regency or in another view', () => {
     expect(tell(write(1, 1), write(1, 1), accept(1, 1), write(1, 2, b), write(2, 1, b))).toBeUndefined()
     expect(tell(write(1, 1), { ...signedBy(0, write(1, 1, b)), view: 1 })).toBeUndefined()
     expect(tell(accept(1, 1), accept(1, 2, a, i))).toBeUndefined()
@@ -59,7 +59,7 @@ describe('the message checker', () => {
     expect(tell(stopData(2, 0, lock(1, 1)), stopData(2))).toBeUndefined()
   })
 
-  it('accepts a STOPDATA if each earlier ACCEPT from its sender has a lock or is at or below the base', () => {
+  it("accepts a STOPDATA if each of its sender's earlier ACCEPTs is covered by a reported lock or by the reported base height", () => {
     expect(tell(accept(1, 1), stopData(2, 0, lock(1, 1)))).toBeUndefined()
     expect(tell(accept(1, 1), stopData(3, 0, lock(1, 2, b)))).toBeUndefined()
     expect(tell(accept(3, 1), stopData(2, 3))).toBeUndefined()

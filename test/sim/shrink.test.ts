@@ -3,7 +3,7 @@ import { FAULT_KINDS, LASTING } from '../../src/sim/faults/fault.js'
 import { makePlan, type Plan } from '../../src/sim/search/plan.js'
 import { ddmin, SHRINK_RUNS_MAX, shrinkPlan } from '../../src/sim/search/shrink.js'
 
-it('ddmin keeps only the necessary elements', async () => {
+it('delta debugging (ddmin) keeps only the elements that are needed to reproduce a failure', async () => {
   const items = Array.from({ length: 40 }, (_, i) => i)
   const needs = (needed: readonly number[]) => async (some: readonly number[]) => needed.every((i) => some.includes(i))
   expect(await ddmin(items, needs([7]))).toEqual([7])
@@ -11,7 +11,7 @@ it('ddmin keeps only the necessary elements', async () => {
   expect(await ddmin(items, needs([]))).toEqual([])
 })
 
-it('a plan is reduced to the relevant faults, within a limited number of runs', async () => {
+it('shrinking reduces a failing plan to the fault that causes the failure, within a limited number of runs', async () => {
   const plan = makePlan(8, 1, { dense: true, voters: 4 })
   const [wanted] = plan.rounds.flatMap(({ faults }) => faults.filter(({ kind }) => kind === 'power-all'))
   expect(wanted).toBeDefined()

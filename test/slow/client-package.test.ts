@@ -106,7 +106,7 @@ describe('the package etalon-client', () => {
     expect(browser.p256Signer(secret).sign(secret)).toEqual(p256Signer(secret).sign(secret))
   })
 
-  it('has a small browser build, which imports nothing and explains its errors', async () => {
+  it('has a small browser build, which imports nothing and includes the remedy text in its errors', async () => {
     const path = join(built, 'browser.js')
     const code = readFileSync(path, 'utf8')
     expect(ts.preProcessFile(code, true, true).importedFiles).toEqual([])

@@ -11,7 +11,7 @@ describe('the public interface', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })
 
-  it('is never re-recorded for an existing release', () => {
+  it('snapshot of an existing release cannot be recorded again', () => {
     expect(compare('--record', '1e5742b')).toMatchObject({
       status: 1,
       findings: [expect.stringContaining('never recorded again')],
@@ -19,7 +19,7 @@ describe('the public interface', () => {
   })
 })
 
-it('the planted changes for the interface check all still apply to the compiled program', () => {
+it('every breaking change that is planted to test the interface check still applies to the compiled program', () => {
   const stale = ALL_PLANTS.filter(([file, from, to]) => {
     const text = readFileSync(join('dist/src', file), 'utf8')
     return text.replace(from, to) === text

@@ -69,7 +69,7 @@ describe('the package etalon-verify', () => {
     },
   )
 
-  it('opens a PDF in a ZIP archive, and reads time stamps', async () => {
+  it('verifies a receipt attached to a PDF in a ZIP archive, along with its time stamps', async () => {
     const pdf = PDF.create()
     pdf.addPage()
     pdf.addAttachment('receipt.json', readFileSync(RECEIPT))
@@ -95,7 +95,7 @@ describe('the package etalon-verify', () => {
     expect([exit, stderr]).toEqual([2, expect.stringContaining('Install the etalon package')])
   })
 
-  it('includes the library, whose types do not depend on any missing package', () => {
+  it('includes a working library, whose type declarations import no package other than libxml2-wasm', () => {
     writeFileSync(at('program.js'), PROGRAM)
     expect(node(at('program.js')).stdout).toBe('valid\n')
     const types = at('node_modules/etalon-verify/types')
@@ -105,7 +105,7 @@ describe('the package etalon-verify', () => {
     expect(new Set(imported)).toEqual(new Set(['libxml2-wasm']))
   })
 
-  it('installs only libxml2, and does not bundle the replica', () => {
+  it("depends only on libxml2-wasm, and bundles none of the replica's networking or database packages", () => {
     const { packages } = JSON.parse(read(at('package-lock.json'))) as { packages: object }
     const own = 'node_modules/etalon-verify'
     expect(Object.keys(packages)).toEqual(['', own, `${own}/node_modules/libxml2-wasm`])

@@ -29,7 +29,7 @@ describe.each(OPENED)('the benchmark results of %s', (release) => {
     expect(describeFolder(at('benchmark'))).toEqual(before)
   })
 
-  it('give the same output and table without rerunning, once relabelled with the current version', async () => {
+  it('produce the same output and CSV table without new benchmark runs, once relabelled with the current version', async () => {
     const at = copy(release)
     const { setup, runs } = jsonOf(at('benchmark/results.json'))
     changeJson(at('benchmark/results.json'), { setup: { ...(setup as object), etalon: RELEASE } })

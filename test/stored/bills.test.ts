@@ -21,7 +21,7 @@ describe.each(OPENED)('the billing run of %s', (release) => {
     expect(json).toMatchObject({ valid: true, bill: { verdict } })
   })
 
-  it('resumes from its checkpoint, and does not recheck any bill', async () => {
+  it('resumes from its checkpoint without contacting the gateway, and discards rows written after the checkpoint', async () => {
     const at = copy(release)
     const { results, mismatches: _mismatches, ...counts } = jsonOf(at('printed/bills.json'))
     const table = textOf(at(String(results)))

@@ -150,7 +150,7 @@ describe('N1: the proposal bounds', () => {
     await leader.leave()
   })
 
-  it('exclude a transaction that exceeds the block cost limit, without stalling its lane', async () => {
+  it('cause a transaction above the block cost limit to be refused, without stalling its lane', async () => {
     network = await InProcessNetwork.start(4)
     const args = { cohort: 'cohort', sum: '1', randomness: '1'.repeat(MODULUS_DIGITS) }
     const costly = () => network.call(0, network.identity(0), 'privacy', 'openCohort', args)

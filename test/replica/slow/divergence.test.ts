@@ -111,7 +111,7 @@ describe('an observer with faulty software', () => {
   })
   afterAll(() => network.close())
 
-  it('saves evidence that shows that the quorum was right', async () => {
+  it('saves evidence that proves the quorum right', async () => {
     expect(await verify(saved)).toMatchObject({ valid: true, finding: 'quorum-right' })
   })
 
@@ -131,7 +131,7 @@ describe('an observer with faulty software', () => {
     expect(verdict).toMatchObject({ valid: false, finding: 'undecided', reason: expect.stringContaining('duplicates') })
   })
 
-  it('cannot frame the quorum by changing what was certified', async () => {
+  it('cannot frame the quorum by altering the headers, bodies or certificates in its evidence', async () => {
     const withRoot = (text) => {
       const { header } = decodeHeader(sha256, Buffer.from(text, 'base64'))
       return Buffer.from(sealHeader(sha256, { ...header, stateRoot: OTHER_HASH }).bytes).toString('base64')
@@ -213,7 +213,7 @@ describe('a faulty block from a voter', () => {
       "a client that another organization's replica vouched for",
       () => call({ organization: 'org1', client: 'meter-reader' }),
     ],
-  ])('proves forgery if it contains a transaction with %s', async (_, forge) => {
+  ])('is proof of forgery if it contains a transaction with %s', async (_, forge) => {
     await setUp()
     const { bytes, id } = await forge()
     const height = send(bytes)
@@ -222,7 +222,7 @@ describe('a faulty block from a voter', () => {
     expect(await verify(saved)).toMatchObject(expected)
   })
 
-  it('proves a fork if it is certified but names a different previous block', async () => {
+  it('is proof of a fork if it is certified but has a different parent hash', async () => {
     await setUp()
     const height = send((await call()).bytes, { previous: OTHER_HASH }) - 1
     expect(await halted()).toContain('a fork')
@@ -231,7 +231,7 @@ describe('a faulty block from a voter', () => {
     expect(verdict.rivalSigners.length).toBeGreaterThanOrEqual(3)
   })
 
-  it('is judged "undecided" if it names other contracts, because a vote may have added a trusted module', async () => {
+  it('is judged "undecided" if its contract-set hash differs, because governance may have added a trusted module', async () => {
     await setUp()
     send((await call()).bytes, { contracts: OTHER_HASH })
     await halted()

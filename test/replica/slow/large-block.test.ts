@@ -103,7 +103,7 @@ describe('T6: a block larger than one frame', () => {
     await ledger.close()
   })
 
-  it('is repaired by peers', async () => {
+  it('is restored from a peer if the stored copy is damaged', async () => {
     await network.database(1).put(heightKey('content', height), Buffer.from('damaged'))
     const { replica, ledger } = network.get(1)
     vi.mocked(ledger.scrub).mockRestore()

@@ -52,7 +52,7 @@ it.each([0, 1])(
 )
 
 describe('T2: a voter that is restored with its original key file abstains', () => {
-  it.each(['before', 'after'])('if the ledger copy was made %s the voter was admitted', async (when) => {
+  it.each(['before', 'after'])('if its ledger comes from a copy made %s it was admitted', async (when) => {
     const early = await foundersLedger()
     await network.start(NEW)
     await admit()

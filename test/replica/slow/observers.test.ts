@@ -89,7 +89,7 @@ describe('an observer', () => {
     await isLevel(network, 4)
   })
 
-  it('O1: cannot make a voter fetch from it', async () => {
+  it('O1: cannot make a voter fetch blocks from it by claiming a higher height', async () => {
     network = await observedNetwork()
     await network.stop(4)
     const liar = await impersonate(4)
@@ -115,7 +115,7 @@ describe('an observer', () => {
     await peer.transport.stop()
   })
 
-  it('O3: is charged for the blocks that it fetches, unlike a voter', async () => {
+  it('O3: has the blocks that it fetches charged to the non-voter CPU budget, unlike a voter', async () => {
     network = await observedNetwork()
     await network.stop(4)
     const paid = () => network.get(0).counters.get('non-voter-seconds')
@@ -191,7 +191,7 @@ describe('O1: a governance vote', () => {
   it.each([
     ['its proposer is expelled', { kind: 'expel', organization: 'org4' }],
     ['its key is removed as an observer', removeObserver(4)],
-  ])('disconnects a candidate if %s', async (_, change) => {
+  ])('disconnects a candidate replica if %s', async (_, change) => {
     network = await observedNetwork()
     const changes = [{ kind: 'add', ...testReplica(4), organization: 'org5' }]
     const proposal = { title: 'under another name', changes, expiresMs: Date.now() + 3_600_000 }

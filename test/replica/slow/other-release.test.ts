@@ -27,7 +27,7 @@ async function restart(ids: readonly number[], how: 'stop' | 'crash', release?: 
 const allVote = () => until(() => [0, 1, 2, 3].every((id) => status(id).silent === undefined), 'all replicas vote')
 
 describe('when one of four replicas runs a different release,', () => {
-  it('that replica halts, reports both headers and the first differing key, and recovers on the correct release', async () => {
+  it('that replica halts, reports both header hashes and the first differing state key, and recovers on the correct release', async () => {
     await network.append(0, 'before')
     await until(() => status(3).finalized === 1, 'replica 3 is level')
     await restart([3], 'stop', otherRelease)
@@ -52,7 +52,7 @@ describe('when one of four replicas runs a different release,', () => {
 })
 
 describe('when two of four replicas run a different release', () => {
-  it('every replica reports the first differing key, and the status shows which replicas computed which header', async () => {
+  it('every replica reports the first differing state key, and the status shows which replicas computed which header', async () => {
     await restart([2, 3], 'stop', otherRelease)
     await allVote()
     void network.append(0, 'executed otherwise')

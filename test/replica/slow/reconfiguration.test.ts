@@ -113,7 +113,7 @@ describe('reconfiguration', () => {
     sameBlocks()
   })
 
-  it('erases the old keys even if transactions are valid for only a few seconds', async () => {
+  it("erases the previous view's keys even if transactions are valid for only a few seconds", async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { dedupWindowMs: 4_000 }, ORGANIZATIONS)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))
@@ -123,7 +123,7 @@ describe('reconfiguration', () => {
     await expectFoundingKeysErased()
   })
 
-  it('V4: waits until a new replica runs and has caught up', async () => {
+  it('V4: does not add a new replica until it is running and has caught up', async () => {
     for (let i = 0; i < 3; i++) await network.append(0, `before ${i}`)
     const changed = network.changeView([add(4)], [0, 1, 2])
     const isVoted = () => {

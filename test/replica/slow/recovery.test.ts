@@ -105,7 +105,7 @@ describe('T3: a recovery', () => {
     expect(status(0).finalized).toBeGreaterThan(base + 3)
   })
 
-  it('is recorded in the state, with its base, reason and time', async () => {
+  it('is recorded in the state, with its base block, reason and time', async () => {
     const base = await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -213,7 +213,7 @@ describe('T3: a recovery', () => {
     expect(status(3).finalized).toBeGreaterThan(base + window)
   })
 
-  it('may be followed by another recovery, even from the same base', async () => {
+  it('can be followed by another recovery, even from the same base height', async () => {
     const base = await loseTwo()
     const first = await agree()
     await apply([0, 1], [first])
@@ -275,7 +275,7 @@ describe('T3: a recovery', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('stays in effect if a conflicting recovery arrives, and the conflict is counted', async () => {
+  it('stays in effect if a peer sends a conflicting recovery, which only increments a counter', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()
@@ -337,7 +337,7 @@ describe('T3: a recovery', () => {
     expect(report.problems).toEqual([])
   })
 
-  it('is checked when the ledger is verified', async () => {
+  it('is checked by ledger verification, which detects a change to its signed contents', async () => {
     await loseTwo()
     const link = await agree()
     await apply(ALL, [link])

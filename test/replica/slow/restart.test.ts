@@ -70,7 +70,7 @@ describe('a replica that shuts down gracefully', () => {
     await append()
   })
 
-  it('is still barred after a later crash, because a clean-shutdown record covers only one start', async () => {
+  it('is barred from voting if it later crashes, because a clean-shutdown record is valid for only one restart', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -93,7 +93,7 @@ describe('a replica that shuts down gracefully', () => {
 })
 
 describe('a replica that lost power', () => {
-  it('is barred from voting in its regency until empty blocks lift the bar, even on an idle network', async () => {
+  it('is barred from voting in its regency until enough blocks are final, and then votes again, even in an idle network', async () => {
     await letVote(3)
     await network.crash(3)
     const at = status(0).finalized
@@ -195,12 +195,12 @@ describe('a replica whose ledger lost blocks', () => {
     await network.start(3)
   }
 
-  it('does not treat its votes as lost if its log still has all of them', async () => {
+  it('does not abstain as if it had lost its disk if its write-ahead log still has all its votes', async () => {
     await restartWithoutLedger()
     expect(status(3).silent).not.toBe('lost')
   })
 
-  it('treats its votes as lost if the compacted log no longer has the votes for those blocks', async () => {
+  it('abstains as if it had lost its disk if its compacted log no longer has the votes for those blocks', async () => {
     await restartWithoutLedger([
       { kind: 'view', view: 0, height: 1 },
       { kind: 'regency', regency: 1 },

@@ -299,7 +299,7 @@ describe('a snapshot transfer', () => {
     expect(network.nowMs - quick.nowMs).toBeLessThan(3_000)
   })
 
-  it('T6: accepts late replies', async () => {
+  it('T6: accepts late replies, and requests no chunk twice', async () => {
     const network = await fetching([honest])
     network.delayMs = () => (network.asked.length % 2 === 1 ? 4_000 : 0)
     expect(await network.run()).toBe(true)
@@ -308,7 +308,7 @@ describe('a snapshot transfer', () => {
     expect(paths).toEqual([...new Set(paths)])
   })
 
-  it('T6: does not give up on a peer that pauses after a long reply', async () => {
+  it('T6: does not give up on a peer whose response time grows from 4 s to 9 s', async () => {
     const network = await fetching([honest])
     network.delayMs = () => (network.asked.length <= 2 ? 4_000 : 9_000)
     expect(await network.run(1_000)).toBe(true)
@@ -395,7 +395,7 @@ describe('a snapshot transfer', () => {
     await expectSame(honestToo, database)
   })
 
-  it('counts a rejected manifest, chunk or block', async () => {
+  it('increments a rejection counter for a corrupted manifest, chunk or block', async () => {
     for (const [name, reason] of [
       ['manifest', 'bad-manifest'],
       ['chunks', 'bad-chunk'],
@@ -460,7 +460,7 @@ describe('a snapshot transfer', () => {
     await expectSame(moved, database)
   })
 
-  it('starts only when a snapshot is needed', async () => {
+  it('starts only if peers offer a snapshot, and the replica is far behind or cannot fetch the missing blocks', async () => {
     const fetch = await fetching([honest, honest])
     const status = (oldest: Height, snapshot: Height): Status => statusOf({ final: 30, oldest, snapshot })
     const settle = async (statuses: readonly Status[], ticks: number) => {

@@ -135,7 +135,7 @@ describe('a replica that lacks pruned blocks', () => {
     await expectVerified(0)
   })
 
-  it('recognizes a transaction that executed before its snapshot, and returns the original receipt for it', async () => {
+  it('recognizes a duplicate of a transaction that executed before its snapshot, and reports the original block', async () => {
     await start([0, 1, 2])
     await work(0, 20)
     passDedupWindow()
@@ -160,7 +160,7 @@ describe('a replica that lacks pruned blocks', () => {
     expect(network.get(3).ledger.locate(once.id)?.height).toBe(heightOf(first))
   })
 
-  it('is not misled by a member that lies about snapshots', async () => {
+  it('rejects corrupted snapshot parts from a Byzantine member, and still adopts a valid snapshot', async () => {
     await start([0, 1, 2])
     await workUntilPruned([0, 1, 2])
     await network.stop(2)

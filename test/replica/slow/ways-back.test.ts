@@ -27,14 +27,14 @@ async function startWithGovernance24(warn = () => undefined) {
   await until(() => runs('governance', '2.4.0') && releases().pendingSwitches.length === 0, 'governance 2.4.0 runs')
 }
 
-it('V1: an idle network advances to a nearby version switch, and reports a distant one', async () => {
+it('V1: an idle network adds blocks to reach a contract version switch a few heights ahead, and lists a distant switch as pending', async () => {
   await startWithGovernance24()
   await network.changeView([switchTo('fuel', '1.1.0', 100_000), switchTo('pki', '2.2.0')], [0, 1, 2])
   await until(() => runs('pki', '2.2.0') && releases().pendingSwitches.length === 1, 'pki 2.2.0 runs')
   expect(releases().pendingSwitches).toMatchObject([{ name: 'fuel', version: '1.1.0', from: 100_000, proposal: 1 }])
 })
 
-it('an admin takeover retires all old members over several calls, even while a replica is offline', async () => {
+it('an admin takeover retires all 232 old members of an organization, even while its replica is offline', async () => {
   const warn = vi.fn()
   await startWithGovernance24(warn)
   const thief = network.identity(3, 'admin')
@@ -75,7 +75,7 @@ it('an admin takeover retires all old members over several calls, even while a r
   expect(warnings).toEqual([[{ organization: 'org3', proposal: 1, due: expect.any(String) }, expect.any(String)]])
 })
 
-it('V1: an idle network does not add blocks to reach a switch to a version that its members lack', async () => {
+it('V1: an idle network does not add blocks to reach a version switch if its replicas lack that contract version', async () => {
   network = new InProcessNetwork(1, PATIENT)
   const inputs = []
   await network.start(0, { observe: (event) => event.kind === 'input' && inputs.push(event.input.kind) })

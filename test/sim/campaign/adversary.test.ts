@@ -52,7 +52,7 @@ describe('a Byzantine replica', () => {
     expect(acted).toBeGreaterThan(0)
   })
 
-  it('mutates every field of every message kind over several seeds', async () => {
+  it('with the `mutate` strategy alters every field of every message kind over several seeds, without causing a violation', async () => {
     const expected = Object.entries(BODY_FIELDS).flatMap(([kind, fields]) =>
       [...fields, ...ENVELOPE_FIELDS].map((field) => `mutated.${kind}.${field}`),
     )
@@ -66,7 +66,7 @@ describe('a Byzantine replica', () => {
     expect(expected.filter((name) => !seen.has(name))).toEqual([])
   })
 
-  it('appears in some generated plans, with at most f such replicas and no permanent failures', () => {
+  it('appears in some generated plans, which then have at most f such replicas and no permanent failures', () => {
     const strategies = new Set<string>()
     for (let seed = 1; seed <= 1_000; seed++) {
       const { n, adversaries = [], rounds } = makePlan(seed, 0.5)

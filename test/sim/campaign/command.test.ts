@@ -34,7 +34,7 @@ it('the simulator runs a sample of the Twins scenarios, and finds no violation',
   expect(result.acknowledged).toBeGreaterThan(0)
 })
 
-it('the simulator reports a usage error with a distinct exit status', async () => {
+it('the simulator prints its usage and exits with status 2 on invalid arguments', async () => {
   const stdout = vi.spyOn(process.stdout, 'write')
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   for (const args of [

@@ -11,7 +11,7 @@ async function run(seed: number, faults: readonly Fault[], lastsMs = 30_000) {
 }
 
 describe('the simulated fault', () => {
-  it('`blackout` loses no final block, even if only one replica knew that the block was final', async () => {
+  it('`blackout` causes no final block to be lost, even if only one replica knew that the block was final', async () => {
     const blackout = (at: number, lone: number, depth: number): Fault => ({
       kind: 'blackout',
       at,
@@ -25,7 +25,7 @@ describe('the simulated fault', () => {
     expect(transcript.notable.filter((line) => line.includes('all but r')).length).toBeGreaterThan(1)
   })
 
-  it('`stalled-ledger` loses no final block when it cuts the power before the blocks are written', async () => {
+  it('`stalled-ledger` causes no final block to be lost when it cuts the power before the blocks are written', async () => {
     const stall: Fault = {
       kind: 'stalled-ledger',
       at: 2_000,
@@ -57,7 +57,7 @@ describe('the simulated fault', () => {
     expect(cut.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(3)
   })
 
-  it('`old-disk` is detected by the start counter only if the restored copy is from an earlier start', async () => {
+  it("`old-disk` is detected by the replica's start counter only if the restored copy predates the last start", async () => {
     const old = (running: 0 | 1): Fault => ({
       kind: 'old-disk',
       at: 3_000,

@@ -32,7 +32,7 @@ function audited(world: World, replays: boolean) {
   return { problems, lacksContracts: audit.lacksContracts }
 }
 
-it('the plans of some seeds deploy code', () => {
+it('some generated plans deploy contract code', () => {
   const plans = Array.from({ length: 40 }, (_, seed) => makePlan(seed, 0.01))
   expect(plans.filter((plan) => plan.deploysCode).length).toBeGreaterThan(2)
 })
@@ -55,13 +55,13 @@ it('a ledger passes its audit after code was deployed, replaced and retired', as
   for (const replays of [false, true]) expect(audited(world, replays)).toEqual({ problems: [], lacksContracts: false })
 })
 
-it('the final check detects a header that names contracts that were not active', async () => {
+it('the check at the end of a run detects a header whose contract-set hash does not match the active contracts', async () => {
   vi.spyOn(DeploymentHistory.prototype, 'at').mockImplementation(() => new Map())
   const { violations } = await run(1, 15_000, [])
   expect(violations[0]?.detail).toMatch(/^block \d+ names contracts that were not in force$/)
 })
 
-it("the checker's query detects a sandbox that leaks a variable between calls", async () => {
+it('the simulator detects, through a contract query, a sandbox that leaks a variable between calls', async () => {
   const { restore } = Memory.prototype
   const images = new Map<Memory, unknown>()
   vi.spyOn(Memory.prototype, 'restore').mockImplementation(function (this: Memory, image) {

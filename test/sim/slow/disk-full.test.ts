@@ -21,7 +21,7 @@ const fullFrom = (at: number): Fault => ({
   parameters: { roomBytes: 500 },
 })
 
-it('replicas on full disks refuse clients or halt, and vote again without a restart once there is space', async () => {
+it('replicas on full disks refuse clients or halt, and are running and voting again once there is space', async () => {
   const faults = [2_100, 7_300, 12_500, 17_700, 22_900].map(fullFrom)
   const round = { lastsMs: 28_000, restMs: 2_000, faults }
   const history = new History(7, { n: 4, link: GOOD_LINK, disksFill: true, rounds: [round, round, round] })

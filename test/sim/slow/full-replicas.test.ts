@@ -28,7 +28,7 @@ it('rule H1: a full replica keeps its blocks when the others prune past its tip'
   expect(machine.held).toMatchObject([{ from: 1 }, {}])
 })
 
-it('rule H3: a full replica misses no block if the others wait for it', async () => {
+it('rule H3: a full replica misses no block while offline if the others postpone pruning until it returns', async () => {
   const { counts, machine } = await run(86_400_000)
   expect(counts.get('blocks-pruned')).toBeGreaterThan(0)
   expect(counts.get('history.pruned-in-spite')).toBeUndefined()

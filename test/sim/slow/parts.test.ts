@@ -53,7 +53,7 @@ describe('simulated time', () => {
 })
 
 describe('a simulated process', () => {
-  it('delays incoming events in order while its event loop is slow, but does not delay `soon` callbacks', async () => {
+  it('delays timers while its event loop is slow and keeps their order, but does not delay `soon` callbacks', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const process = newProcess(scheduler)

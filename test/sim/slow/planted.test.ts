@@ -24,7 +24,7 @@ describe('planted bugs', () => {
     expect(guide).toContain(`| \`src/sim/planted/tested.ts\` | ${TESTED.length} |`)
   })
 
-  it('name tests that exist', () => {
+  it('refer only to test files that exist', () => {
     expect(MUTANTS.filter(({ test }) => test !== undefined && !existsSync(`test/${test}`))).toEqual([])
   })
 
@@ -36,12 +36,15 @@ describe('planted bugs', () => {
   // `npm test` compiles the program before it runs the tests.
   const program = readProgram('.')
 
-  it.each(MUTANTS)('each patch exactly one location in the compiled program, and leave valid code: $name', (mutant) => {
-    const { code, planted } = placeOf(program, mutant)
-    expect(planted).not.toBe(code)
-    // Semantic errors include the use of a private field that the class no longer has.
-    expect(parseSync('planted.js', planted, { showSemanticErrors: true }).errors).toEqual([])
-  })
+  it.each(MUTANTS)(
+    'each match exactly one location in the compiled program, and produce valid code: $name',
+    (mutant) => {
+      const { code, planted } = placeOf(program, mutant)
+      expect(planted).not.toBe(code)
+      // Semantic errors include the use of a private field that the class no longer has.
+      expect(parseSync('planted.js', planted, { showSemanticErrors: true }).errors).toEqual([])
+    },
+  )
 })
 
 describe("a planted bug's patch", () => {
@@ -71,9 +74,12 @@ describe("a planted bug's patch", () => {
     ['function f(a) { return a }', 'function f(a) { return 0; { return a } }', 'return 0'],
     ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
     ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
-  ])('without a pattern changes a constant or the start of a function: %s', (code, planted, replace) => {
-    expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
-  })
+  ])(
+    "replaces a constant's value or prepends code to a function if it has no `find` pattern: %s",
+    (code, planted, replace) => {
+      expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
+    },
+  )
 
   it('fails to apply if it matches no location, or more than one', () => {
     const code = 'class Votes { count(q) { return this.all.length >= q } }'

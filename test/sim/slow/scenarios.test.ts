@@ -12,7 +12,7 @@ async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-it("every scenario is assigned to an ordinary seed, and each seed's plan uses its assigned scenario", () => {
+it("every scenario is assigned to a seed without `--dense`, and each seed's plan uses its assigned scenario", () => {
   expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
   for (const dense of [false, true]) {
     const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']
@@ -25,7 +25,7 @@ it("every scenario is assigned to an ordinary seed, and each seed's plan uses it
   }
 })
 
-it('R7: two colluding leaders in a row, among seven replicas, cannot overturn a secretly decided value', async () => {
+it('R7: two colluding leaders in a row, among seven replicas, cannot overturn a decided value by hiding their votes', async () => {
   const adversaries = [1, 2].map((target) => ({ target, strategy: 'collude' as const }))
   const { violations, counts } = await run({ n: 7, adversaries })
   expect(violations).toEqual([])
@@ -41,7 +41,7 @@ it('V3: a view change is safe even if the leader votes in both the old and the n
   expect(counts.get('rejected.bad-signature')).toBeGreaterThan(0)
 })
 
-describe('T3: a recovery that leaves final blocks behind', () => {
+describe('T3: a recovery that discards final blocks', () => {
   const leftBehind = { survivor: 0, receipts: 4, overlooked: 2, returnsEarly: false, isPublished: true }
 
   it('halts the replica that holds those blocks, while the SDK keeps reading its own writes', async () => {

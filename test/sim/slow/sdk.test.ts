@@ -31,7 +31,7 @@ describe('with faulty replicas, the SDK', () => {
   })
 })
 
-describe('the checker', () => {
+describe("the SDK simulation's checker", () => {
   async function firstProblem(Client: typeof EtalonClient, kind: string) {
     for (let seed = 1; seed <= 12; seed++) {
       const found = (await new SdkHistory(seed, Client).run()).problems.find((text) => text.startsWith(kind))

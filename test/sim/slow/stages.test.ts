@@ -98,7 +98,7 @@ async function run(seed: number, pki: string): Promise<World> {
   return world
 }
 
-describe.each(['2.0.0', '2.1.0'])('pki %s with unreliable workers', (pki) => {
+describe.each(['2.0.0', '2.1.0'])('the contract pki %s with unreliable worker threads', (pki) => {
   it.each(Array.from({ length: shortOrLong(2, 12) }, (_, i) => i + 1))(
     'computes the same blocks as without workers, even if a key rotates after a worker has read it: seed %i',
     async (seed) => {

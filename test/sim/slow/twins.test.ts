@@ -56,7 +56,7 @@ describe('the Twins search', () => {
     expect(disjoint).toEqual(expect.arrayContaining([...sampleTwins(2, 20, 7, true)]))
   })
 
-  it('samples scenarios deterministically from the seed if there are too many rounds to enumerate', () => {
+  it('samples distinct, valid scenarios, and picks the same ones for the same seed', () => {
     expect(countTwins(3)).toBeGreaterThan(1_000_000)
     const seeds = sampleTwins(3, 50, 7)
     expect(new Set(seeds).size).toBe(50)

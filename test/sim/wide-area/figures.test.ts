@@ -6,7 +6,7 @@ import { settingsOf } from '../../../src/sim/wide-area/settings.js'
 
 const call = (state: Call['state'], sentMs: number, endMs = Infinity): Call => ({ state, sentMs, endMs })
 
-it('the served share ignores warm-up calls, and the latency percentiles include pending and expired calls', () => {
+it('the share of calls served excludes warm-up calls, and the latency percentiles include pending and expired calls', () => {
   const warmUp = [call('final', 0, 500), call('final', 0, 1_100), call('refused', 0, 0)]
   const measured = [
     call('final', 1_200, 1_300),

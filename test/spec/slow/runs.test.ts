@@ -174,7 +174,7 @@ describe('the specification', () => {
     expect(write({ v: 'a', gap: 2 })).toEqual(['D3: it is not barred'])
   })
 
-  it('has theorems that fail if a node forgets a WRITE and votes again', () => {
+  it('has theorems that fail if a node loses its disk and votes again without abstaining', () => {
     const run = new Run()
     run.decide('013', 1, 'a', [0])
     run.take('lose the disk', { n: 1 })

@@ -44,7 +44,7 @@ describe.each([loseDisk, prune])('the durability proof for the action $name', (a
   })
 })
 
-describe('the guard necessity check', () => {
+describe('the check for whether the proof needs a guard', () => {
   it.each<Answer>(['unknown', 'unsat'])(
     'stays undecided if the solver returns unknown for the general case and %s for small instances',
     async (small) => {

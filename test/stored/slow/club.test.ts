@@ -10,7 +10,7 @@ describe.each(releasesSince('5a07349'))('the fuel club files of release %s', (re
   const at = copy(release)
   const calculation = release === '5a07349' ? 2 : 3
 
-  it('give the same pooled data when they are pooled again', async () => {
+  it('produce the same CSV file when `fuel pool` merges them again', async () => {
     // The release was given relative paths.
     const printed = textOf(at('printed/pool.json')).replaceAll('"club/members', `"${at('club/members')}`)
     const { exit, json } = await etalon(at, 'fuel pool /club/members --register /club/register.csv --out /again.csv')
@@ -18,7 +18,7 @@ describe.each(releasesSince('5a07349'))('the fuel club files of release %s', (re
     expect(textOf(at('again.csv'))).toBe(textOf(at('club/pool.csv')))
   })
 
-  it(`give the same survey results with calculation ${calculation}`, async () => {
+  it(`give the same survey results with calculation version ${calculation}`, async () => {
     const { files: _files, ...printed } = jsonOf(at('printed/survey-club.json'))
     const { exit, json } = await etalon(at, `fuel survey /club/pool.csv --calculation ${calculation}`)
     expect([exit, json]).toMatchObject([0, { ...printed, calculation }])

@@ -26,7 +26,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     expect(sha256Of(fileOf(name))).toBe(jsonOf(at(`printed/code-${name}.json`)).hash)
   })
 
-  it('give the same receipts and answers, and use exactly the same fuel', async () => {
+  it('give the same receipts and query results, and use exactly the same sandbox fuel', async () => {
     // Transaction ids depend on the genesis, which names the versions that a release founds a network with.
     const versions = jsonOf(at('network/genesis.json')).contracts
     const network = new TestNetwork([], { checkContracts: false, versions })
@@ -44,7 +44,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     expect(runs.contracts.length).toBeGreaterThan(100)
   })
 
-  it('give the same taxi fares, and use exactly the same fuel', () => {
+  it('give the same taxi fares, and use exactly the same sandbox fuel', () => {
     const tariff = jsonOf(at('code/tariff.json'))
     const now = runs.taximeter.map(({ trip }) => runAlgorithm(fileOf('taximeter'), trip, tariff))
     expect(now).toMatchObject(runs.taximeter.map(({ run }) => run))

@@ -29,7 +29,7 @@ describe.each(RELEASES)("release %s's ledger with deployed code", (release) => {
     expect(textOf(at('again.jsonl'))).toBe(textOf(at('deployed/blocks.jsonl')))
   })
 
-  it('resumes with its code and its state, and completes the pending takeover', async () => {
+  it('resumes with its code and its state, and completes the pending admin takeover', async () => {
     const at = copy(release)
     const height = await resume(at, 'deployed/network', async (client, [url]) => {
       const run = (line: string) => etalon(at, `${line} --url ${url} ${GENESIS}`)

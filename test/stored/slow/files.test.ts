@@ -29,7 +29,7 @@ describe.each(OPENED)('the files of %s', (release) => {
   const genesis = parseGenesis(textOf(at('network/genesis.json')))
   const receipts = readdirSync(at('receipts'))
 
-  it('include a genesis that `etalon genesis` prints as the release did', async () => {
+  it('include a genesis file for which `etalon genesis` prints the same output as in that release', async () => {
     const { exit, json } = await etalon(at, 'genesis /network/genesis.json')
     expect(exit).toBe(0)
     expect(json).toMatchObject(jsonOf(at('printed/genesis.json')))
@@ -77,7 +77,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(() => readStateFile(new LightClient(genesis), sha256, changed)).toThrow('the state proof does not fit')
   })
 
-  it('prove that a record belongs to a batch', async () => {
+  it('include a proof that a record belongs to a batch, which still verifies', async () => {
     const { exit, json } = await etalon(
       at,
       'meter check-record /files/batch-record.json --proof /files/meter.proof.json G',
@@ -94,7 +94,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect((await etalon(at, 'log verify-export /files/log-export.json G')).exit).toBe(0)
   })
 
-  it('include an envelope that still opens and discloses a field exactly as the release did', async () => {
+  it('include an encrypted envelope that can still be decrypted, and yields the same disclosure of a field as in that release', async () => {
     const secret = String(jsonOf(at('files/recipient.key.json')).secretKey)
     const { fields } = openEnvelope(
       toHex(new LightClient(genesis).networkId),
@@ -149,7 +149,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     ['a byte order mark and CRLF', (text: string) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
     ['UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
     ['big-endian UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-  ])('still open after an editor has saved them with %s', async (_, encode) => {
+  ])('can still be read after an editor has saved them with %s', async (_, encode) => {
     const saved = copy(release)
     const from = Math.max(80, Number(jsonOf(at('printed/ledger-utility.json')).oldest))
     await etalon(saved, `export --config /network/utility/config.json --from ${from} --out /export.jsonl`)

@@ -33,7 +33,7 @@ const linesOf = (at: Place): Line[] =>
     .map((line) => JSON.parse(line) as Line)
 
 describe('`ledger verify` on a format-2 ledger', () => {
-  it('ignores --replay, and says so', async () => {
+  it('skips the replay that --replay requests, and prints a notice', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
     expect(stderr).toContain('skipping the replay, because this release does not include')
@@ -105,17 +105,20 @@ describe('an export of a format-2 ledger', () => {
     ['nmi', 1, 79],
     ['notified', 39, 48],
     ['utility', 47, 40],
-  ])('writes the blocks and the state of %s, and leaves the folder unchanged', async (name, from, transactions) => {
-    const at = copy('138621a')
-    const before = describeFolder(at('network'))
-    const written = await etalon(at, `export --config /network/${name}/config.json --out /export.jsonl`)
-    expect(written).toMatchObject({ exit: 0, json: { from, to: TIP, transactions, stateKeys: 70 } })
-    const { json } = await etalon(at, 'export verify /export.jsonl G')
-    expect(json).toEqual({ valid: true, from, to: TIP, transactions, state: { height: TIP, keys: 70 } })
-    expect(describeFolder(at('network'))).toEqual(before)
-  })
+  ])(
+    "contains the blocks and the state of %s's replica, and leaves the data folder unchanged",
+    async (name, from, transactions) => {
+      const at = copy('138621a')
+      const before = describeFolder(at('network'))
+      const written = await etalon(at, `export --config /network/${name}/config.json --out /export.jsonl`)
+      expect(written).toMatchObject({ exit: 0, json: { from, to: TIP, transactions, stateKeys: 70 } })
+      const { json } = await etalon(at, 'export verify /export.jsonl G')
+      expect(json).toEqual({ valid: true, from, to: TIP, transactions, state: { height: TIP, keys: 70 } })
+      expect(describeFolder(at('network'))).toEqual(before)
+    },
+  )
 
-  it('contains the arguments of transactions, and the state that proves a disclosure', async () => {
+  it('contains the arguments of transactions, and the state entry needed to verify a disclosure', async () => {
     const at = copy('138621a')
     await etalon(at, EXPORT)
     const lines = linesOf(at)
@@ -130,7 +133,7 @@ describe('an export of a format-2 ledger', () => {
     expect(verifyDisclosure(record as never, jsonOf(at('files/disclosure.json')) as never)).toBe(true)
   })
 
-  it('is refused by `export verify` after lines are changed, removed or duplicated', async () => {
+  it('fails `export verify` after lines are changed, removed or duplicated', async () => {
     const at = copy('138621a')
     await etalon(at, EXPORT)
     const lines = textOf(at('export.jsonl')).trimEnd().split('\n')
@@ -182,7 +185,7 @@ describe('an export of a format-2 ledger', () => {
     expect(json).toMatchObject({ valid: true, from: 1, to: TIP - 1, state: null })
   })
 
-  it('writes non-final data to a separate file, which never counts as valid', async () => {
+  it('writes non-final data to the --unproven file, which `export verify` rejects', async () => {
     const at = copy('138621a')
     await forgeRow(at(LEDGER), row('f', TIP), remove)
     await etalon(at, 'export --data /network/nmi/data --out /final.jsonl --unproven /export.jsonl G')

@@ -68,7 +68,7 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
     })
   })
 
-  it('includes a receipt code, a state file, contexts and a pending transaction', async () => {
+  it('includes a receipt code, a state proof, CLI contexts and a pending transaction that can still be read', async () => {
     const at = copy(release)
     const code = textOf(at('files/receipt-code.txt'))
     expect(await parseReceiptCode(nativeSuite.sha256, code)).toBe(textOf(at('receipts/before-crash.json')))
@@ -79,14 +79,14 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
     expect(pendingTransaction(String(id))).toMatchObject({ id })
   })
 
-  it("includes a member's encrypted key", async () => {
+  it("includes a member's encrypted key file that can still be read", async () => {
     const at = copy(release)
     vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
     const { json } = await etalon(at, 'keys show /files/anna.key.json', (...args) => spawned(args))
     expect(json.publicKey).toBe(jsonOf(at('files/anna.json')).publicKey)
   })
 
-  it('includes the candidates and the statement of a recovery', async () => {
+  it('includes recovery candidate files and a recovery file that `recovery draft` and `recovery sign` still accept', async () => {
     const at = copy(release)
     const candidates = ORGANIZATIONS.map((name) => `/files/candidate-${name}.json`).join(' ')
     expect((await etalon(at, `recovery draft ${candidates} --reason again --out /draft.json G`)).exit).toBe(0)

@@ -14,8 +14,8 @@ const CONFIG = '--config /gap/network/utility/config.json'
 const DATA = 'gap/network/utility/data'
 const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
 
-describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap", (release) => {
-  it('still verifies as before, and imports exactly the missing blocks', async () => {
+describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap in its blocks", (release) => {
+  it('still verifies as before, and `ledger import` adds exactly the missing blocks', async () => {
     const at = copy(release)
     const verified = await etalon(at, `ledger verify ${CONFIG}`)
     expect(verified).toMatchObject({ exit: 0, json: jsonOf(at('printed/ledger-gap.json')) })
@@ -27,7 +27,7 @@ describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap", (relea
     expect((await etalon(at, `ledger verify ${CONFIG} --replay`)).json).toMatchObject(WHOLE)
   })
 
-  it('passes replay in a copy whose gap was filled by that release', async () => {
+  it('passes `ledger verify --replay` after that release has filled the gap', async () => {
     const at = copy(release)
     rmSync(at(DATA), { recursive: true })
     cpSync(at('gap/filled'), at(DATA), { recursive: true })

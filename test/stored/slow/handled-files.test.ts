@@ -49,7 +49,7 @@ describe.each(OPENED)('the files of %s', (release) => {
   })
 
   it.each(['receipts/pki.json', 'files/meter.proof.json'])(
-    'fail to verify if, besides sorting, a JSON key is added or duplicated or a value changes type: %s',
+    'fail to verify if, besides sorting the JSON keys, a key is added or duplicated or a value changes type: %s',
     async (path) => {
       const text = sorted(path)
       const changes = [
@@ -84,12 +84,15 @@ describe.each(OPENED)('the files of %s', (release) => {
       ['a batch of meter-77, not of meter-78', whole, '--instrument meter-78'],
       ['the receipt does not belong to a batch', whole, '--receipt /receipts/pki.json'],
       ['does not contain the keys of meter-77', whole, '--proof /files/absent.proof.json'],
-    ])('are rejected on a mismatch, and nothing is written: %s', async (problem, records, options) => {
-      expect(await extract(records, options)).toMatchObject({ exit: 1, stderr: expect.stringContaining(problem) })
-      expect(existsSync(at('out.json'))).toBe(false)
-    })
+    ])(
+      'are rejected if they do not match each other, and nothing is written: %s',
+      async (problem, records, options) => {
+        expect(await extract(records, options)).toMatchObject({ exit: 1, stderr: expect.stringContaining(problem) })
+        expect(existsSync(at('out.json'))).toBe(false)
+      },
+    )
 
-    it('are accepted even if the records have different line endings', async () => {
+    it('are accepted even if the records have CRLF line endings', async () => {
       expect((await extract(lines.join('\r\n'))).exit).toBe(0)
       expect((await etalon(at, 'meter check-record /out.json G')).json).toMatchObject({ valid: true, index: 1 })
     })

@@ -59,7 +59,7 @@ describe.each(OPENED)('the observers of %s', (release) => {
     expect(json).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
   })
 
-  it('saved evidence, which still proves the wrong result', async () => {
+  it('saved divergence evidence that still proves that a wrong state root was certified', async () => {
     const at = copy(release)
     const { exit, json } = await etalon(at, `verify /${EVIDENCE} ${GENESIS}`)
     const { reason: _reason, ...printed } = jsonOf(at('printed/divergence.json'))

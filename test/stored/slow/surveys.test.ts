@@ -16,8 +16,8 @@ const THEN_MS = Date.UTC(2025, 0, 7)
 /** These files have the same format and calculation as those of 5a07349, so only the campaigns open them. */
 const RELEASES = releasesSince('26fc2e1').filter((release) => isLong || !['26fc2e1', '7129efe'].includes(release))
 
-describe.each(RELEASES)('the surveys of %s', (release) => {
-  it.each(FLEETS)('give the same results for the statement of %s', async (fleet) => {
+describe.each(RELEASES)('the fuel surveys of %s', (release) => {
+  it.each(FLEETS)('give the same results for the fuel card statement of %s', async (fleet) => {
     const at = copy(release)
     const { files: _files, ...printed } = jsonOf(at(`printed/survey-${fleet}.json`))
     const calculation = releasesSince('7b6623d').includes(release) ? 3 : 1
@@ -48,7 +48,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     expect(stored).toMatchObject({ format: 'etalon-fuel-report-1', salt: expect.stringMatching(/^[0-9a-f]{64}$/) })
   })
 
-  it('are still confirmed by their resumed network, which keeps the station ranking and register', async () => {
+  it('are still confirmed by `fuel repeat` on the resumed network, which keeps its station ranking and register', async () => {
     const at = copy(release)
     await resume(at, 'network', async (client, [url]) => {
       const run = (line: string) => etalon(at, `${line} --url ${url} G`)

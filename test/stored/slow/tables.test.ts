@@ -29,7 +29,7 @@ const RELEASES = releasesSince('33160e8').filter(
   (release) => isLong || !['f2da1a4', '7129efe', '5a07349'].includes(release),
 )
 
-describe.each(RELEASES)('the tables of %s', (release) => {
+describe.each(RELEASES)('the exported tables of %s', (release) => {
   it.each(['parquet', 'csv'])(
     'can be extended with new blocks in %s format, and then match a fresh export',
     async (format) => {

@@ -24,7 +24,7 @@ afterEach(() => {
 const OPENED = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(OPENED)('the time stamps of %s', (release) => {
-  it('still prove the same age, even after the first certificate has expired', async () => {
+  it('still prove the same `existedBy` time, even after the first authority certificate has expired', async () => {
     const at = copy(release)
     const stamps = '--timestamps /timestamps/attached --tsa-trust /timestamps/root.pem'
     expect(verdictsOf(at)).toHaveLength(3)

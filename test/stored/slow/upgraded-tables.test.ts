@@ -53,7 +53,7 @@ describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables',
     expect(jsonOf(`${out}/tables.json`)).toMatchObject({ tables: counts })
   }
 
-  it('is backfilled once, without requesting pruned blocks or changing finished parts', async () => {
+  it('is backfilled once, without requesting pruned blocks or changing existing data files', async () => {
     const out = copy('upgrades/tables')(format)
     const parts = pathsIn(out).filter((path) => path.endsWith(`.${format}`))
     const contents = (): unknown => parts.map((path) => readFileSync(path, 'hex'))
@@ -78,7 +78,7 @@ describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables',
     await expectWhole(out)
   })
 
-  it('is refused if a part is damaged or lost', async () => {
+  it('is not backfilled if one of its data files is damaged or missing', async () => {
     const out = copy('upgrades/tables')(format)
     const path = `${out}/events/000000000001.${format}`
     writeFileSync(path, 'a,"b\n')
@@ -88,7 +88,7 @@ describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables',
   })
 })
 
-describe.skipIf(!hasPostgres)('a feed with incomplete tables', () => {
+describe.skipIf(!hasPostgres)('a PostgreSQL feed with incomplete tables', () => {
   let postgres: Postgres
   beforeAll(async () => {
     postgres = await Postgres.start()

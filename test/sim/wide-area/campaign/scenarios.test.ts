@@ -12,7 +12,7 @@ it('under sustained overload, replicas refuse transactions instead of letting th
   expect(figures.refused).toBeGreaterThan(0)
 })
 
-it('the experiment counts the transactions that expire while there is no quorum', async () => {
+it('a wide-area experiment counts the transactions that expire while there is no quorum', async () => {
   const figures = await runExperiment({ replicas: 2, cut: [[0, 1]], rate: 1, seconds: 120 })
   expect(figures).toMatchObject({ tps: 0, gapMs: 120_000 })
   expect(figures.expired).toBeGreaterThan(0)
